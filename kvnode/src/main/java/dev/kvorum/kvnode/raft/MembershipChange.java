@@ -32,9 +32,23 @@ final class MembershipChange {
     if (next.voters().isEmpty()) {
       return Optional.of("a group needs a voter");
     }
+    // Otherwise a voter is removed just after another one has lost its disk, and no majority is
+    // left that could take the change back.
+    if (next.voters().size() < now.voters().size() && !hearsMajorityOf(next)) {
+      return Optional.of("a majority of the voters that would stay doesn't answer");
+    }
     return next.voters().stream()
         .filter(voter -> !now.voters().contains(voter) && !leader.isCaughtUp(voter))
         .findFirst()
         .map("replica %d is not caught up, so it can't become a voter"::formatted);
+  }
+
+  private boolean hearsMajorityOf(Membership members) {
+    return members.voters().stream().filter(this::isHeard).count() >= members.majority();
+  }
+
+  private boolean isHeard(long voter) {
+    FollowerProgress peer = leader.peers().get(voter);
+    return peer == null ? voter == replicaState.id : leader.isHeard(peer);
   }
 }

@@ -68,6 +68,20 @@ class LeaderMembershipTest {
   }
 
   @Test
+  void aVoterIsRemovedOnlyWhileAMajorityOfTheOthersAnswers() { // safety rule 15
+    var coreDriver = CoreDriver.leading();
+    coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
+    assertTrue(coreDriver.refusal(Membership.of(1L, 3L)).isEmpty());
+
+    coreDriver.pass(400);
+    coreDriver.acknowledge(2);
+
+    assertTrue(coreDriver.refusal(Membership.of(1L, 3L)).isPresent(), "3 has gone silent");
+    assertTrue(coreDriver.refusal(Membership.of(1L, 2L)).isEmpty());
+  }
+
+  @Test
   void whoFallsBehindAGrowingLogIsNotCaughtUpThoughItAnswers() { // thesis §4.2.1
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
@@ -101,6 +115,7 @@ class LeaderMembershipTest {
   void aRemovedLeaderLetsTheBestOfTheOthersCampaignAtOnce() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
     coreDriver.change(Membership.of(2L, 3L));
     coreDriver.acknowledge(2);
     assertTrue(coreDriver.sent(TimeoutNow.class).isEmpty());
@@ -115,6 +130,7 @@ class LeaderMembershipTest {
   void aRemovedLeaderLetsNobodyElseCampaignThanWhomItHasTold(long transferee) {
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
     coreDriver.change(Membership.of(2L, 3L));
     coreDriver.acknowledge(transferee);
     coreDriver.core.transferLeadership(transferee);
@@ -131,6 +147,7 @@ class LeaderMembershipTest {
   void aRemovedLeaderManagesAGroupWithoutItselfUntilThatIsCommitted() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
     coreDriver.change(Membership.of(2L, 3L));
     coreDriver.acknowledge(2);
     assertEquals(RoleName.LEADER, coreDriver.core.status().role(), "its own copy does not count");
@@ -144,6 +161,7 @@ class LeaderMembershipTest {
   void whoAppendedItsOwnRemovalCampaignsWhileThatMayBeLost() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
     coreDriver.change(Membership.of(2L, 3L));
     coreDriver.pass(1_000);
     assertEquals(RoleName.FOLLOWER, coreDriver.core.status().role(), "check-quorum");

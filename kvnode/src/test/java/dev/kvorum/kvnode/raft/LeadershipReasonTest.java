@@ -67,6 +67,7 @@ class LeadershipReasonTest {
   void aLeaderThatIsRemovedStepsDown() {
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
     coreDriver.change(Membership.of(2L, 3L));
     coreDriver.acknowledge(2);
     coreDriver.acknowledge(3);

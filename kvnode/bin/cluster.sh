@@ -122,6 +122,12 @@ await() {
   done
 }
 
+# admin METHOD PATH [OPTION OF curl]...: asks the first node.
+admin() { curl -sSf --max-time 10 -X "$1" "http://127.0.0.1:$((port + 101))$2" "${@:3}"; }
+no_operation() { admin GET /admin/cluster | jq -e '.operations | length == 0' >/dev/null; }
+
+now_ms() { date +%s%3N; }
+
 gone() { ! kill -0 "$1"; }
 
 # Of one number a line.

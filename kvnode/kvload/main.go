@@ -38,6 +38,7 @@ type client interface {
 
 type kvorum struct {
 	base, query string
+	members     string // further ones of each line of a batch
 	http        *fasthttp.HostClient
 }
 
@@ -70,7 +71,7 @@ func (c *kvorum) get(key string) error {
 func (c *kvorum) txn(keys []string, value string) error {
 	var lines bytes.Buffer
 	for _, key := range keys {
-		fmt.Fprintf(&lines, "{\"key\":%q,\"value\":%q}\n", key, value)
+		fmt.Fprintf(&lines, "{\"key\":%q,\"value\":%q%s}\n", key, value, c.members)
 	}
 	answer, err := c.send("POST", "", lines.Bytes())
 	if err == nil && !bytes.HasSuffix(answer, []byte("\"failed\":0}\n")) {
@@ -131,7 +132,7 @@ func dial(target, query string, connections int) ([]client, error) {
 		if err := uri.Parse(nil, []byte(base)); err != nil {
 			return nil, err
 		}
-		clients[i] = &kvorum{base, query, &fasthttp.HostClient{Addr: string(uri.Host()), MaxConns: 1}}
+		clients[i] = &kvorum{base: base, query: query, http: &fasthttp.HostClient{Addr: string(uri.Host()), MaxConns: 1, MaxIdemponentCallAttempts: 1}}
 	}
 	return clients, nil
 }
@@ -151,12 +152,14 @@ func main() {
 	warmup := flag.Duration("warmup", 3*time.Second, "how long to run before")
 	keys := flag.Int("keys", 10000, "how many keys")
 	size := flag.Int("value", 100, "bytes of a value")
-	batch := flag.Int("batch", 128, "keys that a txn writes")
+	batch := flag.Int("batch", 128, "keys that a txn writes, or a request of -fill")
 	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition")
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
 	rate := flag.Int("rate", 1000, "puts a second, with -watches")
+	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
+	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
 	flag.Parse()
 	keysOf := scattered
 	if *atomic {
@@ -170,7 +173,7 @@ func main() {
 	}
 	value := strings.Repeat("x", *size)
 	if *filling {
-		if err := fill(clients, *keys, value); err != nil {
+		if err := fill(clients, *keys, *batch, value, *expireAt); err != nil {
 			fmt.Fprintln(os.Stderr, "kvload:", err)
 			os.Exit(1)
 		}
@@ -179,7 +182,7 @@ func main() {
 	if *watches > 0 {
 		begin := time.Now()
 		base, _, _ := strings.Cut(flag.Arg(0), ",")
-		print([]tally{measureWatches(clients, base, *watches, *rate, *duration)}, begin, 1)
+		print([]tally{measureWatches(clients, base, *watches, *rate, *duration)}, begin, 1, 0)
 		return
 	}
 	key := func() string { return name(rand.IntN(*keys)) }
@@ -195,12 +198,27 @@ func main() {
 	for i, c := range clients {
 		group.Go(func() { tallies[i] = measure(c, send, begin, end) })
 	}
+	var stall time.Duration
+	if *probing {
+		stall = longestStall(begin, end)
+	}
 	group.Wait()
 	writes := 1
 	if *op == "txn" {
 		writes = *batch
 	}
-	print(tallies, begin, writes)
+	print(tallies, begin, writes, stall)
+}
+
+// The longest time by which the machine has delayed a thread that only sleeps.
+func longestStall(begin, end time.Time) time.Duration {
+	var longest time.Duration
+	time.Sleep(time.Until(begin))
+	for start := time.Now(); start.Before(end); start = time.Now() {
+		time.Sleep(time.Millisecond)
+		longest = max(longest, time.Since(start)-time.Millisecond)
+	}
+	return longest
 }
 
 // Keys for one batch: each once, as etcd wants it, and all of one partition.
@@ -223,13 +241,20 @@ func scattered(count, keys int) []string {
 }
 
 // Writes every key once.
-func fill(clients []client, keys int, value string) error {
+func fill(clients []client, keys, batch int, value string, expireAt int64) error {
 	failures := make([]error, len(clients))
 	var all sync.WaitGroup
 	for i, c := range clients {
 		all.Go(func() {
-			for k := i; k < keys && failures[i] == nil; k += len(clients) {
-				failures[i] = c.put(name(k), value)
+			for first := i * batch; first < keys && failures[i] == nil; first += len(clients) * batch {
+				names := make([]string, min(batch, keys-first))
+				for k := range names {
+					names[k] = name(first + k)
+				}
+				if ours, ok := c.(*kvorum); ok && expireAt > 0 {
+					ours.members = fmt.Sprintf(",\"ttl\":\"%dms\"", time.Until(time.Unix(expireAt, 0)).Milliseconds())
+				}
+				failures[i] = c.txn(names, value)
 			}
 		})
 	}
@@ -258,7 +283,7 @@ func measure(c client, send func(client) error, begin, end time.Time) tally {
 }
 
 // A request counts as many operations as it writes keys. Those that began in time count, and so does the time until the last one ended.
-func print(tallies []tally, begin time.Time, writes int) {
+func print(tallies []tally, begin time.Time, writes int, stall time.Duration) {
 	var all tally
 	for _, each := range tallies {
 		all.latencies = append(all.latencies, each.latencies...)
@@ -280,6 +305,8 @@ func print(tallies []tally, begin time.Time, writes int) {
 		"perSecond": float64(len(all.latencies)*writes) / max(1e-9, all.ended.Sub(begin).Seconds()),
 		"p50Ms":     at(0.5),
 		"p99Ms":     at(0.99),
+		"maxMs":     at(1),
+		"stallMs":   float64(stall.Microseconds()) / 1000,
 		"errors":    all.errors,
 		"lastError": all.lastError,
 	})

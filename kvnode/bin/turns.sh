@@ -1,0 +1,65 @@
+# Measures several loads in turns by the client in ../kvload: sourced after cluster.sh, never run.
+#
+# A load goes to a system, which is a keyspace unless a script defines address and pids_of anew.
+
+rounds=${ROUNDS:-5}
+seconds=${SECONDS_EACH:-5}
+
+build_client() {
+  need go golang
+  need jq
+  (cd "$here/../kvload" && go build -trimpath -o "$dir/kvload" .) || fail 'the client could not be built'
+}
+
+# keyspace_address NAME [ENDPOINTS]
+keyspace_address() {
+  local endpoints=${2:-$KVORUM_ENDPOINTS}
+  printf '%s/kv/%s' "${endpoints//,//kv/$1,}" "$1"
+}
+address() { keyspace_address "$1"; }
+pids_of() { pids; }
+
+# fill SYSTEM OPTION...: writes each key once.
+fill() { run "$dir/kvload" -fill "${@:2}" "$(address "$1")" || fail "$1 can't be filled"; }
+
+# metric NODE NAME: its values, one a line.
+metric() { curl -sSf --max-time 5 "http://127.0.0.1:$((port + 100 + $1))/metrics" | awk -v name="$2" 'index($0, name "{") == 1 { print $NF }'; }
+
+# Processor time in ticks of these processes.
+ticks() { local pid sum=0; for pid; do sum=$((sum + $(awk '{ print $14 + $15 }' "/proc/$pid/stat"))); done; echo $sum; }
+
+# measure NAME SYSTEM OPTION...: one round, added to the file of that name.
+measure() {
+  local name=$1 pids before
+  mapfile -t pids < <(pids_of "$2")
+  before=$(ticks "${pids[@]}")
+  run "$dir/kvload" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" >"$dir/round" 2>"$dir/bench.log" || {
+    jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/round" >>"$dir/bench.log"
+    load_failed "$dir/round"
+  }
+  jq -c --argjson ticks $(($(ticks "${pids[@]}") - before)) --argjson hertz "$(getconf CLK_TCK)" \
+    '. + {cpuMicros: ($ticks / $hertz * 1e6 / ([.keys, 1] | max))}' "$dir/round" >>"$dir/$name"
+  [ "$name" != watch ] || sleep 10 # until the node has noticed that all clients have gone
+}
+
+report() {
+  jq -rs --arg name "$1" 'def median(f): map(f) | sort | .[length / 2 | floor] * 10 | round / 10;
+    "\($name): \(median(.perSecond) | floor) keys/s, p50 \(median(.p50Ms)) ms, p99 \(median(.p99Ms)) ms, \(median(.cpuMicros)) µs of CPU a key"' "$dir/$1"
+}
+
+# compare NAME SYSTEM OPTION... -- NAME SYSTEM OPTION...: in turns, after a longer round that doesn't count.
+compare() {
+  local round case names=() cases=() words=()
+  for case in "$@" --; do
+    if [ "$case" = -- ]; then cases+=("${words[*]}"); words=(); else words+=("$case"); fi
+  done
+  for round in $(seq 0 "$rounds"); do
+    for case in "${cases[@]}"; do
+      read -ra words <<<"$case"
+      [ "$round" != 1 ] || { names+=("${words[0]}"); rm -f "$dir/${words[0]}"; }
+      seconds=$([ "$round" = 0 ] && echo "${WARMUP:-30}" || echo "${SECONDS_EACH:-5}")
+      measure "${words[@]}"
+    done
+  done
+  for case in "${names[@]}"; do report "$case"; done
+}

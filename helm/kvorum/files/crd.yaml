@@ -677,17 +677,20 @@ spec:
               rule: "has(self.storage.class) == has(oldSelf.storage.class) && (!has(self.storage.class)\
                 \ || self.storage.class == oldSelf.storage.class)"
             - message: "config may set sync, sync-interval, request-timeout, drain-timeout,\
-                \ idle-timeout, dead-after, finish-upgrade-after, block-cache, write-buffers\
-                \ and allowed-origins; the rest is the operator's"
+                \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
+                \ block-cache, write-buffers and allowed-origins; the rest is the\
+                \ operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
-                \ 'finish-upgrade-after', 'block-cache', 'write-buffers', 'allowed-origins'])"
-            - message: "config.idle-timeout, config.allowed-origins and config.finish-upgrade-after\
-                \ need an image from 0.2.0 on: a node of 0.1.0 doesn't start with\
-                \ a setting that it doesn't know"
+                \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
+                \ 'allowed-origins'])"
+            - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
+                \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
+                \ of 0.1.0 doesn't start with a setting that it doesn't know"
               rule: "!has(self.config) || !self.image.matches(':0[.]1[.]0(@|$)') ||\
                 \ !('idle-timeout' in self.config || 'allowed-origins' in self.config\
-                \ || 'finish-upgrade-after' in self.config)"
+                \ || 'finish-upgrade-after' in self.config || 'sweep-interval' in\
+                \ self.config)"
             - message: "config.finish-upgrade-after must be a duration from a minute\
                 \ to a year, with its unit, as 10m or 168h"
               rule: "!has(self.config) || !('finish-upgrade-after' in self.config)\
@@ -697,13 +700,14 @@ spec:
             - message: "config.sync must be always, interval or never"
               rule: "!has(self.config) || !('sync' in self.config) || self.config['sync']\
                 \ in ['always', 'interval', 'never']"
-            - message: "config: sync-interval, request-timeout, drain-timeout, idle-timeout\
-                \ and dead-after must be durations above zero and up to a day, with\
-                \ their unit, as 500ms, 30s or 2m"
+            - message: "config: sync-interval, request-timeout, drain-timeout, idle-timeout,\
+                \ sweep-interval and dead-after must be durations above zero and up\
+                \ to a day, with their unit, as 500ms, 30s or 2m"
               rule: "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout',\
-                \ 'idle-timeout', 'dead-after'].all(name, !(name in self.config) ||\
-                \ (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$') && duration(self.config[name])\
-                \ > duration('0s') && duration(self.config[name]) <= duration('24h')))"
+                \ 'idle-timeout', 'sweep-interval', 'dead-after'].all(name, !(name\
+                \ in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
+                \ && duration(self.config[name]) > duration('0s') && duration(self.config[name])\
+                \ <= duration('24h')))"
             - message: "config: block-cache and write-buffers must be sizes, as 64Mi\
                 \ or 1Gi"
               rule: "!has(self.config) || ['block-cache', 'write-buffers'].all(name,\

@@ -38,7 +38,7 @@ it, and the values of that upgrade would be lost silently.
   {{- fail (printf "\n\ncluster.spec.replicationFactor is %d, and must not be over cluster.spec.replicas, which is %d: each replica of a shard needs a node of its own" $factor $replicas) }}
 {{- end }}
 {{- range $name, $value := ($spec.config | default dict) }}
-  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "block-cache" "write-buffers" "allowed-origins" }}
+  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "sweep-interval" "block-cache" "write-buffers" "allowed-origins" }}
   {{- if not (has $name $known) }}
     {{- fail (printf "\n\ncluster.spec.config may set %s, and not '%s': the rest is the operator's" (join ", " $known) $name) }}
   {{- end }}

@@ -40,19 +40,6 @@ public record Load(
   /** A run of this many operations is judged within 1 GiB and two minutes. */
   public static final long OPERATIONS_MAX = 400_000;
 
-  /** For keys in the default keyspace. */
-  public Load(
-      List<URI> endpoints,
-      int clients,
-      int keys,
-      int perSecond,
-      Duration timeout,
-      Naming named,
-      String prefix,
-      Optional<String> host) {
-    this(endpoints, clients, keys, perSecond, timeout, named, prefix, host, DEFAULT_KEYSPACE);
-  }
-
   public Load {
     endpoints = List.copyOf(endpoints);
     if (endpoints.isEmpty() || clients < 1 || keys < 1 || perSecond < 1) {

@@ -149,6 +149,7 @@ public final class ConfigReader {
         sites(),
         duration("dead-after"),
         finishUpgradeAfter(),
+        duration("sweep-interval"),
         bytes("block-cache"),
         bytes("write-buffers"));
   }

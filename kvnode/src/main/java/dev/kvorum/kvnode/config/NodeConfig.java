@@ -43,6 +43,8 @@ import java.util.OptionalInt;
  * @param finishUpgradeAfter how long all nodes run a new version before the cluster uses its
  *     formats, after which no older version can come back; as with {@code deadAfter}, the value of
  *     meta's leader counts
+ * @param sweepInterval between two sweeps of a leaderless replica that has no reason to think that
+ *     it lacks writes
  * @param blockCacheBytes RocksDB's block cache
  * @param writeBufferBytes memory of RocksDB, LMDB or LevelDB for unflushed writes, over all
  *     replicas; for the latter two it is on the heap, and at most a quarter of it
@@ -68,6 +70,7 @@ public record NodeConfig(
     AllowedSites sites,
     Duration deadAfter,
     Duration finishUpgradeAfter,
+    Duration sweepInterval,
     long blockCacheBytes,
     long writeBufferBytes) {
 

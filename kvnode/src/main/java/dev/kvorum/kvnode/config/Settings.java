@@ -48,6 +48,7 @@ final class Settings {
     all.put("allowed-origins", "");
     all.put("dead-after", "60s");
     all.put("finish-upgrade-after", "24h");
+    all.put("sweep-interval", "1h");
     all.put("block-cache", "64Mi");
     all.put("write-buffers", "64Mi");
     return Collections.unmodifiableMap(all);

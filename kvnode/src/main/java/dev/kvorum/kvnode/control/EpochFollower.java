@@ -48,6 +48,7 @@ final class EpochFollower {
     if (last != null && last.epoch() == shard.epoch() && now - last.atNanos() < AGAIN_NANOS) {
       return;
     }
+    asked.keySet().retainAll(local.leaderlessReplicas().stream().map(RaftReplica::id).toList());
     asked.put(replica.id(), new Asked(shard.epoch(), now));
     var command =
         new RegisterCommand.Enter(shard.epoch(), shard.id(), shard.range(), shard.deletions());

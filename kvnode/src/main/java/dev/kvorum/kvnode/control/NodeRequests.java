@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeDrained;
+import dev.kvorum.kvnode.meta.NodeCommand.NodeLost;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeRemoved;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeUndrained;
 import dev.kvorum.kvnode.meta.NodeInfo;
@@ -44,6 +45,15 @@ public final class NodeRequests {
         new AdminRequest(
             state -> RequestValidation.remove(state, node),
             _ -> new NodeRemoved(node),
+            (_, now) -> done(now, now.node(node).isEmpty())));
+  }
+
+  /** Removes a dead node that won't come back, and gives up what only it had. */
+  public AdminRequestOutcome removeLost(long node) {
+    return control.submit(
+        new AdminRequest(
+            state -> RequestValidation.removeLost(state, node),
+            _ -> new NodeLost(node),
             (_, now) -> done(now, now.node(node).isEmpty())));
   }
 

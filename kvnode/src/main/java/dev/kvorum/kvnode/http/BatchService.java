@@ -92,12 +92,7 @@ final class BatchService {
       throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
           .asException();
     }
-    String atomic = queryParameters.text("atomic").orElse("false");
-    if (!atomic.equals("true") && !atomic.equals("false")) {
-      throw QueryParameters.bad(
-          "atomic", "is true or false, not '" + QueryParameters.quoted(atomic) + "'.");
-    }
-    return atomic.equals("true");
+    return QueryParameters.isTrue("atomic", queryParameters.text("atomic").orElse("false"));
   }
 
   /** Ignored, they would promise what a batch doesn't keep. */

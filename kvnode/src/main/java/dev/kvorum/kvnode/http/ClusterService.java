@@ -124,8 +124,10 @@ final class ClusterService {
         request,
         () -> {
           long id = ResourceNames.node(text, state());
+          boolean isLost =
+              QueryParameters.isTrue("lost", request.query().first("lost").orElse("false"));
           return AdminRequestResponses.of(
-              cluster.nodes().remove(id),
+              isLost ? cluster.nodes().removeLost(id) : cluster.nodes().remove(id),
               _ -> Json.object().put("removed", StatusJson.id(id)),
               ProblemType.NOT_IN_CLUSTER);
         });

@@ -48,7 +48,7 @@ public final class HttpServers implements AutoCloseable {
     var clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     var clientRoutes =
         PathRoutes.of(
-            new Route("/kv", new KvService(store, options.limits())),
+            new Route("/kv", new KvService(new MeteredStore(store, metrics), options.limits())),
             new Route("/health", clientHealth),
             new Route("/watch", new WatchService(store, options.limits(), draining::get, metrics)),
             new Route(PathRoutes.ROOT, clientHealth::ofRoot));

@@ -67,6 +67,13 @@ public final class Metrics {
               "Watches that had to begin anew, as the history no longer had what follows.")
           .register(registry);
 
+  private final Counter leaderless =
+      Counter.build(
+              "kvorum_leaderless_operations_total",
+              "Operations on leaderless keyspaces, by how many replicas had to answer.")
+          .labelNames("operation", "need", "outcome")
+          .register(registry);
+
   private final Gauge inFlight =
       Gauge.build("kvorum_http_requests_in_flight", "Requests under way.")
           .labelNames("listener")
@@ -124,6 +131,13 @@ public final class Metrics {
 
   void watchHistoryGone() {
     watchesGone.inc();
+  }
+
+  /**
+   * @param need one replica, or a majority
+   */
+  void leaderlessOperation(RequestKind kind, String need, OutcomeClass outcome) {
+    leaderless.labels(kind.label(), need, outcome.label()).inc();
   }
 
   void watch(Connections connections, String listener) {

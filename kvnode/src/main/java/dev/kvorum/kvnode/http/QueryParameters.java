@@ -49,6 +49,15 @@ final class QueryParameters {
     return new QueryParameters(encoded);
   }
 
+  /** Reads the value of a parameter that is true or false. */
+  static boolean isTrue(String name, String value) {
+    return switch (value) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw bad(name, "is true or false, not '" + quoted(value) + "'.");
+    };
+  }
+
   boolean has(String name) {
     return encoded.containsKey(name);
   }

@@ -97,13 +97,9 @@ record ScanParameters(ScanCursor from, int rowsMax, Consistency consistency) {
   }
 
   private static Direction direction(QueryParameters queryParameters) {
-    return switch (queryParameters.text("reverse").orElse("false")) {
-      case "false" -> Direction.FORWARD;
-      case "true" -> Direction.REVERSE;
-      case String text ->
-          throw QueryParameters.bad(
-              "reverse", "is true or false, not '" + QueryParameters.quoted(text) + "'.");
-    };
+    return QueryParameters.isTrue("reverse", queryParameters.text("reverse").orElse("false"))
+        ? Direction.REVERSE
+        : Direction.FORWARD;
   }
 
   private static int rowsMax(QueryParameters queryParameters, HttpLimits limits) {

@@ -1,8 +1,5 @@
 package dev.kvorum.kvnode.leaderless;
 
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,17 +12,18 @@ import java.util.Map;
  */
 public final class Round<A> {
 
-  private final Deque<Long> unasked;
+  private final List<Long> nodes;
   private final int needed;
   private final Map<Long, A> answers = new LinkedHashMap<>();
+  private int asked;
   private int open;
 
   /**
    * @param nodes that have a replica, the nearest first
    * @param needed how many have to answer
    */
-  public Round(Collection<Long> nodes, int needed) {
-    unasked = new ArrayDeque<>(nodes);
+  public Round(List<Long> nodes, int needed) {
+    this.nodes = nodes;
     this.needed = needed;
   }
 
@@ -47,7 +45,15 @@ public final class Round<A> {
 
   /** Some take long to answer: returns all that were not asked yet. */
   public List<Long> hurry() {
-    return ask(unasked.size());
+    return ask(nodes.size());
+  }
+
+  public boolean hasAskedAll() {
+    return asked == nodes.size();
+  }
+
+  public int needed() {
+    return needed;
   }
 
   public boolean hasEnough() {
@@ -65,8 +71,8 @@ public final class Round<A> {
   }
 
   private List<Long> ask(int count) {
-    List<Long> next = unasked.stream().limit(count).toList();
-    unasked.removeAll(next);
+    List<Long> next = nodes.subList(asked, Math.min(asked + count, nodes.size()));
+    asked += next.size();
     open += next.size();
     return next;
   }

@@ -91,11 +91,21 @@ public record ClusterState(
   }
 
   public Optional<NodeInfo> node(long id) {
-    return nodes.stream().filter(node -> node.id() == id).findFirst();
+    for (NodeInfo node : nodes) {
+      if (node.id() == id) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
   }
 
   public Optional<Keyspace> keyspace(String name) {
-    return keyspaces.stream().filter(keyspace -> keyspace.name().equals(name)).findFirst();
+    for (Keyspace keyspace : keyspaces) {
+      if (keyspace.name().equals(name)) {
+        return Optional.of(keyspace);
+      }
+    }
+    return Optional.empty();
   }
 
   public Optional<Keyspace> keyspace(long id) {

@@ -20,6 +20,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = NodeCommand.NodeDied.class, name = "node-died"),
   @JsonSubTypes.Type(value = NodeCommand.NodeRevived.class, name = "node-revived"),
   @JsonSubTypes.Type(value = NodeCommand.NodeRemoved.class, name = "node-removed"),
+  @JsonSubTypes.Type(value = NodeCommand.NodeLost.class, name = "node-lost"),
   @JsonSubTypes.Type(value = MemberCommand.BeginMove.class, name = "begin-move"),
   @JsonSubTypes.Type(value = MemberCommand.AddLearner.class, name = "add-learner"),
   @JsonSubTypes.Type(value = MemberCommand.Promote.class, name = "promote"),

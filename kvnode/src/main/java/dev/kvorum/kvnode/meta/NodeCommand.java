@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -152,6 +153,41 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
           before.node(node).filter(known -> !known.state().isUsable()).isPresent()
               && before.isEmpty(node);
       return removable ? before.withoutNode(node).withRemoved(node) : before;
+    }
+  }
+
+  /**
+   * A dead node won't come back: it leaves for good, with its last replicas of leaderless shards
+   * and all writes that only they had. The others have replaced them.
+   */
+  record NodeLost(
+      @JsonSerialize(using = NodeIdJson.Writer.class)
+          @JsonDeserialize(using = NodeIdJson.Reader.class)
+          long node)
+      implements NodeCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.LEADERLESS;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      if (before.node(node).filter(known -> known.state().isDead()).isEmpty()) {
+        return before;
+      }
+      ClusterState after = before;
+      for (ShardDescriptor shard : before.shards()) {
+        after = without(shard, after);
+      }
+      return after.isEmpty(node) ? after.withoutNode(node).withRemoved(node) : before;
+    }
+
+    private ClusterState without(ShardDescriptor shard, ClusterState before) {
+      return shard
+          .placeOn(node)
+          .map(place -> new MemberCommand.Release(shard.id(), shard.epoch(), place.replica(), 0))
+          .map(release -> release.applyUnversioned(before))
+          .orElse(before);
     }
   }
 }

@@ -68,10 +68,7 @@ public sealed interface Operation {
           .filter(
               found ->
                   found.isSettled()
-                      && found
-                          .placeOn(from)
-                          .filter(place -> place.standing() != IntendedRole.LEAVING)
-                          .isEmpty()
+                      && found.memberOn(from).isEmpty()
                       && found
                           .placeOn(to)
                           .filter(place -> place.standing() == IntendedRole.VOTER)

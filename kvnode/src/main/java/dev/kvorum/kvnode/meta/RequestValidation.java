@@ -75,6 +75,22 @@ public final class RequestValidation {
         : conflict("it still has %d replicas: wait until it is empty".formatted(held));
   }
 
+  /** Only replicas that others have replaced are given up. */
+  public static Optional<RequestRefusal> removeLost(ClusterState state, long node) {
+    if (state.node(node).isEmpty()) {
+      return unknownNode(state, node);
+    }
+    if (!state.node(node).get().state().isDead()) {
+      return conflict("it answers, or did a moment ago: to empty it, drain it");
+    }
+    long held = state.shards().stream().filter(shard -> shard.memberOn(node).isPresent()).count();
+    return held == 0
+        ? Optional.empty()
+        : conflict(
+            "%d of its replicas are not replaced yet: wait, or add a node that takes them"
+                .formatted(held));
+  }
+
   public static Optional<RequestRefusal> shards(ClusterState state, String keyspace, int shards) {
     Optional<Keyspace> known = state.keyspace(keyspace);
     if (known.isEmpty()) {

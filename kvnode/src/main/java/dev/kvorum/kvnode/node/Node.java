@@ -172,7 +172,8 @@ public final class Node implements AutoCloseable {
         RaftOptions.DEFAULT,
         ReplicaContext.Limits.DEFAULT,
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
-        config.finishUpgradeAfter());
+        config.finishUpgradeAfter(),
+        config.sweepInterval());
   }
 
   private NodeCommand.NodeBooted boot(PeerIdentity self) {

@@ -61,7 +61,8 @@ public final class NodeComponents {
       RaftOptions raft,
       ReplicaContext.Limits limits,
       BalancerLimits balancer,
-      Duration finishUpgradeAfter) {}
+      Duration finishUpgradeAfter,
+      Duration sweepInterval) {}
 
   private final PeerIdentity self;
   private final NodePlatform platform;
@@ -145,8 +146,7 @@ public final class NodeComponents {
     stores =
         new KeyspaceStores(
             map, router, new LeaderlessStore(coordination, router, platform.requestThreads()));
-    sweeper =
-        new Sweeper(coordination, dispatcher, Duration.ofMillis(options.balancer().hourMillis()));
+    sweeper = new Sweeper(coordination, dispatcher, options.sweepInterval());
     levels =
         new FeatureLevelUpgrade(
             context,

@@ -167,6 +167,7 @@ class ConfigReaderTest {
         "join | a:1,b:0 | a list of addresses",
         "ordinal | first | a number from 0",
         "dead-after | 0s | a duration above zero",
+        "sweep-interval | 60 | a duration above zero",
         "sync | sometimes | always, interval or never",
         "sync-interval | 100 | a duration above zero with its unit",
         "request-timeout | 0s | a duration above zero",

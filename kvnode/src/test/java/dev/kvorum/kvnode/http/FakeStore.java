@@ -60,6 +60,11 @@ final class FakeStore implements KeyValueStore {
   /** Answers requests for changes. */
   volatile Function<ChangesRequest, ChangesResult> changes = _ -> new ChangesResult.HistoryOff();
 
+  volatile boolean isLeaderless;
+
+  /** Whether the last write asked for one replica only. */
+  volatile boolean writtenToOne;
+
   private int pageCount;
 
   /** That of the last write. */
@@ -72,7 +77,20 @@ final class FakeStore implements KeyValueStore {
   }
 
   @Override
+  public boolean isLeaderless(String keyspace) {
+    return isLeaderless;
+  }
+
+  @Override
+  public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
+    Outcome.OfWrite outcome = write(keyspace, command, deadlineNanos);
+    writtenToOne = true;
+    return outcome;
+  }
+
+  @Override
   public synchronized Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    writtenToOne = false;
     lastCommand = command;
     lastDeadlineNanos = deadlineNanos;
     if (writes.isPresent()) {

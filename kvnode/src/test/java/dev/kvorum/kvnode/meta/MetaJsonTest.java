@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,6 +58,33 @@ class MetaJsonTest {
     cluster.does(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 1 << 20));
     cluster.does(new KeyspaceStep.MarkFull(Keyspace.FIRST, true));
     check("cluster-state-keyspaces.json", cluster.state.withLevel(2));
+  }
+
+  /** With deletions that are to be forgotten, and a replica that has left. */
+  @Test
+  void theStateOfALeaderlessKeyspaceIsThisText() throws IOException {
+    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    cluster.does(
+        new KeyspaceCommand.Create(
+            "carts",
+            EngineKind.MEMORY,
+            List.of(new KeyspaceCommand.ShardNodes(List.of(-1L, -2L, -3L))),
+            0,
+            0,
+            0,
+            AT,
+            KeyspaceMode.LEADERLESS));
+    cluster.reaches(2);
+    var bounds = new DeletionBounds(1 << 20, 0);
+    long epoch = cluster.epoch(2);
+    cluster.does(new MemberCommand.SettleDeletions(2, epoch, bounds, AT)).reaches(2);
+    cluster.does(new MemberCommand.BeginMove(2, epoch + 1, -1, -4, OperationCause.ASKED, "", AT));
+    cluster.does(new MemberCommand.AddLearner(2, epoch + 1, -4, AT)).reaches(2);
+    long learner = cluster.placeOn(2, -4).replica();
+    cluster.does(new MemberCommand.Promote(2, epoch + 2, learner, AT)).reaches(2);
+    long leaving = cluster.placeOn(2, -1).replica();
+    cluster.does(new MemberCommand.Leave(2, epoch + 3, leaving, AT)).reaches(2);
+    check("cluster-state-leaderless.json", cluster.state.withLevel(FeatureLevel.LEADERLESS));
   }
 
   private static ClusterState busy() {
@@ -115,6 +143,7 @@ class MetaJsonTest {
         new NodeCommand.NodeDied(-2, 7),
         new NodeCommand.NodeRevived(-2),
         new NodeCommand.NodeRemoved(-2),
+        new NodeCommand.NodeLost(-2),
         new MemberCommand.BeginMove(
             1, 2, -1, -2, OperationCause.DRAIN, "node 0 is to be emptied", AT),
         new MemberCommand.AddLearner(1, 2, -2, AT),

@@ -63,7 +63,8 @@ final class ParallelNode implements AutoCloseable {
                 RaftOptions.DEFAULT,
                 ReplicaContext.Limits.DEFAULT,
                 BalancerLimits.DEFAULT,
-                config.finishUpgradeAfter()));
+                config.finishUpgradeAfter(),
+                config.sweepInterval()));
     core.start();
     threads.start("wal", log);
     ticking =

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
@@ -49,7 +48,7 @@ class LockAndWatchTest {
   void oneHoldsTheLockAtATimeAndNoChangeIsMissed() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "rocksdb", List.of())) {
       cluster.awaitReady();
-      ProcessCluster.await("keys may expire", () -> knowsNewestLevel(cluster));
+      cluster.awaitNewestLevel();
       cluster.admin(0, "PUT", "/admin/keyspaces/default", "{\"history\":\"1h\"}");
       Path watched = folder.resolve("watched");
       Process watch = watch(cluster, watched);
@@ -111,11 +110,6 @@ class LockAndWatchTest {
     } catch (IOException e) {
       throw new UncheckedIOException(line, e);
     }
-  }
-
-  private static boolean knowsNewestLevel(ProcessCluster cluster) {
-    JsonNode upgrade = cluster.admin(0, "GET", "/admin/upgrade");
-    return upgrade.path("level").equals(upgrade.path("newestLevel"));
   }
 
   private static String endpoints(ProcessCluster cluster, int first) {

@@ -349,6 +349,15 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
+  void awaitNewestLevel() {
+    await(
+        "the newest feature level",
+        () -> {
+          JsonNode upgrade = admin(0, "GET", "/admin/upgrade");
+          return upgrade.path("level").equals(upgrade.path("newestLevel"));
+        });
+  }
+
   boolean isReady(int node) {
     return answersReady(ports[node][1]);
   }

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.machine.Counters;
+import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,5 +57,13 @@ public final class BrokenCode {
         .putLong(0)
         .putLong(counters.stampMillis())
         .array();
+  }
+
+  /** Takes a copy for one of the epoch that the replica is in. */
+  public static RegisterCommand copyInAnyEpoch(
+      RegisterCommand command, Optional<ShardState> state) {
+    return command instanceof RegisterCommand.Copy copy && state.isPresent()
+        ? new RegisterCommand.Copy(state.get().epoch(), copy.key(), copy.value())
+        : command;
   }
 }

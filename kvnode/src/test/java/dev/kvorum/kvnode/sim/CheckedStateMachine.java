@@ -17,18 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Reports what a state machine applies to the {@link ClusterHistory}.
- *
- * @param level the newest feature level that its node knows
- */
+/** Reports what a state machine applies to the {@link ClusterHistory}. */
 record CheckedStateMachine(
-    long shard,
-    long replica,
-    StateMachine machine,
-    int level,
-    DurabilityChecker durabilityChecker,
-    SimContext context)
+    long shard, long replica, StateMachine machine, SimNode node, SimContext context)
     implements StateMachine {
 
   /** In the bytes of a command on a key. */
@@ -48,9 +39,11 @@ record CheckedStateMachine(
     entries.forEach(this::checkLevel);
     Map<Long, WriteResult> ends = new HashMap<>();
     machine.apply(entries, new Listening(ends, applied.wantsOutcomes()));
+    context.history().reached(shard, replica, entries, machine);
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
     for (Entry entry : entries) {
       WriteResult end = ends.get(entry.index());
-      durabilityChecker.applied(replica, entry.index());
+      node.durabilityChecker().applied(replica, entry.index());
       context.history().applied(shard, replica, entry, end, applied.wantsOutcomes());
       context
           .trace()
@@ -74,7 +67,10 @@ record CheckedStateMachine(
             && entry.kind() == EntryKind.COMMAND
             && entry.data()[OPERATION_AT] > NEWEST_OPERATION_OF_FIRST_LEVEL;
     SimFailure.check(
-        !isNew || level > FeatureLevel.FIRST, "no node gets what it doesn't know", replica, entry);
+        !isNew || node.level() > FeatureLevel.FIRST,
+        "no node gets what it doesn't know",
+        replica,
+        entry);
   }
 
   private record Listening(Map<Long, WriteResult> ends, boolean wantsOutcomes) implements Applied {
@@ -118,6 +114,7 @@ record CheckedStateMachine(
   public void reload() {
     context.totals().count("snapshots installed");
     machine.reload();
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
   }
 
   @Override
@@ -167,6 +164,7 @@ record CheckedStateMachine(
 
   @Override
   public void stamp(byte[] command, long stamp) {
+    node.shardTimeChecker().stamped(replica, stamp);
     machine.stamp(command, stamp);
   }
 }

@@ -2,14 +2,22 @@ package dev.kvorum.kvnode.sim;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Operation.Merge;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.meta.StopPermit;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +43,12 @@ final class ClusterHistory {
   private final Set<Long> leaving = new HashSet<>();
   private final Set<StopPermit> permits = new HashSet<>();
   private final Set<Long> removed = new HashSet<>();
+  private final Set<ClusterState> checkedMaps = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /** By shard: the settings that any of its replicas has applied. */
+  private final Map<Long, Set<ShardSettings>> settings = new HashMap<>();
+
+  private final RegisterHistory registers = new RegisterHistory();
   private final RunTotals runTotals;
   private final KeyHistory keys;
 
@@ -45,6 +59,10 @@ final class ClusterHistory {
 
   KeyHistory keys() {
     return keys;
+  }
+
+  RegisterHistory registers() {
+    return registers;
   }
 
   GroupHistory group(long shard) {
@@ -69,8 +87,39 @@ final class ClusterHistory {
     groupOf(shard, replica).applied(replica, entry, end, asked);
   }
 
-  /** Takes a node's map of the cluster, and checks that no merge was decided in two ways. */
+  /** A replica's state machine has applied these entries. */
+  void reached(long shard, long replica, List<Entry> entries, StateMachine machine) {
+    if (isLeaderless(replica)) {
+      registers.applied(replica, entries, new RegisterReader(machine));
+    } else {
+      machine.shardState().ifPresent(state -> settingsOf(shard).add(state.settings()));
+    }
+  }
+
+  private Set<ShardSettings> settingsOf(long shard) {
+    return settings.computeIfAbsent(shard, _ -> new HashSet<>());
+  }
+
+  /** Checks that no shard of a keyspace serves when its name is free (safety rule A2). */
+  private void checkClosed(ClusterState map, Keyspace dropped) {
+    for (ShardDescriptor shard : map.shardsOf(dropped.name())) {
+      SimFailure.check(
+          settingsOf(shard.id()).contains(dropped.settings()),
+          "a name is free only when its shards are closed",
+          shard);
+    }
+  }
+
+  /** Takes a node's map of the cluster, and checks its dropped keyspaces and its merges. */
   void knows(ClusterState map) {
+    if (!checkedMaps.add(map)) {
+      return;
+    }
+    map.keyspaces().stream()
+        .filter(keyspace -> keyspace.isDropped() && !keyspace.isLeaderless())
+        .forEach(dropped -> checkClosed(map, dropped));
+
+    registers.knows(map);
     removed.addAll(map.removedNodes());
     map.shards().stream()
         .filter(map::isLeaderless)

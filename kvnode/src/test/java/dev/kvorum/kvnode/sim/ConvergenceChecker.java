@@ -13,11 +13,19 @@ import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that all running replicas of a group have the same content. */
@@ -63,12 +71,16 @@ final class ConvergenceChecker {
                   replicas.stream().map(replica -> replica.machine().registerState()).toList()));
     }
     return replicas.stream()
-        .filter(replica -> values(replica) != values(replicas.getFirst()))
+        .filter(replica -> !values(replica).equals(values(replicas.getFirst())))
         .findFirst()
         .map(
             replica ->
-                "replica %d of leaderless shard %d differs from %d"
-                    .formatted(replica.id(), shard.id(), replicas.getFirst().id()));
+                "replica %d of %s differs from %d: %s"
+                    .formatted(
+                        replica.id(),
+                        shard,
+                        replicas.getFirst().id(),
+                        differences(replica, replicas.getFirst())));
   }
 
   Optional<String> missing(long shard) {
@@ -179,29 +191,53 @@ final class ConvergenceChecker {
   }
 
   private static long content(RaftReplica replica) {
-    return digest(replica, pair -> RouteTestAccess.isOwn(replica, pair));
+    var digest = new long[1];
+    forEach(
+        replica,
+        pair -> RouteTestAccess.isOwn(replica, pair),
+        pair ->
+            digest[0] =
+                digest[0] * 31 + Arrays.hashCode(pair.key()) * 17L + Arrays.hashCode(pair.value()));
+    return digest[0];
   }
 
-  /** Without what the replica notes for itself. */
-  private static long values(RaftReplica replica) {
-    return digest(replica, pair -> EngineKeys.isValueOf(HashRange.ALL, pair.key()));
+  /** By key, without what the replica notes for itself. */
+  private static Map<String, Integer> values(RaftReplica replica) {
+    var values = new TreeMap<String, Integer>();
+    forEach(
+        replica,
+        pair -> EngineKeys.isValueOf(HashRange.ALL, pair.key()),
+        pair ->
+            values.put(
+                new String(pair.key(), 1, pair.key().length - 1, StandardCharsets.UTF_8),
+                Arrays.hashCode(pair.value())));
+    return values;
+  }
+
+  /** The keys that only one of two replicas has, or that have another value there. */
+  private static Set<String> differences(RaftReplica one, RaftReplica other) {
+    Map<String, Integer> values = values(one);
+    Map<String, Integer> others = values(other);
+    return Stream.of(values, others)
+        .flatMap(side -> side.keySet().stream())
+        .filter(key -> !Objects.equals(values.get(key), others.get(key)))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static boolean hasDeletions(RaftReplica replica) {
     return replica.machine().registerState().deletions() > 0;
   }
 
-  private static long digest(RaftReplica replica, Predicate<KeyValue> isCounted) {
-    long digest = 0;
+  private static void forEach(
+      RaftReplica replica, Predicate<KeyValue> isCounted, Consumer<KeyValue> each) {
     try (View view = replica.machine().engine().view();
         Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
       while (pairs.hasNext()) {
         KeyValue pair = pairs.next();
         if (isCounted.test(pair)) {
-          digest = digest * 31 + Arrays.hashCode(pair.key()) * 17L + Arrays.hashCode(pair.value());
+          each.accept(pair);
         }
       }
     }
-    return digest;
   }
 }

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.sim;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** The faults that the simulation injects. */
 enum Fault {
@@ -60,9 +62,15 @@ enum Fault {
    * while it also answers at the node's address, and refuses every connection as from an old copy
    * or a removed node. Only in {@link Scenario.Kind#DECEIVED}.
    */
-  IMPOSTOR;
+  IMPOSTOR,
+  /**
+   * Some requests between nodes arrive many seconds late. Only in {@link Scenario.Kind#LEADERLESS}.
+   */
+  HELD_BACK;
+
+  private static final Set<Fault> OF_ONE_KIND = EnumSet.of(IMPOSTOR, HELD_BACK);
 
   /** The faults of all kinds of scenarios, in the order of their declaration. */
   static final List<Fault> OF_ALL =
-      Arrays.stream(values()).filter(kind -> kind != IMPOSTOR).toList();
+      Arrays.stream(values()).filter(kind -> !OF_ONE_KIND.contains(kind)).toList();
 }

@@ -153,6 +153,11 @@ final class KeyspaceClient {
                       () -> "wants " + command);
               MetaClient.propose(node, command);
             });
+    if (map.keyspaces().stream().anyMatch(Keyspace::isDropped)
+        && context.now() < context.scenario().nanos()
+        && random.nextInt(4) == 0) {
+      node.clock().jump(HOUR_NANOS / MILLI); // a dropped keyspace doesn't age by that
+    }
   }
 
   private Optional<MetaCommand> nextCommand(ClusterState map, long wallMillis) {
@@ -213,20 +218,26 @@ final class KeyspaceClient {
       there.add(keyspace.id());
       if (!keyspace.isDropped() && !map.isFounding(keyspace.name())) {
         lastSeenInUse.put(keyspace.id(), context.now());
+      } else if (lastSeenInUse.containsKey(keyspace.id())) {
+        checkAge(keyspace.id(), keyspace.hoursLeft());
       }
     }
-    for (Map.Entry<Long, Long> inUse : Map.copyOf(lastSeenInUse).entrySet()) {
-      if (!there.contains(inUse.getKey())) {
-        long hours = shortestKeepHours.getOrDefault(inUse.getKey(), 0L);
-        SimFailure.check(
-            context.now() - inUse.getValue() >= KEPT * hours * HOUR_NANOS,
-            "a dropped keyspace is kept for as long as was asked for",
-            inUse,
-            hours);
-        lastSeenInUse.remove(inUse.getKey());
+    for (long id : List.copyOf(lastSeenInUse.keySet())) {
+      if (!there.contains(id)) {
+        checkAge(id, 0);
+        lastSeenInUse.remove(id);
         context.totals().count("keyspaces deleted");
       }
     }
+  }
+
+  private void checkAge(long id, long hoursLeft) {
+    long hours = shortestKeepHours.getOrDefault(id, 0L) - hoursLeft;
+    SimFailure.check(
+        context.now() - lastSeenInUse.get(id) >= KEPT * hours * HOUR_NANOS,
+        "a dropped keyspace is kept for as long as was asked for",
+        id,
+        hours);
   }
 
   /**

@@ -2,14 +2,21 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.Commands.delete;
 import static dev.kvorum.kvnode.sim.Commands.put;
+import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +34,7 @@ class LeaderlessRulesTest {
 
   @BeforeEach
   void begin() {
-    cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY);
+    cluster = DirectedCluster.ofThree(DirectedCluster.TIGHT);
     cluster.raiseLevel();
     cluster.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
     cluster.until("it serves", () -> cluster.isServing(CARTS));
@@ -97,6 +104,41 @@ class LeaderlessRulesTest {
     cluster.nodes().forEach(node -> assertEquals("second", read(node, "k")));
   }
 
+  /** Otherwise the second attempt of a write replaces a later one. */
+  @Test
+  void ruleL2_aWriteThatIsSentAgainDoesNotComeBack() {
+    SimNode writer = cluster.node(0);
+    List<Outcome.OfWrite> end = writeWithoutAnswers(writer, put("k", "first"));
+    assertEquals("first", read(cluster.node(1), "k"));
+    assertTrue(write(cluster.node(1), put("k", "second")) > 0);
+
+    cluster.rejoin(writer);
+    cluster.until("the write ends", () -> !end.isEmpty());
+
+    assertTrue(version(end.getFirst()) > 0);
+    assertEquals("second", read(writer, "k"));
+  }
+
+  /** Begins a write that all replicas get, and cuts its node off before they confirm it. */
+  private List<Outcome.OfWrite> writeWithoutAnswers(SimNode writer, Command.Write command) {
+    cluster.others(writer).forEach(node -> cluster.network().arriveLate(node, 50 * MILLI));
+    List<Outcome.OfWrite> end =
+        cluster.begin(writer, (store, until) -> store.write(CARTS, command, until + 30 * SECOND));
+    cluster.pass(75);
+    cluster.isolate(writer);
+    cluster.others(writer).forEach(node -> cluster.network().arriveLate(node, 0));
+    cluster.pass(100);
+    assertEquals(List.of(), end);
+    return end;
+  }
+
+  private SimNode joinAnother() {
+    SimNode another = cluster.add();
+    cluster.join(another);
+    cluster.until("it has joined", () -> cluster.map().node(another.id()).isPresent());
+    return another;
+  }
+
   /**
    * Otherwise one client reads a write that one replica has, and the next one reads the value
    * before it. The moment at which the writing node is cut off is tried out.
@@ -129,6 +171,17 @@ class LeaderlessRulesTest {
     assertTrue(halfWritten > 0, "no write was only on the disk of its node");
   }
 
+  /** Otherwise a node gives the versions of its last hour once more. */
+  @Test
+  void ruleL4_versionsRiseThoughANodeStartsWithAnEarlierDate() {
+    SimNode node = cluster.node(0);
+    long before = writeToOne(node, put("a", "v"));
+
+    restartWithDateAhead(node, -HOUR_MILLIS);
+
+    assertTrue(before > 0 && writeToOne(node, put("b", "v")) > before);
+  }
+
   /** Otherwise the replicas whose clocks are behind never take it. */
   @Test
   void ruleL5_aWriteFromTheFutureIsTakenByAll() {
@@ -139,12 +192,67 @@ class LeaderlessRulesTest {
         () -> cluster.nodes().stream().allMatch(at -> readHere(at, "k").equals("v")));
   }
 
+  /** Otherwise a replica that has left and one that missed a write are a majority without it. */
+  @Test
+  void ruleL6_aNodeWithAnOldMapFindsNoMajority() {
+    SimNode another = joinAnother();
+    write(cluster.node(0), put("k", "old"));
+    SimNode replaced = cluster.node(2);
+    cluster.pass(100);
+    cluster.isolate(replaced);
+    cluster.until(
+        "it is replaced",
+        () -> shard().votingNodes().contains(another.id()) && shard().isSettled());
+    SimNode behind = cluster.node(1);
+    cluster.isolate(behind);
+    assertTrue(write(another, put("k", "new")) > 0);
+
+    cluster.mend(replaced, behind);
+    cluster.mend(replaced, behind); // both were cut off
+
+    assertInstanceOf(Outcome.NoQuorum.class, read(replaced, "k", Consistency.LINEARIZABLE));
+  }
+
+  /** Otherwise a new replica and one that missed a write are a majority without it. */
+  @Test
+  void ruleL7_aVoterLeavesWhenEachMajorityWithoutItHasAllWrites() {
+    SimNode another = joinAnother();
+    for (int i = 0; i < 6_000; i++) { // so that a sweep takes long
+      write(cluster.node(i % 3), put("k" + i, "v"));
+    }
+    SimNode behind = cluster.node(2);
+    cluster.isolate(behind);
+    assertTrue(write(cluster.node(0), put("z", "last")) > 0);
+    List.of(behind, another).forEach(node -> cluster.network().arriveLate(node, 100 * MILLI));
+    cluster.rejoin(behind);
+
+    cluster.propose(new NodeCommand.NodeDrained(cluster.node(0).id()));
+    cluster.until(
+        "it has left",
+        () ->
+            another
+                .map()
+                .orElseThrow()
+                .shardsOf(CARTS)
+                .getFirst()
+                .memberOn(cluster.node(0).id())
+                .isEmpty());
+
+    assertTrue(has(behind, "z") || has(another, "z"));
+  }
+
+  private boolean has(SimNode node, String key) {
+    return cluster
+            .history()
+            .registers()
+            .highestVersion(shard().replicaOn(node.id()).orElseThrow(), key)
+        > 0;
+  }
+
   /** Otherwise a write that was taken by a node alone goes with its replica. */
   @Test
   void ruleL8_whatAReplacedReplicaHasTakenAloneIsKept() {
-    SimNode another = cluster.add();
-    cluster.join(another);
-    cluster.until("it has joined", () -> cluster.map().node(another.id()).isPresent());
+    SimNode another = joinAnother();
     SimNode alone = cluster.node(2);
     cluster.isolate(alone);
     cluster.pass(100);
@@ -163,11 +271,11 @@ class LeaderlessRulesTest {
    */
   @Test
   void ruleL7_aReplicaTakesOverKeysBehindAFullPage() {
-    for (int i = 1; i < 256; i++) { // there is one key already
-      assertTrue(write(cluster.node(i % 3), put("k%03d".formatted(i), "v")) > 0);
+    for (int i = 1; i < 1024; i++) { // there is one key already
+      assertTrue(write(cluster.node(i % 3), put("k%04d".formatted(i), "v")) > 0);
     }
     SimNode away = cluster.node(2);
-    cluster.until("all have all", () -> readHere(away, "k255").equals("v"));
+    cluster.until("all have all", () -> readHere(away, "k1023").equals("v"));
     cluster.isolate(away);
     write(cluster.node(0), put("z", "behind"));
     cluster.pass(1_000);
@@ -212,14 +320,80 @@ class LeaderlessRulesTest {
     cluster.nodes().forEach(node -> assertEquals("-", read(node, "k")));
   }
 
+  @Test
+  void aDeletionFromTheFutureIsForgottenInTime() {
+    restartWithDateAhead(cluster.node(0), 1_000 * HOUR_MILLIS);
+
+    awaitForgotten(writeToOne(cluster.node(0), delete("first")));
+  }
+
+  private void awaitForgotten(long deletion) {
+    assertTrue(deletion > 0);
+    cluster.until("the deletion is forgotten", () -> shard().deletions().forgotten() >= deletion);
+    cluster.pass(1_000);
+  }
+
+  /** Otherwise it brings a value back whose deletion is forgotten. */
+  @Test
+  void ruleL10_aWriteThatWasStuckForLongIsRefused() {
+    SimNode writer = joinAnother();
+    cluster.until("it takes writes", () -> write(writer, put("first", "")) > 0);
+    assertTrue(shard().placeOn(writer.id()).isEmpty());
+    List<Outcome.OfWrite> end = writeWithoutAnswers(writer, put("k", "stuck"));
+    assertEquals("stuck", read(cluster.node(0), "k"));
+    awaitForgotten(write(cluster.node(0), delete("k")));
+
+    cluster.rejoin(writer);
+    cluster.until("the write ends", () -> !end.isEmpty());
+
+    assertEquals("-", read(cluster.node(0), "k"));
+    assertEquals(List.of(new Outcome.Unknown()), end);
+  }
+
+  /** Otherwise an empty replica and one that missed a write are a majority without it. */
+  @Test
+  void ruleL11_aNodeWithAnEmptyDiskIsNoPartOfAMajority() {
+    SimNode behind = cluster.node(2);
+    cluster.isolate(behind);
+    assertTrue(write(cluster.node(0), put("k", "v")) > 0);
+    cluster.node(1).wipe();
+    cluster.isolate(cluster.node(0));
+    cluster.rejoin(behind);
+    cluster.join(cluster.node(1));
+
+    assertInstanceOf(Outcome.NoQuorum.class, read(behind, "k", Consistency.LINEARIZABLE));
+
+    cluster.rejoin(cluster.node(0));
+    cluster.until(
+        "it has a new replica", () -> shard().votingNodes().contains(cluster.node(1).id()));
+    assertEquals("v", read(cluster.node(1), "k"));
+  }
+
+  @Test
+  void aSweepBringsBackARowThatAnEngineHasLost() {
+    write(cluster.node(0), put("k", "v"));
+    cluster.pass(100);
+    SimNode damaged = cluster.node(2);
+    Engine engine = damaged.leaderlessReplica(shard().id()).orElseThrow().machine().engine();
+    var loss = new Batch(engine.appliedIndex());
+    loss.delete(EngineKeys.data(SimClient.bytes("k")));
+    engine.apply(loss);
+    assertEquals("-", readHere(damaged, "k"));
+
+    cluster.until("it is back", () -> readHere(damaged, "k").equals("v"));
+  }
+
   /** Otherwise a majority that has just started answers without what it has confirmed. */
   @Test
   void ruleL12_aReplicaAnswersWhenItHasItsLogAgain() {
     for (int i = 0; i < 200; i++) {
       write(cluster.node(i % 3), put("k", "v" + i));
     }
+    cluster.pass(2_000); // for a snapshot
+    write(cluster.node(0), put("k", "last"));
     cluster.nodes().forEach(cluster::losePower);
     cluster.nodes().forEach(cluster::boot);
-    assertEquals("v199", read(cluster.node(0), "k"));
+    cluster.nodes().forEach(node -> node.disk().faults().slowLog(SECOND));
+    assertEquals("last", read(cluster.node(0), "k"));
   }
 }

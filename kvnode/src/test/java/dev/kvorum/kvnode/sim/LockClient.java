@@ -2,15 +2,18 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.cli.lock.LeaseTimer;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * Takes locks, which are keys with a TTL, holds each for a while, and releases it or forgets it.
@@ -31,6 +34,9 @@ final class LockClient {
    */
   private static final long LOST_IN_MERGE_NANOS = 200 * MILLI;
 
+  /** {@code kv lock} takes no TTL that is so short that the loss in a merge would matter. */
+  private static final Duration TIMED_TTL = Duration.ofNanos(TTL_NANOS - LOST_IN_MERGE_NANOS);
+
   private static final String PREFIX = "lock";
 
   private static final long RENEWAL_NANOS = 400 * MILLI;
@@ -42,6 +48,20 @@ final class LockClient {
     private final Map<String, Long> heldUntil = new HashMap<>();
 
     private final Map<String, Long> tokens = new HashMap<>();
+
+    /** By key and token: the timers by which {@code kv lock} would let its command run. */
+    private final Map<String, TreeMap<Long, LeaseTimer>> timers = new HashMap<>();
+
+    /** The token of the client that certainly holds a lock now. */
+    OptionalLong heldToken(String lock, long now) {
+      return now < heldUntil.getOrDefault(lock, 0L)
+          ? OptionalLong.of(tokens.get(lock))
+          : OptionalLong.empty();
+    }
+
+    private TreeMap<Long, LeaseTimer> timersOf(String lock) {
+      return timers.computeIfAbsent(lock, _ -> new TreeMap<>());
+    }
   }
 
   private final SimContext context;
@@ -62,6 +82,10 @@ final class LockClient {
     return new String(key, StandardCharsets.UTF_8).startsWith(PREFIX);
   }
 
+  static String someLock(SplittableRandom random) {
+    return PREFIX + random.nextInt(2);
+  }
+
   void begin() {
     context.events().after(random.nextLong(500 * MILLI), this::take);
   }
@@ -74,7 +98,9 @@ final class LockClient {
     if (stopped) {
       return;
     }
-    String lock = PREFIX + random.nextInt(2);
+    String lock = someLock(random);
+    var timer = new LeaseTimer(TIMED_TTL, context::now);
+    timer.sending();
     long asked = context.now();
     var put =
         new Command.Put(
@@ -86,6 +112,10 @@ final class LockClient {
     sender.write(
         put,
         outcome -> {
+          if (outcome instanceof Outcome.Created(long token)) {
+            locks.timersOf(lock).put(token, timer);
+            granted(lock, timer);
+          }
           // An answer may come so late that the lock is free again.
           if (outcome instanceof Outcome.Created(long token)
               && context.now() < guaranteedUntil(asked)) {
@@ -95,6 +125,17 @@ final class LockClient {
             begin();
           }
         });
+  }
+
+  /** Checks that only the newest holder of a lock relies on it (safety rule A15). */
+  private void granted(String lock, LeaseTimer timer) {
+    timer.granted();
+    TreeMap<Long, LeaseTimer> timers = locks.timersOf(lock);
+    SimFailure.check(
+        timers.headMap(timers.lastKey()).values().stream().allMatch(LeaseTimer::isOver),
+        "only the newest holder relies on a lock",
+        lock,
+        timers.lastKey());
   }
 
   private void taken(String lock, long token, long asked) {
@@ -134,6 +175,8 @@ final class LockClient {
 
   private void renew(String lock, long token) {
     long asked = context.now();
+    LeaseTimer timer = locks.timersOf(lock).get(token);
+    timer.sending();
     var touch =
         new Command.Touch(
             SimClient.bytes(lock),
@@ -149,6 +192,7 @@ final class LockClient {
               if (locks.tokens.getOrDefault(lock, 0L) == token) {
                 prolong(lock, asked);
               }
+              granted(lock, timer);
               context.totals().count("locks renewed");
               hold(lock, token);
             }
@@ -167,6 +211,7 @@ final class LockClient {
 
   private void release(String lock, long token) {
     locks.heldUntil.remove(lock);
+    locks.timersOf(lock).remove(token);
     sender.write(
         new Command.Delete(SimClient.bytes(lock), new Condition.VersionIs(token), Optional.empty()),
         _ -> begin());

@@ -4,7 +4,6 @@ import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
 import java.lang.classfile.CodeBuilder;
-import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
@@ -38,7 +37,7 @@ enum Mutant {
           "confirmRounds",
           "raft.LeadershipRounds.confirm",
           (code, call) -> {
-            leaderNow(code);
+            BrokenCalls.leaderNow(code);
             code.invokestatic(
                 Mutation.type("raft.LeaseFromReplies"),
                 "confirm",
@@ -52,7 +51,10 @@ enum Mutant {
   /** A leader has a lease even if no follower answers (safety rule 5). */
   LEASES_WITHOUT_CHECK_QUORUM(
       Mutation.skips(
-          "raft.Leader", "leaseUntil", "raft.LeadershipRounds.confirmedSince", Mutant::leaderNow)),
+          "raft.Leader",
+          "leaseUntil",
+          "raft.LeadershipRounds.confirmedSince",
+          BrokenCalls::leaderNow)),
 
   /** A replica accepts messages for another replica id (safety rule 2). */
   ANSWERS_FOR_ANOTHER_REPLICA(
@@ -61,7 +63,7 @@ enum Mutant {
           "receive",
           "raft.Message$Route.to",
           code -> {
-            replica(code, "RaftCore");
+            BrokenCalls.replica(code, "RaftCore");
             Mutation.field(code, "raft.ReplicaState", "id", CD_long);
           })),
 
@@ -103,7 +105,8 @@ enum Mutant {
 
   /** A leader grants reads without a round of heartbeats. */
   READS_WITHOUT_ROUND(
-      Mutation.skips("raft.Leader", "read", "raft.LeadershipRounds.add", Mutant::readReadyAtOnce)),
+      Mutation.skips(
+          "raft.Leader", "read", "raft.LeadershipRounds.add", BrokenCalls::readReadyAtOnce)),
 
   /** The lease is not checked again after the engine was read (safety rule 5). */
   TRUSTS_A_LEASE_AFTER_ITS_END(Mutation.returns("shard.replica.RaftReplica", "holds", true)),
@@ -158,7 +161,8 @@ enum Mutant {
   RESTS_THOUGH_A_FOLLOWER_LAGS(
       Mutation.returns("raft.FollowerProgress", "hasAll", true),
       Mutation.skips("raft.Follower", "quiesce", "raft.LogPosition.equals", CodeBuilder::iconst_1),
-      Mutation.skips("raft.Follower", "quiesce", "raft.RaftLog.persisted", Mutant::restsAtIndex)),
+      Mutation.skips(
+          "raft.Follower", "quiesce", "raft.RaftLog.persisted", BrokenCalls::restsAtIndex)),
 
   /** With relaxed sync, not even terms and votes are forced (safety rule 12). */
   RELAXES_RAFT_TOO(Mutation.returns("log.WalAppend", "mustBeForced", false)),
@@ -173,7 +177,7 @@ enum Mutant {
           "shard.route.PageBuilder",
           "merge",
           "shard.route.PageBuilder.nearestEnd",
-          Mutant::nothing)),
+          BrokenCalls::nothing)),
 
   /** A write is applied though its key has moved away since it was proposed (safety rule 19). */
   CHECKS_THE_RANGE_BEFORE_THE_LOG_ONLY(
@@ -314,7 +318,7 @@ enum Mutant {
 
   /** A node sends a shard's writes to the first leader that it was named, for ever. */
   BELIEVES_THE_FIRST_LEADER_FOR_EVER(
-      keepingTheFirstLeader("learn"), keepingTheFirstLeader("forget")),
+      BrokenCalls.keepingTheFirstLeader("learn"), BrokenCalls.keepingTheFirstLeader("forget")),
 
   /** A node sends commands that others don't know before the feature level is raised. */
   PROPOSES_ABOVE_THE_LEVEL(Mutation.returns("meta.ClusterMap", "allows", true)),
@@ -362,6 +366,35 @@ enum Mutant {
           "shard.machine.Counters.atLeast",
           (code, _) -> code.pop2())),
 
+  /** A name is free while the shards of its dropped keyspace still serve (safety rule A2). */
+  FREES_A_NAME_BEFORE_CLOSING(Mutation.returns("meta.KeyspaceStep$FreeName", "isClosed", true)),
+
+  /** A dropped keyspace ages by the date (safety rule A4). */
+  PURGES_BY_THE_WALL_CLOCK(
+      Mutation.replaces(
+          "control.OperationCoordinator",
+          "observe",
+          "control.DroppedKeyspaceTimer.over",
+          BrokenCalls::withWallClock)),
+
+  /** A reader judges the deadline of an old row by a new stamp (safety rule A6). */
+  READS_THE_STAMP_AFTER_THE_ENGINE(
+      Mutation.replaces(
+          "shard.machine.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp)),
+
+  /** A shard's time runs on while it has no leader (safety rule A9). */
+  COUNTS_LEADERLESS_TIME(
+      Mutation.skips(
+          "shard.replica.Proposals",
+          "openShard",
+          "raft.RaftCore.leaderlessNanos",
+          CodeBuilder::lconst_0)),
+
+  /** The holder of a lock counts its time from the answer (safety rule A15). */
+  COUNTS_A_LOCK_FROM_THE_ANSWER(
+      new Mutation(
+          "cli.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow))),
+
   /** A cursor counts though the history no longer has what follows it (safety rule A13). */
   TRIMS_WITHOUT_WATERMARK(
       Mutation.returns("shard.machine.ChangeReader$PageReader", "hasAll", true)),
@@ -380,6 +413,7 @@ enum Mutant {
 
   /** A write to a leaderless shard has a version of the node's own clock (rule L1). */
   WRITES_WITHOUT_ASKING(
+      Scenario.Kind.LEADERLESS,
       Mutation.replaces(
           "shard.quorum.QuorumWrite",
           "send",
@@ -388,6 +422,7 @@ enum Mutant {
 
   /** A leaderless replica refuses versions that are ahead of its date (rule L5). */
   REFUSES_THE_FUTURE(
+      Scenario.Kind.LEADERLESS,
       Mutation.replaces(
           "shard.quorum.ReplicaService",
           "answer",
@@ -406,6 +441,95 @@ enum Mutant {
                     .insertParameterTypes(0, Mutation.type("shard.quorum.ReplicaService"))
                     .insertParameterTypes(4, Mutation.type("shard.quorum.ReplicaService$Host")));
           })),
+
+  /** Answers of two epochs count together (rule L6). */
+  COUNTS_OLD_EPOCHS(
+      Scenario.Kind.LEADERLESS, Mutation.returns("shard.machine.RegisterReader", "isIn", true)),
+
+  /** A leaderless replica is deleted though only it may have some writes (rule L8). */
+  DELETES_WHO_LEAVES_AT_ONCE(
+      Scenario.Kind.LEADERLESS, Mutation.returns("meta.balance.LeavingReplicas", "isLetGo", true)),
+
+  /** Deletions are forgotten though a replica lacks them (rule L9). */
+  PURGES_AFTER_A_MAJORITY(
+      Scenario.Kind.LEADERLESS,
+      Mutation.replaces(
+          "meta.balance.DeletionPlanner",
+          "next",
+          "meta.balance.DeletionPlanner.haveAll",
+          (code, call) ->
+              code.invokestatic(
+                  Mutation.type("meta.balance.MajorityPurge"), "haveMost", call.typeSymbol()))),
+
+  /** A write is taken though its deletion may be forgotten by now (rule L10). */
+  TAKES_LATE_WRITES(
+      Scenario.Kind.LEADERLESS,
+      Mutation.skips(
+          "shard.machine.RegisterMachine",
+          "apply",
+          "meta.DeletionBounds.closed",
+          CodeBuilder::lconst_0)),
+
+  /** A leaderless replica answers before it has applied its log again (rule L12). */
+  ANSWERS_BEFORE_REPLAY(
+      Scenario.Kind.LEADERLESS, Mutation.returns("shard.quorum.ReplicaService", "isReady", true)),
+
+  /** Two nodes may give the same version (rule L4). */
+  GIVES_VERSIONS_WITHOUT_THE_NODE(
+      Scenario.Kind.LEADERLESS,
+      Mutation.replaces(
+          "shard.quorum.VersionClock",
+          "next",
+          "leaderless.Version.of",
+          (code, call) -> {
+            code.pop2().lconst_1();
+            code.with(call);
+          })),
+
+  /** A leaderless shard changes its voters again before they were compared (rule L7). */
+  STEPS_WITHOUT_A_SWEEP(
+      Scenario.Kind.LEADERLESS,
+      new Mutation(
+          "control.ObservationBuilder",
+          "comparedEpoch",
+          new Mutation.Change.Body(code -> code.loadConstant(Long.MAX_VALUE).lreturn()))),
+
+  /** Each attempt of a write to a leaderless shard has a version of its own (rule L2). */
+  TRIES_AGAIN_WITH_A_NEW_VERSION(
+      Scenario.Kind.LEADERLESS,
+      Mutation.replaces(
+          "shard.quorum.QuorumWrite",
+          "send",
+          "shard.quorum.ReplicaNodes.of",
+          (code, call) -> {
+            code.aload(0).lconst_0();
+            code.putfield(Mutation.type("shard.quorum.QuorumWrite"), "version", CD_long);
+            code.with(call);
+          })),
+
+  /** A read tells a value of a leaderless shard that only one replica has (rule L3). */
+  TELLS_BEFORE_WRITING_BACK(
+      Scenario.Kind.LEADERLESS,
+      Mutation.skips(
+          "shard.quorum.QuorumRead",
+          "madeEqual",
+          "shard.quorum.QuorumRead.copy",
+          CodeBuilder::iconst_1)),
+
+  /** A node's versions begin at its date after each start (rule L4). */
+  STARTS_AT_THE_WALL_CLOCK(
+      Scenario.Kind.LEADERLESS,
+      Mutation.skips(
+          "shard.quorum.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing)),
+
+  /** A copy that was sent in one epoch is taken in a later one (rule L10). */
+  CARRIES_A_COPY_ACROSS_EPOCHS(
+      Scenario.Kind.LEADERLESS,
+      Mutation.replaces(
+          "shard.machine.RegisterMachine",
+          "apply",
+          "shard.machine.RegisterCommand.decode",
+          BrokenCalls::copyInAnyEpoch)),
 
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
@@ -448,53 +572,5 @@ enum Mutant {
 
   SimFaults.Honesty disks() {
     return disks;
-  }
-
-  private static Mutation keepingTheFirstLeader(String method) {
-    return Mutation.replaces(
-        "shard.route.ReplicaSelector",
-        method,
-        "shard.route.ReplicaSelector.setLeaderHint",
-        (code, _) ->
-            code.invokestatic(
-                Mutation.type("shard.route.FirstLeaderHint"),
-                "keep",
-                MethodTypeDesc.of(
-                    CD_void,
-                    Mutation.type("shard.route.ReplicaSelector"),
-                    CD_long,
-                    ClassDesc.of("java.util.OptionalLong"))));
-  }
-
-  private static void replica(CodeBuilder code, String role) {
-    code.aload(0);
-    Mutation.field(code, "raft." + role, "replicaState", Mutation.type("raft.ReplicaState"));
-  }
-
-  private static void nothing(CodeBuilder code) {
-    ClassDesc optional = ClassDesc.of("java.util.Optional");
-    code.invokestatic(optional, "empty", MethodTypeDesc.of(optional));
-  }
-
-  private static void leaderNow(CodeBuilder code) {
-    replica(code, "Leader");
-    Mutation.call(code, "raft.ReplicaState", "now", MethodTypeDesc.of(CD_long));
-  }
-
-  private static void restsAtIndex(CodeBuilder code) {
-    code.aload(1);
-    ClassDesc position = Mutation.type("raft.LogPosition");
-    Mutation.call(code, "raft.Message$Quiesce", "last", MethodTypeDesc.of(position));
-    Mutation.call(code, "raft.LogPosition", "index", MethodTypeDesc.of(CD_long));
-  }
-
-  private static void readReadyAtOnce(CodeBuilder code) {
-    replica(code, "Leader");
-    Mutation.field(code, "raft.ReplicaState", "outbox", Mutation.type("raft.EffectsBuilder"));
-    code.lload(1);
-    replica(code, "Leader");
-    Mutation.call(code, "raft.ReplicaState", "commit", MethodTypeDesc.of(CD_long));
-    Mutation.call(
-        code, "raft.EffectsBuilder", "readReady", MethodTypeDesc.of(CD_void, CD_long, CD_long));
   }
 }

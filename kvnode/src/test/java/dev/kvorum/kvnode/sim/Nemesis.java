@@ -6,6 +6,7 @@ import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +61,7 @@ final class Nemesis {
 
   void begin() {
     nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
-    context.events().after(SECOND, this::injectRandomFault);
+    context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
     keepRunning();
   }
 
@@ -174,12 +175,15 @@ final class Nemesis {
       case FULL_DISK -> fullDisk(victim);
       case DAMAGE -> damage(victim);
       case WALL_JUMP -> {
-        victim.clock().jump(random.nextLong(-36_000_000, 36_000_000));
+        long most =
+            Duration.ofHours(context.scenario().hasLeaderlessOnly() ? 365 * 24 : 10).toMillis();
+        victim.clock().jump(random.nextLong(-most, most));
         yield true;
       }
       case WIPED_DISK -> wipe(victim);
       case TRANSFER -> transfer(victim);
       case IMPOSTOR -> impersonate(victim);
+      case HELD_BACK -> setConditions(network.conditions().withHeldBack(random.nextDouble(0.3)));
     };
   }
 
@@ -220,7 +224,14 @@ final class Nemesis {
   private boolean mayBeLost(SimNode victim) {
     return lost.contains(victim)
         ? isReplaced(victim)
-        : lost.size() < context.scenario().lostMax() && lost.add(victim);
+        : lost.size() < context.scenario().lostMax() && !isNeeded(victim) && lost.add(victim);
+  }
+
+  /** Whether a shard is down to two voters, as while a dead one is replaced, and this is one. */
+  private boolean isNeeded(SimNode victim) {
+    return ConvergenceChecker.newest(nodes).stream()
+        .flatMap(map -> map.shards().stream())
+        .anyMatch(shard -> shard.voters().size() <= 2 && shard.votingNodes().contains(victim.id()));
   }
 
   private boolean isReplaced(SimNode victim) {
@@ -375,7 +386,7 @@ final class Nemesis {
       return false;
     }
     victim.wipe();
-    if (context.scenario().kind() == Scenario.Kind.RESHAPED) {
+    if (context.scenario().hasAdministrator()) {
       joining.add(victim);
     }
     restartLater(victim);

@@ -78,7 +78,8 @@ final class RunChecker {
   }
 
   static boolean hasCommittedEnough(RunTotals runTotals) {
-    return runTotals.counted("entries committed") >= COMMITTED_MIN;
+    return runTotals.counted("entries committed") + runTotals.counted("leaderless writes")
+        >= COMMITTED_MIN;
   }
 
   private void countChanges(ClusterState map) {

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
+import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.RaftVariants;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
@@ -48,7 +49,9 @@ record Scenario(
     /** An administrator splits and merges shards and drains nodes, all the time. */
     RESHAPED,
     /** Impostors answer at the addresses of nodes. */
-    DECEIVED
+    DECEIVED,
+    /** All clients use a leaderless keyspace, whose replicas move between nodes. */
+    LEADERLESS
   }
 
   record Shape(int nodes, int shards, int replicationFactor, EngineKind engine) {
@@ -56,6 +59,11 @@ record Scenario(
     /** With nodes to spare, so that a keyspace can be founded while one is cut off. */
     private Shape spacious() {
       return replicationFactor == 3 ? new Shape(5, shards, 3, engine) : this;
+    }
+
+    /** Most with a node to spare, so that replicas can move. */
+    private Shape leaderless(SplittableRandom random) {
+      return new Shape(random.nextInt(4) == 0 ? 3 : 4, 1, 3, engine);
     }
 
     /** The record with which these nodes form a cluster of this shape. */
@@ -73,8 +81,7 @@ record Scenario(
   }
 
   /** Nodes count as dead so soon that it happens within a run. */
-  static final BalancerLimits BALANCER_LIMITS =
-      new BalancerLimits(5_000, 50, 1, 8, 4, 400, 5_000, 1_000, 2_000);
+  static final BalancerLimits BALANCER_LIMITS = balancerLimits(5_000, 2_000);
 
   /**
    * Production's timeouts, with such small appends and caches that followers often need entries
@@ -82,6 +89,8 @@ record Scenario(
    */
   static final RaftOptions RAFT =
       RaftVariants.of(RaftOptions.DEFAULT.slowDiskNanos(), 150 * MILLI, 1 << 10, 2 << 10);
+
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   /** Half of the seeds have logs that hold only a second or two of writes. */
   private static final long LOG_BYTES_MIN = 512;
@@ -95,15 +104,20 @@ record Scenario(
 
   static Scenario of(Kind kind, long seed, long seconds) {
     var random = new SplittableRandom(seed);
-    Shape shape = isWithKeyspaces(seed) ? shape(random).spacious() : shape(random);
+    Shape shape = shape(random);
+    if (kind == Kind.LEADERLESS) {
+      shape = shape.leaderless(random);
+    } else if (isWithKeyspaces(seed)) {
+      shape = shape.spacious();
+    }
     WalOptions wal = wal(random);
     return new Scenario(
         seed,
         kind,
         shape,
         seconds * SECOND,
-        random.nextInt(3, 11),
-        random.nextInt(3, 9),
+        kind == Kind.LEADERLESS ? 0 : random.nextInt(3, 11),
+        kind == Kind.LEADERLESS ? 1 : random.nextInt(3, 9),
         limits(random, wal),
         wal,
         faults(kind, random, shape, wal.sync()),
@@ -132,9 +146,36 @@ record Scenario(
         1, Kind.STEADY, shape, 0, 0, 0, limits, wal, Set.of(), 0, SimFaults.Honesty.HONEST);
   }
 
+  NodeComponents.Options nodeOptions() {
+    return new NodeComponents.Options(
+        wal.sync(), RAFT, limits, balancerLimits(), finishUpgradeAfter(), SWEEP_INTERVAL);
+  }
+
+  /**
+   * Leaderless replicas are replaced, and deletions forgotten, so soon that nodes and messages
+   * often come back afterwards.
+   */
+  private BalancerLimits balancerLimits() {
+    return hasLeaderlessOnly() ? balancerLimits(1_500, 250L << (seed % 4)) : BALANCER_LIMITS;
+  }
+
+  private static BalancerLimits balancerLimits(long deadAfterMillis, long deletionsKeptMillis) {
+    return new BalancerLimits(deadAfterMillis, 50, 1, 8, 4, 400, 5_000, 1_000, deletionsKeptMillis);
+  }
+
+  /** How long no fault happens: a lost node would keep the cluster from using a new mode. */
+  long calmNanos() {
+    return hasLeaderlessOnly() ? 3 * SECOND : SECOND;
+  }
+
+  /** Whether somebody drains nodes and moves replicas. */
+  boolean hasAdministrator() {
+    return kind == Kind.RESHAPED || kind == Kind.LEADERLESS;
+  }
+
   /** Whether clients use keys with a TTL, and one node begins with a version that knows none. */
   boolean hasLocks() {
-    return !isDirected() && seed % 3 == 0;
+    return isMixed() && seed % 3 == 0;
   }
 
   /** Whether the threads of requests lose their processor while they read an engine. */
@@ -144,12 +185,21 @@ record Scenario(
 
   /** Whether keyspaces come and go. */
   boolean hasKeyspaces() {
-    return !isDirected() && isWithKeyspaces(seed);
+    return isMixed() && isWithKeyspaces(seed);
   }
 
   /** Whether there is a leaderless keyspace. */
   boolean hasLeaderless() {
-    return !isDirected() && seed % 5 == 3;
+    return hasLeaderlessOnly() || isMixed() && seed % 5 == 3;
+  }
+
+  /** Whether no client uses another keyspace. */
+  boolean hasLeaderlessOnly() {
+    return kind == Kind.LEADERLESS;
+  }
+
+  private boolean isMixed() {
+    return !isDirected() && !hasLeaderlessOnly();
   }
 
   /** Whether clients watch the changes of all keys. */
@@ -167,7 +217,7 @@ record Scenario(
   }
 
   /** So long that most tests end before; short where all depends on it. */
-  Duration finishUpgradeAfter() {
+  private Duration finishUpgradeAfter() {
     if (isDirected()) {
       return Duration.ofMinutes(10);
     }
@@ -230,6 +280,9 @@ record Scenario(
     }
     if (kind == Kind.DECEIVED) {
       chosen.add(Fault.IMPOSTOR);
+    }
+    if (kind == Kind.LEADERLESS && random.nextBoolean()) {
+      chosen.add(Fault.HELD_BACK);
     }
     return chosen;
   }

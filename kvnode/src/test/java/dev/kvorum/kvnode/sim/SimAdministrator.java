@@ -43,7 +43,8 @@ final class SimAdministrator {
     context
         .events()
         .after(
-            random.nextLong(50 * MILLI, 3 * SECOND),
+            random.nextLong(
+                50 * MILLI, context.scenario().hasLeaderlessOnly() ? SECOND : 3 * SECOND),
             () -> {
               if (context.now() < context.scenario().nanos()) {
                 SimNode node = MetaClient.someNode(nodes, random);
@@ -56,6 +57,9 @@ final class SimAdministrator {
   private void ask(SimNode node, ClusterState map) {
     if (map.asFormed()) { // otherwise the coordinator waits until a node registers that
       MetaClient.propose(node, new MetaCommand.Form(formed));
+    }
+    if (map.shardsOf(keyspace()).isEmpty()) {
+      return; // a drained node would take none of its replicas
     }
     nextCommand(map)
         .ifPresent(
@@ -71,9 +75,18 @@ final class SimAdministrator {
             });
   }
 
+  private String keyspace() {
+    return context.scenario().hasLeaderlessOnly()
+        ? LeaderlessClients.NAME
+        : ClusterState.DEFAULT_KEYSPACE;
+  }
+
   private Optional<MetaCommand> nextCommand(ClusterState map) {
     SimNode other = nodes.get(random.nextInt(nodes.size()));
-    return switch (random.nextInt(11)) {
+    if (context.scenario().hasLeaderlessOnly() && random.nextBoolean()) {
+      return move(map, other);
+    }
+    return switch (random.nextInt(context.scenario().hasLeaderlessOnly() ? 7 : 11)) {
       case 0 -> Optional.of(new NodeCommand.NodeDrained(other.id()));
       case 1, 2 -> Optional.of(new NodeCommand.NodeUndrained(other.id()));
       case 3 -> move(map, other);
@@ -117,7 +130,7 @@ final class SimAdministrator {
   }
 
   private Optional<MetaCommand> move(ClusterState map, SimNode to) {
-    List<ShardDescriptor> shards = map.shardsOf(ClusterState.DEFAULT_KEYSPACE);
+    List<ShardDescriptor> shards = map.shardsOf(keyspace());
     ShardDescriptor shard = shards.get(random.nextInt(shards.size()));
     Placement from = shard.replicas().get(random.nextInt(shard.replicas().size()));
     return Optional.of(

@@ -15,20 +15,26 @@ import java.util.Set;
 final class SimEngine extends DelegatingEngine {
 
   private final Set<View> open = new LinkedHashSet<>();
-  private final Runnable beforeRead;
+  private final ReadDelays delays;
 
-  /**
-   * @param beforeRead may let the calling thread wait, while entries are applied
-   */
-  SimEngine(Engine engine, Runnable beforeRead) {
+  /** May let a thread wait while entries are applied. */
+  interface ReadDelays {
+    void beforeRead();
+
+    void afterRead(byte[] key);
+  }
+
+  SimEngine(Engine engine, ReadDelays delays) {
     super(engine);
-    this.beforeRead = beforeRead;
+    this.delays = delays;
   }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    beforeRead.run();
-    return super.get(key);
+    delays.beforeRead();
+    Optional<byte[]> found = super.get(key);
+    delays.afterRead(key);
+    return found;
   }
 
   void closeViews() {
@@ -37,7 +43,7 @@ final class SimEngine extends DelegatingEngine {
 
   @Override
   public View view() {
-    beforeRead.run();
+    delays.beforeRead();
     var view = new SimView(super.view());
     open.add(view);
     return view;

@@ -34,17 +34,14 @@ final class SimEngines {
   private static final long CACHE_BYTES = 2_000;
 
   private final EngineKind kind;
-  private final Runnable beforeRead;
+  private final SimEngine.ReadDelays delays;
   private Optional<Path> directory = Optional.empty();
   private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
   private final List<SimEngine> engines = new ArrayList<>();
 
-  /**
-   * @param beforeRead as in {@link SimEngine}
-   */
-  SimEngines(EngineKind kind, Runnable beforeRead) {
+  SimEngines(EngineKind kind, SimEngine.ReadDelays delays) {
     this.kind = kind;
-    this.beforeRead = beforeRead;
+    this.delays = delays;
   }
 
   Engine open(EngineKind of, long replica) {
@@ -56,7 +53,7 @@ final class SimEngines {
               case ROCKSDB -> new CachedEngine(real, CACHE_BYTES);
               case LMDB, LEVELDB -> new CachedEngine(new FullEngine(real), CACHE_BYTES);
             },
-            beforeRead);
+            delays);
     engines.add(engine);
     return engine;
   }

@@ -28,27 +28,36 @@ final class SimNetwork {
 
   /** The current conditions of the network. */
   record Conditions(
-      double loss, double duplication, double strays, long delayNanosMax, Order order) {
-    static final Conditions CALM = new Conditions(0, 0, 0, MILLI / 2, Order.KEPT);
+      double loss,
+      double duplication,
+      double strays,
+      double heldBack,
+      long delayNanosMax,
+      Order order) {
+    static final Conditions CALM = new Conditions(0, 0, 0, 0, MILLI / 2, Order.KEPT);
 
     Conditions withLoss(double rate) {
-      return new Conditions(rate, duplication, strays, delayNanosMax, order);
+      return new Conditions(rate, duplication, strays, heldBack, delayNanosMax, order);
     }
 
     Conditions withStrays(double rate) {
-      return new Conditions(loss, duplication, rate, delayNanosMax, order);
+      return new Conditions(loss, duplication, rate, heldBack, delayNanosMax, order);
+    }
+
+    Conditions withHeldBack(double rate) {
+      return new Conditions(loss, duplication, strays, rate, delayNanosMax, order);
     }
 
     Conditions withDuplication(double rate) {
-      return new Conditions(loss, rate, strays, delayNanosMax, order);
+      return new Conditions(loss, rate, strays, heldBack, delayNanosMax, order);
     }
 
     Conditions withDelay(long nanosMax) {
-      return new Conditions(loss, duplication, strays, nanosMax, order);
+      return new Conditions(loss, duplication, strays, heldBack, nanosMax, order);
     }
 
     Conditions withOrder(Order next) {
-      return new Conditions(loss, duplication, strays, delayNanosMax, next);
+      return new Conditions(loss, duplication, strays, heldBack, delayNanosMax, next);
     }
   }
 
@@ -59,6 +68,8 @@ final class SimNetwork {
 
   /** The timeout of a connection for one request. */
   private static final long TIMEOUT_NANOS = 6 * SECOND;
+
+  private static final long HELD_BACK_NANOS_MAX = 15 * SECOND;
 
   private record Link(int from, int to) {}
 
@@ -202,6 +213,7 @@ final class SimNetwork {
       @Override
       public void send(long node, Message message) {
         from.durabilityChecker().sent(message);
+        from.shardTimeChecker().sent(message);
         for (SimNode to : nodes) {
           if (to.id() == node) {
             carry(from, to, message);
@@ -313,7 +325,7 @@ final class SimNetwork {
     context
         .events()
         .at(
-            arrival(there),
+            arrival(there) + heldBack(),
             () ->
                 to.receive(
                     from,
@@ -323,6 +335,12 @@ final class SimNetwork {
                         context.events().at(arrival(back), () -> request.replied(answer));
                       }
                     }));
+  }
+
+  private long heldBack() {
+    return conditions.heldBack() > 0 && random.nextDouble() < conditions.heldBack()
+        ? random.nextLong(HELD_BACK_NANOS_MAX)
+        : 0;
   }
 
   private boolean isLost(Link link, SimNode from, SimNode to) {

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -57,9 +58,11 @@ final class SimNode {
   private Optional<SimProcess> process = Optional.empty();
   private long life;
   private long pausedUntil;
+  private long startedAt;
   private long boots;
   private long bootsShown;
   private SuspensionChecker suspensionChecker = new SuspensionChecker(0);
+  private ShardTimeChecker shardTimeChecker;
   private boolean oldCopy;
   private int level = FeatureLevel.NEWEST;
   private Optional<FlippedBit> damage = Optional.empty();
@@ -70,7 +73,8 @@ final class SimNode {
     this.ordinal = ordinal;
     this.random = random;
     disk = new SimDisk(random.nextLong());
-    engines = new SimEngines(context.scenario().shape().engine(), this::delayReader);
+    engines = new SimEngines(context.scenario().shape().engine(), new SlowReads());
+    shardTimeChecker = new ShardTimeChecker(context::now);
     clock = new SimClock(context::now, random, 0, this::after);
     id = format();
   }
@@ -126,6 +130,10 @@ final class SimNode {
     return durabilityChecker;
   }
 
+  ShardTimeChecker shardTimeChecker() {
+    return shardTimeChecker;
+  }
+
   SimCarrier carrier() {
     return context.carrier();
   }
@@ -136,6 +144,11 @@ final class SimNode {
 
   long boots() {
     return boots;
+  }
+
+  /** When its last process began. */
+  long startedAt() {
+    return startedAt;
   }
 
   /** The boot number that other nodes know: that of its last start as a member. */
@@ -317,7 +330,12 @@ final class SimNode {
   }
 
   void receive(SimNode from, Message message) {
-    arrive(life, () -> process.ifPresent(running -> running.receive(from.id(), message)));
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.received(from, message);
+          process.ifPresent(running -> running.receive(from.id(), message));
+        });
   }
 
   /** A request of another node. Only this run of the node may answer it. */
@@ -349,12 +367,22 @@ final class SimNode {
   }
 
   void pulse(SimNode from) {
-    arrive(life, () -> process.ifPresent(running -> running.pulsed(from.id())));
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.heard(from);
+          process.ifPresent(running -> running.pulsed(from.id()));
+        });
   }
 
   /** A message for another replica arrives here, as after nodes have swapped addresses. */
   void receiveStray(Message message) {
-    arrive(life, () -> process.ifPresent(running -> running.receiveStray(message)));
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.receivedStray(message);
+          process.ifPresent(running -> running.receiveStray(message));
+        });
   }
 
   /** Whether this node's process and another accept each other; true if the other doesn't run. */
@@ -387,6 +415,7 @@ final class SimNode {
       }
       DiskMembership diskMembership = DiskMembership.of(disk, home, record);
       boots = home.identity().bootCounter();
+      startedAt = context.now();
       boolean joins = diskMembership.mayJoin() && !joinAddresses.isEmpty();
       if (diskMembership.cluster().isEmpty() && !joins) {
         checkVotes();
@@ -394,6 +423,7 @@ final class SimNode {
       }
       id = home.identity().nodeId();
       suspensionChecker = new SuspensionChecker(id);
+      shardTimeChecker = new ShardTimeChecker(context::now);
       var opened = new SimProcess(context, this, home.identity(), diskMembership, random.split());
       opened.start(joinAddresses);
       SimFailure.check(damage.isEmpty(), "a damaged log is refused", ordinal, damage);
@@ -516,9 +546,24 @@ final class SimNode {
   }
 
   /** Lets entries be applied while a request reads. */
-  private void delayReader() {
-    if (context.scenario().hasSlowReads() && Thread.currentThread().isVirtual()) {
-      clock.parkNanos(this, shortly());
+  private final class SlowReads implements SimEngine.ReadDelays {
+    @Override
+    public void beforeRead() {
+      if (isSlow()) {
+        clock.parkNanos(this, shortly());
+      }
+    }
+
+    /** The row of a lock may be renewed meanwhile, and its old deadline may pass. */
+    @Override
+    public void afterRead(byte[] key) {
+      if (isSlow() && LockClient.isLock(Arrays.copyOfRange(key, 1, key.length))) {
+        clock.parkNanos(this, random.nextLong(3_000 * MILLI));
+      }
+    }
+
+    private boolean isSlow() {
+      return context.scenario().hasSlowReads() && Thread.currentThread().isVirtual();
     }
   }
 }

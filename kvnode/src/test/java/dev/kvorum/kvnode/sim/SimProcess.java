@@ -93,18 +93,7 @@ final class SimProcess implements SimPlatform.Host {
     platform = new SimPlatform(context, node, this, random);
     log = NodeLog.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE);
     membership.cluster().ifPresent(this::checkPromises);
-    core =
-        new NodeComponents(
-            self,
-            platform,
-            membership,
-            log,
-            new NodeComponents.Options(
-                context.scenario().wal().sync(),
-                Scenario.RAFT,
-                context.scenario().limits(),
-                Scenario.BALANCER_LIMITS,
-                context.scenario().finishUpgradeAfter()));
+    core = new NodeComponents(self, platform, membership, log, context.scenario().nodeOptions());
   }
 
   /**

@@ -44,20 +44,27 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
 
   @Override
   public StateMachine wrap(ShardDescriptor shard, long replica, StateMachine machine) {
-    return new CheckedStateMachine(
-        shard.id(), replica, machine, node.level(), node.durabilityChecker(), context);
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
+    return new CheckedStateMachine(shard.id(), replica, machine, node, context);
   }
 
   @Override
   public StateMachine wrapLeaderless(long replica, StateMachine machine) {
     context.history().addLeaderless(replica);
-    return new CheckedStateMachine(
-        ShardDescriptor.META, replica, machine, node.level(), node.durabilityChecker(), context);
+    return new CheckedStateMachine(ShardDescriptor.META, replica, machine, node, context);
   }
 
   @Override
   public void registerLeaderless(RaftReplica replica) {
     local.addLeaderless(replica);
+    if (context.scenario().hasLeaderless()) { // a client that has waited for this start
+      context
+          .history()
+          .registers()
+          .lastKey(replica.id())
+          .map(key -> new OwnReplicaRead(context, node, key))
+          .ifPresent(read -> node.after(node.shortly(), () -> node.serve(read::run)));
+    }
   }
 
   @Override

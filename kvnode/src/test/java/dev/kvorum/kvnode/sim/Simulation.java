@@ -20,6 +20,7 @@ import java.util.UUID;
  */
 final class Simulation {
 
+  static final long REQUESTS_AFTER_FAULTS_NANOS = 5 * SECOND;
   private static final long HEALING_NANOS_MAX = 60 * SECOND;
   private static final int LOCK_CLIENTS = 3;
   private static final int BATCH_CLIENTS = 2;
@@ -33,7 +34,7 @@ final class Simulation {
   private final List<WatchingClient> watchingClients = new ArrayList<>();
   private final ClusterState formed;
   private Optional<KeyspaceClient> keyspaceClient = Optional.empty();
-  private Optional<LeaderlessClient> leaderlessClient = Optional.empty();
+  private Optional<LeaderlessClients> leaderlessClients = Optional.empty();
   private final Nemesis nemesis;
   private final Recorder recorder;
 
@@ -48,7 +49,7 @@ final class Simulation {
         scenario.shape().formedBy(nodes, new UUID(random.nextLong(), random.nextLong()));
     formed = ClusterMap.initialState(record);
     nemesis = new Nemesis(context, network, nodes, record, random.split());
-    if (scenario.kind() == Scenario.Kind.RESHAPED && random.nextInt(3) == 0) {
+    if (scenario.hasAdministrator() && random.nextInt(3) == 0) {
       var another = new SimNode(context, network, nodes.size(), random.split());
       nodes.add(another);
       nemesis.letJoin(another, random.nextLong(scenario.nanos() / 2));
@@ -62,6 +63,9 @@ final class Simulation {
       for (int i = 0; i < LOCK_CLIENTS; i++) {
         lockClients.add(new LockClient(context, sender("lock" + i, random), locks, random.split()));
       }
+      if (scenario.hasSlowReads()) {
+        new LockReader(context, nodes, locks, random.split()).begin();
+      }
     }
     if (scenario.hasLocks()) {
       var counters = new BatchClient.Counters();
@@ -72,7 +76,7 @@ final class Simulation {
       upgradeLater(nodes.get(random.nextInt(nodes.size())), record, random);
     }
     new MetaClient(context, nodes, formed, random.split()).begin();
-    if (scenario.kind() == Scenario.Kind.RESHAPED) {
+    if (scenario.hasAdministrator()) {
       new SimAdministrator(context, nodes, formed, random.split()).begin();
     }
     if (scenario.hasKeyspaces()) {
@@ -84,7 +88,7 @@ final class Simulation {
       }
     }
     if (scenario.hasLeaderless()) {
-      leaderlessClient = Optional.of(new LeaderlessClient(context, nodes, random.split()));
+      leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random.split()));
     }
   }
 
@@ -126,13 +130,13 @@ final class Simulation {
       batchClients.forEach(BatchClient::begin);
       keyspaceClient.ifPresent(KeyspaceClient::begin);
       watchingClients.forEach(WatchingClient::begin);
-      leaderlessClient.ifPresent(LeaderlessClient::begin);
+      leaderlessClients.ifPresent(LeaderlessClients::begin);
       context.events().runUntil(context.scenario().nanos() / 20);
       nodes.forEach(node -> node.disk().faults().honesty(context.scenario().disks()));
       context.events().runUntil(context.scenario().nanos());
       heal();
       new RunChecker(context, nodes).of(recorder);
-      leaderlessClient.ifPresent(client -> client.check(nemesis.hasLostNoNode()));
+      leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoNode()));
       context.totals().ran(context.now(), context.events().announced());
       return new Result(context.totals(), context.trace().digest());
     } catch (SimFailure | RuntimeException e) {
@@ -151,7 +155,7 @@ final class Simulation {
     nemesis.stop();
     long healed = context.now();
     do {
-      context.events().runUntil(context.now() + 5 * SECOND);
+      context.events().runUntil(context.now() + REQUESTS_AFTER_FAULTS_NANOS);
     } while (!RunChecker.hasCommittedEnough(context.totals())
         && context.now() < healed + HEALING_NANOS_MAX);
     clients.forEach(SimClient::stop);
@@ -159,7 +163,7 @@ final class Simulation {
     batchClients.forEach(BatchClient::stop);
     keyspaceClient.ifPresent(KeyspaceClient::stop);
     watchingClients.forEach(WatchingClient::settle);
-    leaderlessClient.ifPresent(LeaderlessClient::stop);
+    leaderlessClients.ifPresent(LeaderlessClients::stop);
     context.events().runUntil(context.now() + 5 * SECOND);
     var convergenceChecker = new ConvergenceChecker(context, nodes);
     long deadline = context.now() + HEALING_NANOS_MAX;

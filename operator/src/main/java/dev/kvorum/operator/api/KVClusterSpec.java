@@ -44,18 +44,18 @@ import java.util.Map;
     value =
         "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',"
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
-            + " 'finish-upgrade-after', 'block-cache', 'write-buffers', 'allowed-origins'])",
+            + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
-            + " dead-after, finish-upgrade-after, block-cache, write-buffers and allowed-origins; the"
+            + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers and allowed-origins; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
         "!has(self.config) || !self.image.matches(':0[.]1[.]0(@|$)') ||"
             + " !('idle-timeout' in self.config || 'allowed-origins' in self.config ||"
-            + " 'finish-upgrade-after' in self.config)",
+            + " 'finish-upgrade-after' in self.config || 'sweep-interval' in self.config)",
     message =
-        "config.idle-timeout, config.allowed-origins and config.finish-upgrade-after need an image"
+        "config.idle-timeout, config.allowed-origins, config.sweep-interval and config.finish-upgrade-after need an image"
             + " from 0.2.0 on: a node of 0.1.0 doesn't start with a setting that it doesn't know")
 @ValidationRule(
     value =
@@ -74,12 +74,12 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout', 'idle-timeout',"
-            + " 'dead-after'].all(name, !(name in self.config) ||"
+            + " 'sweep-interval', 'dead-after'].all(name, !(name in self.config) ||"
             + " (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$') &&"
             + " duration(self.config[name]) > duration('0s') &&"
             + " duration(self.config[name]) <= duration('24h')))",
     message =
-        "config: sync-interval, request-timeout, drain-timeout, idle-timeout and dead-after must be"
+        "config: sync-interval, request-timeout, drain-timeout, idle-timeout, sweep-interval and dead-after must be"
             + " durations above zero and up to a day, with their unit, as 500ms, 30s or 2m")
 @ValidationRule(
     value =

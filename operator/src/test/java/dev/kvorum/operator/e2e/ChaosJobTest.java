@@ -164,7 +164,7 @@ class ChaosJobTest {
   }
 
   /** These settings and those of the short or long form. */
-  private static Map<String, String> settings(
+  static Map<String, String> settings(
       TestCluster cluster, Duration duration, Map<String, String> more) {
     var settings = new TreeMap<>(more);
     settings.put("DURATION", duration.toSeconds() + "s");

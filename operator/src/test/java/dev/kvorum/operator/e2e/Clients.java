@@ -58,7 +58,8 @@ final class Clients implements AutoCloseable {
   private final Traffic traffic;
   private final long begun;
 
-  private Clients(TestCluster cluster, List<URI> ways, int keys, int clients, int perSecond) {
+  private Clients(
+      TestCluster cluster, String keyspace, List<URI> ways, int keys, int clients, int perSecond) {
     this.cluster = cluster;
     this.keys = keys;
     long run = System.currentTimeMillis();
@@ -71,7 +72,8 @@ final class Clients implements AutoCloseable {
             TIMEOUT,
             Load.Naming.HALF,
             "e2e/" + Long.toHexString(run) + "/",
-            Optional.of(cluster.host()));
+            Optional.of(cluster.host()),
+            keyspace);
     this.traffic = new Traffic(load, run, recorder);
     awaitAnswers("before the clients began");
     this.begun = System.nanoTime();
@@ -84,12 +86,19 @@ final class Clients implements AutoCloseable {
    * @param perSecond operations of all clients together, as far as answers come that fast
    */
   static Clients begin(TestCluster cluster, int clients, int perSecond) {
-    return new Clients(cluster, List.of(cluster.settings().ingress()), KEYS, clients, perSecond);
+    return begin(cluster, List.of(cluster.settings().ingress()), clients, perSecond);
   }
 
   /** Like {@link #begin(TestCluster, int, int)}; each connection uses one of these endpoints. */
   static Clients begin(TestCluster cluster, List<URI> ways, int clients, int perSecond) {
-    return new Clients(cluster, ways, KEYS, clients, perSecond);
+    return new Clients(cluster, Load.DEFAULT_KEYSPACE, ways, KEYS, clients, perSecond);
+  }
+
+  /** {@link #MANY} clients of another keyspace than the first. */
+  static Clients inKeyspace(TestCluster cluster, String keyspace) {
+    RunSettings settings = cluster.settings();
+    return new Clients(
+        cluster, keyspace, List.of(settings.ingress()), KEYS, MANY, settings.perSecond());
   }
 
   /**
@@ -99,7 +108,7 @@ final class Clients implements AutoCloseable {
    * clients would only measure each other.
    */
   static Clients dense(TestCluster cluster, List<URI> ways) {
-    return new Clients(cluster, ways, DENSE_KEYS, MANY, DENSE_PER_SECOND);
+    return new Clients(cluster, Load.DEFAULT_KEYSPACE, ways, DENSE_KEYS, MANY, DENSE_PER_SECOND);
   }
 
   /** Waits until there are enough answers for a meaningful check. */

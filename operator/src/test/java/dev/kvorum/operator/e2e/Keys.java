@@ -33,7 +33,8 @@ final class Keys {
             TIMEOUT,
             Load.Naming.NEVER,
             "kept/",
-            Optional.of(cluster.host()));
+            Optional.of(cluster.host()),
+            Load.DEFAULT_KEYSPACE);
     this.client = new Client(1, load, 0, new Recorder(), new ClientErrors(), new CountDownLatch(1));
   }
 

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,34 +32,19 @@ class KeyspaceTest {
     cluster.apply("{}");
     cluster.awaitSettled();
     apply(cluster);
-    kv(cluster, "put", "--keyspace", "sessions", "a", "kept");
-    kubectl(cluster, "delete", "kvkeyspace", "sessions");
-    String listed = kv(cluster, "keyspaces", "list");
+    cluster.kv(0, "put", "--keyspace", "sessions", "a", "kept");
+    cluster.kubectl("delete", "kvkeyspace", "sessions");
+    String listed = cluster.kv(0, "keyspaces", "list");
     assertTrue(listed.contains("sessions~1 "), listed);
-    kv(cluster, "keyspaces", "undrop", "1");
+    cluster.kv(0, "keyspaces", "undrop", "1");
     apply(cluster);
-    assertEquals("kept", kv(cluster, "get", "--keyspace", "sessions", "a").strip());
+    assertEquals("kept", cluster.kv(0, "get", "--keyspace", "sessions", "a").strip());
     cluster.figure("a KVKeyspace was made, dropped and restored, and its key is there");
   }
 
-  private void apply(TestCluster cluster) throws IOException, InterruptedException {
+  private void apply(TestCluster cluster) throws IOException {
     Path file = Files.writeString(directory.resolve("keyspace.yaml"), RESOURCE);
-    kubectl(cluster, "apply", "--filename=" + file);
-    kubectl(cluster, "wait", "--for=condition=Ready", "kvkeyspace/sessions", "--timeout=5m");
-  }
-
-  private static String kv(TestCluster cluster, String... words)
-      throws IOException, InterruptedException {
-    String node = cluster.pods().getFirst().getMetadata().getName();
-    List<String> line = new ArrayList<>(List.of("exec", "--container=kvnode", node, "--", "kv"));
-    line.addAll(List.of(words));
-    return kubectl(cluster, line.toArray(String[]::new));
-  }
-
-  private static String kubectl(TestCluster cluster, String... words)
-      throws IOException, InterruptedException {
-    List<String> line = new ArrayList<>(List.of("--namespace=" + cluster.namespace()));
-    line.addAll(List.of(words));
-    return Command.kubectl(line.toArray(String[]::new));
+    cluster.kubectl("apply", "--filename=" + file);
+    cluster.kubectl("wait", "--for=condition=Ready", "kvkeyspace/sessions", "--timeout=5m");
   }
 }

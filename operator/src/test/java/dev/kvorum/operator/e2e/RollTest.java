@@ -1,6 +1,7 @@
 package dev.kvorum.operator.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 @OnKubernetes
 @Tag("roll")
 class RollTest {
+
+  private static final int KEYS = 20;
 
   @Test
   @Tag("gate")
@@ -33,6 +36,28 @@ class RollTest {
         cluster,
         "another configuration",
         round -> roll(cluster, "{'config': {'request-timeout': '%ds'}}".formatted(6 + round)));
+  }
+
+  @Test
+  void theLastReleaseIsUpgradedUnseenByClients(TestCluster cluster) {
+    String released = cluster.settings().releasedNodeImage();
+    assumeFalse(released.isEmpty(), "E2E_KVNODE_IMAGE_RELEASED names no image");
+    String current = cluster.settings().nodeImage();
+    cluster.applyAnew("{'image': '%s'}".formatted(released));
+    cluster.awaitSettled();
+    var keys = new Keys(cluster);
+    keys.write(KEYS);
+
+    try (Clients clients = Clients.begin(cluster, Clients.MANY, cluster.settings().perSecond())) {
+      for (String image : List.of(current, released, current)) {
+        cluster.figure(
+            "to %s in %d s", image, roll(cluster, "{'image': '%s'}".formatted(image)).toSeconds());
+      }
+      cluster.kv(0, "upgrade", "finish");
+      cluster.kv(0, "put", "--ttl=1h", "session", "needs the new formats");
+      clients.judge().nothingFailed("upgraded, back, and upgraded for good");
+    }
+    keys.areThere(KEYS);
   }
 
   private static void underLoad(TestCluster cluster, String what, IntFunction<Duration> roll) {

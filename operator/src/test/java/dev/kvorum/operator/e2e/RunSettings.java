@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param ingress the ingress controller's address; each cluster has its own host there
  * @param nodeImage of the nodes
  * @param otherNodeImage the same image by another tag, for rolling updates
+ * @param releasedNodeImage of the last release, to upgrade from; empty if the machines lack it
  * @param operatorImage of the operator, unless one runs already
  * @param otherOperatorImage the same image by another tag
  * @param chaosImage of the chaos job
@@ -19,6 +20,7 @@ record RunSettings(
     URI ingress,
     String nodeImage,
     String otherNodeImage,
+    String releasedNodeImage,
     String operatorImage,
     String otherOperatorImage,
     String chaosImage,
@@ -32,6 +34,7 @@ record RunSettings(
         URI.create(setting("ingress", "http://127.0.0.1")),
         setting("kvnode.image", "docker.io/kvorum/kvnode:0.2.0"),
         setting("kvnode.image.other", "docker.io/kvorum/kvnode:other"),
+        setting("kvnode.image.released", ""),
         setting("operator.image", "docker.io/kvorum/operator:0.2.0"),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
         setting("chaos.image", "docker.io/kvorum/chaos:0.2.0"),

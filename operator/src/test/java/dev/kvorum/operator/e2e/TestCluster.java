@@ -18,12 +18,15 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A cluster that no other test uses meanwhile: the resource {@code kv} in a namespace of its own,
@@ -152,6 +155,30 @@ final class TestCluster implements AutoCloseable {
             Comparator.comparing((Pod pod) -> pod.getMetadata().getName().length())
                 .thenComparing(pod -> pod.getMetadata().getName()))
         .toList();
+  }
+
+  /** Runs {@code kv} in the pod of a node, and returns what it prints. */
+  String kv(int node, String... words) {
+    return exec(node, after(List.of("kv"), words));
+  }
+
+  String exec(int node, String... words) {
+    return kubectl(after(List.of("exec", "--container=kvnode", NAME + "-" + node, "--"), words));
+  }
+
+  String kubectl(String... words) {
+    try {
+      return Command.kubectl(after(List.of("--namespace=" + namespace), words));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted", e);
+    }
+  }
+
+  private static String[] after(List<String> first, String... words) {
+    return Stream.concat(first.stream(), Stream.of(words)).toArray(String[]::new);
   }
 
   /** Waits until the cluster matches its newest spec and no operation runs. */

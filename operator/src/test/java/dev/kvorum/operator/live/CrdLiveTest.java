@@ -95,7 +95,7 @@ class CrdLiveTest {
         "resources: {requests: {memory: 2Gi}, limits: {memory: 2Gi}}",
         "resources: {requests: {cpu: 2, memory: 268435456}, limits: {cpu: '2', memory: 256Mi}}",
         "config: {sync: interval, sync-interval: 50ms, dead-after: 24h, block-cache: 64Mi}",
-        "config: {finish-upgrade-after: 168h}");
+        "config: {finish-upgrade-after: 168h, sweep-interval: 10m}");
   }
 
   @ParameterizedTest

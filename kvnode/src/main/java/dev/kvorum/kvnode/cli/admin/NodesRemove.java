@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code kv nodes remove}: removes a node for good. */
 @Command(
@@ -14,12 +15,17 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv nodes remove node2",
+      "  kv nodes remove node2 --lost          its disk is gone, or won't come back",
       "",
-      "Its id never comes back: started again, it would join as a new node."
+      "Its id never comes back: started again, it would join as a new node. With --lost a dead node",
+      "is removed though it may have writes to leaderless keyspaces that nobody else has."
     })
 final class NodesRemove implements Callable<Integer> {
 
   private final CommandEnvironment commandEnvironment;
+
+  @Option(names = "--lost", description = "Give up what only this dead node has.")
+  private boolean lost;
 
   @Mixin private NodeOption node;
   @Mixin private AdminTarget target;
@@ -33,7 +39,7 @@ final class NodesRemove implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
-    client.send("DELETE", "/admin/nodes/" + resolvedNode.id());
+    client.send("DELETE", "/admin/nodes/" + resolvedNode.id() + (lost ? "?lost=true" : ""));
     commandEnvironment.out().println(resolvedNode.name() + " has left the cluster");
     return ExitCode.OK.number();
   }

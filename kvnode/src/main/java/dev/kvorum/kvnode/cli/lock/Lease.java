@@ -7,41 +7,30 @@ import java.util.concurrent.locks.LockSupport;
 /** A lock that this process holds. A thread renews it until it is released or lost. */
 final class Lease {
 
-  /** A renewal every fifth of the TTL. */
-  private static final int RENEWALS = 5;
-
   /** A pause after a renewal that failed. */
   private static final int PAUSES = 50;
 
   private static final String TOO_SLOW = "this process didn't run for a while";
   private static final String UNANSWERED = "no node has answered in time";
 
-  private static final double AT_RISK = 0.6;
-  private static final double OVER = 0.8;
-
   private final LockClient client;
   private final String token;
-  private final long ttlNanos;
-
-  /** When the last request was sent that gave it its whole TTL. */
-  private volatile long renewedNanos;
-
+  private final LeaseTimer timer;
   private volatile boolean isLost;
   private volatile boolean isReleased;
   private volatile String problem = TOO_SLOW;
 
-  private Lease(LockClient client, String token, long sentNanos) {
+  private Lease(LockClient client, String token, LeaseTimer timer) {
     this.client = client;
     this.token = token;
-    this.ttlNanos = client.ttl().toNanos();
-    this.renewedNanos = sentNanos;
+    this.timer = timer;
   }
 
   /**
-   * @param sentNanos when the request was sent that took the lock
+   * @param timer has counted the request that took the lock
    */
-  static Lease begin(LockClient client, String token, long sentNanos) {
-    Lease lease = new Lease(client, token, sentNanos);
+  static Lease begin(LockClient client, String token, LeaseTimer timer) {
+    Lease lease = new Lease(client, token, timer);
     Thread.ofVirtual().name("kv-lock-renewal").start(lease::renew);
     return lease;
   }
@@ -53,12 +42,12 @@ final class Lease {
 
   /** Whether the command has to end now, so that it has time for it. */
   boolean isAtRisk() {
-    return isLost || age() >= AT_RISK;
+    return isLost || timer.isAtRisk();
   }
 
   /** Whether another may soon hold the lock. */
   boolean isOver() {
-    return age() >= OVER;
+    return timer.isOver();
   }
 
   /** What kept it from being renewed. */
@@ -81,29 +70,25 @@ final class Lease {
     }
   }
 
-  private double age() {
-    return (System.nanoTime() - renewedNanos) / (double) ttlNanos;
-  }
-
   private void renew() {
     while (!isLost && !isReleased) {
-      long now = System.nanoTime();
-      long left = renewedNanos + ttlNanos / RENEWALS - now;
+      long left = timer.nanosToRenewal();
       if (left > 0) {
         LockSupport.parkNanos(this, left);
       } else {
-        renewOnce(now);
+        renewOnce();
       }
     }
   }
 
-  private void renewOnce(long now) {
+  private void renewOnce() {
     if (problem.equals(TOO_SLOW)) {
       problem = UNANSWERED; // the command may have to end before this request does
     }
     try {
+      timer.sending();
       if (client.renew(token)) {
-        renewedNanos = now;
+        timer.granted();
         problem = TOO_SLOW;
       } else if (!isReleased) {
         problem = "its key was deleted or changed, or has expired";
@@ -111,7 +96,7 @@ final class Lease {
       }
     } catch (LockRequestException unanswered) {
       problem = unanswered.getMessage();
-      LockSupport.parkNanos(this, ttlNanos / PAUSES);
+      LockSupport.parkNanos(this, client.ttl().toNanos() / PAUSES);
     }
   }
 }

@@ -35,13 +35,15 @@ final class LockWaiter {
     String self = self();
     long deadline = System.nanoTime() + wait.toNanos();
     boolean isTold = false;
+    var timer = new LeaseTimer(client.ttl(), System::nanoTime);
     while (true) {
-      long sentNanos = System.nanoTime();
+      timer.sending();
       CommandFailedException obstacle;
       try {
         Optional<String> token = client.acquire(self);
         if (token.isPresent()) {
-          return Lease.begin(client, token.get(), sentNanos);
+          timer.granted();
+          return Lease.begin(client, token.get(), timer);
         }
         obstacle = held();
       } catch (LockRequestException unanswered) {

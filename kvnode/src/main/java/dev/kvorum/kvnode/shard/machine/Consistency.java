@@ -21,5 +21,10 @@ public sealed interface Consistency {
   /** The state of this replica, not older than {@code maxStaleness} if that is given. */
   record Stale(Optional<Duration> maxStaleness) implements Consistency {}
 
+  /** Whether any replica may answer alone, which can't say how old its state is. */
+  static boolean isOfOneReplica(Consistency consistency) {
+    return consistency instanceof Stale(var maxStaleness) && maxStaleness.isEmpty();
+  }
+
   Consistency LINEARIZABLE = new Linearizable();
 }

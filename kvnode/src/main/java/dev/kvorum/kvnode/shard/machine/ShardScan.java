@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.List;
+import java.util.Optional;
 
 /** A page of one shard. */
 public sealed interface ShardScan {
@@ -12,10 +13,44 @@ public sealed interface ShardScan {
     NOTHING
   }
 
+  /** The keys of a shard up to some key. */
+  sealed interface Page extends ShardScan {
+
+    /** The hashes whose keys the page includes. */
+    HashRange covered();
+
+    List<ScanResult.Row> rows();
+
+    /** The last key that it speaks for; empty if it speaks for the whole range. */
+    Optional<byte[]> last();
+  }
+
+  record Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) implements Page {
+
+    @Override
+    public Optional<byte[]> last() {
+      return rest == Rest.MORE ? Optional.of(rows.getLast().key()) : Optional.empty();
+    }
+  }
+
   /**
-   * @param covered the hashes whose keys the page includes
+   * So many keys are deleted that the page ends among them. Only leaderless shards keep deleted
+   * keys.
+   *
+   * @param lastDeleted the last key that was looked at
    */
-  record Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) implements ShardScan {}
+  record Deleted(HashRange covered, byte[] lastDeleted) implements Page {
+
+    @Override
+    public List<ScanResult.Row> rows() {
+      return List.of();
+    }
+
+    @Override
+    public Optional<byte[]> last() {
+      return Optional.of(lastDeleted);
+    }
+  }
 
   record Refused(Outcome.Refusal why) implements ShardScan {}
 

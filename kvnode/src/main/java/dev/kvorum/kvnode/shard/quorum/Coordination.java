@@ -30,24 +30,31 @@ public record Coordination(NodeContext node, ReplicaCalls calls, VersionClock ve
   /** A request to store a client's value, or deletion, with its version. */
   ReplicaRequest.Store write(
       ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
-    return store(shard, value, new RegisterCommand.Write(shard.epoch(), key, value), deadlineNanos);
+    return store(
+        shard,
+        new RegisterCommand.Write(shard.epoch(), key, value),
+        value.value().isEmpty(),
+        deadlineNanos);
   }
 
   /** The same, of a value that a replica has already. */
   ReplicaRequest.Store copy(
       ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
-    return store(shard, value, new RegisterCommand.Copy(shard.epoch(), key, value), deadlineNanos);
+    return store(
+        shard,
+        new RegisterCommand.Copy(shard.epoch(), key, value),
+        value.value().isEmpty(),
+        deadlineNanos);
   }
 
-  private ReplicaRequest.Store store(
-      ShardDescriptor shard, RegisterValue value, RegisterCommand command, long deadlineNanos) {
+  /**
+   * @param deletes whether it is done on a full disk, too
+   */
+  ReplicaRequest.Store store(
+      ShardDescriptor shard, RegisterCommand command, boolean deletes, long deadlineNanos) {
     long remainingMillis = (deadlineNanos - node.clock().nanos()) / NANOS_PER_MILLI;
     return new ReplicaRequest.Store(
-        shard.id(),
-        shard.epoch(),
-        (int) Math.max(1, remainingMillis),
-        value.value().isEmpty(),
-        command.encode());
+        shard.id(), shard.epoch(), (int) Math.max(1, remainingMillis), deletes, command.encode());
   }
 
   /**

@@ -24,10 +24,7 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
     implements KeyValueStore {
 
   private KeyValueStore of(String keyspace) {
-    if (map.shardsOf(keyspace).isEmpty()) {
-      var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
-    }
-    return map.isLeaderless(keyspace) ? leaderless : raft;
+    return isLeaderless(keyspace) ? leaderless : raft;
   }
 
   @Override
@@ -42,7 +39,10 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
 
   @Override
   public boolean isLeaderless(String keyspace) {
-    return of(keyspace).equals(leaderless);
+    if (map.shardsOf(keyspace).isEmpty()) {
+      var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
+    }
+    return map.isLeaderless(keyspace);
   }
 
   @Override

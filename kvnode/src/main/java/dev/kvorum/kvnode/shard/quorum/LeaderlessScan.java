@@ -44,7 +44,11 @@ record LeaderlessScan(
   /** So many rows are looked at together at least, as most may be deleted. */
   private static final int ROWS_MIN = 256;
 
-  private static final int ROWS_MAX = 64 << 10;
+  private static final int ROWS_MAX = 16 << 10;
+
+  /** Then the page ends, with or without rows, and the client gets a cursor. */
+  private static final int DELETED_MAX = 16 << 10;
+
   private static final int BYTES_MAX = 1 << 20;
 
   @Override
@@ -56,11 +60,12 @@ record LeaderlessScan(
         .orElseGet(Attempt.NoLeader::new);
   }
 
-  /** Goes on until there is a row: a page can't end with deleted keys only. */
+  /** Goes on until there is a row, or very many keys were deleted. */
   private ShardScan scan(ShardDescriptor shard, ScanRequest part, long deadlineNanos) {
     KeyRange rest = part.range();
     ScanRequest look = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
-    while (!rest.isEmpty() && coordination.node().clock().nanos() - deadlineNanos < 0) {
+    int deleted = 0;
+    while (!rest.isEmpty()) {
       long until = coordination.attemptUntil(deadlineNanos);
       Optional<RegisterPage> page = new ShardPage(shard, look.within(rest), until).read();
       if (page.isEmpty()) {
@@ -75,15 +80,16 @@ record LeaderlessScan(
             rows.subList(0, Math.min(rows.size(), part.rowsMax())),
             isAll ? ShardScan.Rest.NOTHING : ShardScan.Rest.MORE);
       }
+      deleted += page.get().rows().size();
+      if (deleted >= DELETED_MAX && !after.isEmpty()) {
+        return new ShardScan.Deleted(shard.range(), page.get().rows().getLast().key());
+      }
       rest = after;
       look =
           look.with(
-              Math.clamp(2L * look.rowsMax(), look.rowsMax(), ROWS_MAX),
-              Math.clamp(2L * look.bytesMax(), look.bytesMax(), BYTES_MAX));
+              Math.min(2 * look.rowsMax(), ROWS_MAX), Math.min(2 * look.bytesMax(), BYTES_MAX));
     }
-    return rest.isEmpty()
-        ? new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING)
-        : new ShardScan.Refused(new Outcome.NoQuorum(0, shard.votingNodes().size()));
+    return new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
   }
 
   private static List<ScanResult.Row> live(RegisterPage page) {

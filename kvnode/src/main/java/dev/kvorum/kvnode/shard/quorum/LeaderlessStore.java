@@ -121,11 +121,8 @@ public final class LeaderlessStore implements KeyValueStore {
     return ofKey(keyspace, key).run(request, deadlineNanos);
   }
 
-  /** A single replica can't say how old its value is. */
   private static Need needOf(Consistency consistency) {
-    return consistency instanceof Consistency.Stale(var maxStaleness) && maxStaleness.isEmpty()
-        ? Need.ONE
-        : Need.QUORUM;
+    return Consistency.isOfOneReplica(consistency) ? Need.ONE : Need.QUORUM;
   }
 
   @Override

@@ -75,11 +75,12 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
   }
 
   private static long newestTime(Round<ReplicaReply> versions) {
-    return versions.answers().values().stream()
-        .map(ReplicaReply.Found.class::cast)
-        .mapToLong(found -> Math.max(found.time(), Version.timeOf(found.value().version())))
-        .max()
-        .orElseThrow();
+    long newest = 0;
+    for (ReplicaReply answer : versions.answers().values()) {
+      var found = (ReplicaReply.Found) answer;
+      newest = Math.max(newest, Math.max(found.time(), Version.timeOf(found.value().version())));
+    }
+    return newest;
   }
 
   private Attempt<Outcome.OfWrite> store(ShardDescriptor shard, ReplicaNodes nodes, long until) {

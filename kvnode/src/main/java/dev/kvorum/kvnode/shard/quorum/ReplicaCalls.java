@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -75,15 +76,17 @@ public final class ReplicaCalls {
     private final Thread waiting = Thread.currentThread();
     private final Queue<Arrived> arrived = new ConcurrentLinkedQueue<>();
     private final List<ReplicaReply> failures = new ArrayList<>();
+    private final AtomicInteger lacking;
 
     Call(Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
       this.round = round;
       this.request = request;
       this.deadlineNanos = deadlineNanos;
+      lacking = new AtomicInteger(round.needed());
     }
 
     List<ReplicaReply> await(List<Long> first) {
-      long hurryNanos = node.clock().nanos() + HURRY_NANOS;
+      long hurryNanos = round.hasAskedAll() ? deadlineNanos : node.clock().nanos() + HURRY_NANOS;
       send(first);
       while (!round.hasEnough() && !round.isOver()) {
         Arrived next = arrived.poll();
@@ -100,7 +103,7 @@ public final class ReplicaCalls {
           send(round.hurry());
           continue;
         }
-        node.clock().parkNanos(this, Math.min(hurryNanos, deadlineNanos) - now);
+        watch.parkUntil(Math.min(hurryNanos, deadlineNanos));
         if (Thread.interrupted()) {
           throw new IllegalStateException("the server stops and can't wait for the replicas");
         }
@@ -109,18 +112,21 @@ public final class ReplicaCalls {
     }
 
     private void take(Arrived next) {
-      switch (next.reply()) {
-        case ReplicaReply.Refusal _, ReplicaReply.Unknown _ -> {
-          failures.add(next.reply());
-          send(round.failed());
-        }
-        case ReplicaReply answer -> round.answered(next.node(), answer);
+      if (isFailure(next.reply())) {
+        failures.add(next.reply());
+        send(round.failed());
+      } else {
+        round.answered(next.node(), next.reply());
       }
     }
 
     /** The replica here comes last, as it answers on this thread. */
     private void send(List<Long> nodes) {
-      nodes.stream().filter(each -> each != node.self()).forEach(this::sendAway);
+      for (long each : nodes) {
+        if (each != node.self()) {
+          sendAway(each);
+        }
+      }
       if (nodes.contains(node.self())) {
         here.answer(request.apply(node.self()), reply -> arrived(node.self(), reply));
       }
@@ -137,8 +143,18 @@ public final class ReplicaCalls {
 
     private void arrived(long from, ReplicaReply reply) {
       arrived.add(new Arrived(from, reply));
-      LockSupport.unpark(waiting);
+      // The thread sleeps on while all goes well and more answers are needed.
+      if (isFailure(reply)) {
+        lacking.set(0);
+      }
+      if (lacking.decrementAndGet() <= 0 && Thread.currentThread() != waiting) {
+        LockSupport.unpark(waiting);
+      }
     }
+  }
+
+  private static boolean isFailure(ReplicaReply reply) {
+    return reply instanceof ReplicaReply.Refusal || reply instanceof ReplicaReply.Unknown;
   }
 
   private static ReplicaReply reply(PeerResponse response) {

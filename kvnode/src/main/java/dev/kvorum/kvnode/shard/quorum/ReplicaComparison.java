@@ -9,18 +9,15 @@ import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,8 +26,8 @@ import java.util.function.Supplier;
  */
 final class ReplicaComparison {
 
-  private static final int ROWS_MAX = 256;
-  private static final int BYTES_MAX = 64 << 10;
+  private static final int ROWS_MAX = 1024;
+  private static final int BYTES_MAX = 256 << 10;
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long BUSY_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -50,7 +47,7 @@ final class ReplicaComparison {
   private final int rest;
   private final BooleanSupplier goesOn;
 
-  /** Keys that are deleted here, as the last complete walk has found. */
+  /** Keys that are deleted here, as far as the walk has come. */
   private long deletions;
 
   /**
@@ -73,45 +70,55 @@ final class ReplicaComparison {
   }
 
   /**
-   * Takes over what is newer at the replica on another node. Returns false if one of the two didn't
-   * answer for all keys.
+   * Reads all keys here once, and takes over what is newer at the replicas on other nodes.
+   *
+   * @return the nodes that have answered for all keys; empty if it has not come to the end
    */
-  boolean with(long node) {
-    return walk(page -> compare(node, page).or(() -> compare(node, page)));
+  Optional<Set<Long>> with(List<Long> nodes) {
+    Set<Long> answering = new LinkedHashSet<>(nodes);
+    boolean needsOthers = !shard.votingNodes().equals(List.of(coordination.node().self()));
+    KeyRange left = KeyRange.ALL;
+    while (!left.isEmpty()) {
+      if (!goesOn.getAsBoolean() || needsOthers && answering.isEmpty()) {
+        return Optional.empty();
+      }
+      long begun = clock.nanos();
+      Optional<RegisterPage> done = ownPage(left).map(page -> compareWithAll(answering, page));
+      if (done.isEmpty()) {
+        return Optional.empty();
+      }
+      countDeletions(done.get());
+      left = LeaderlessScan.after(done.get().covered(), left, Direction.FORWARD);
+      clock.parkNanos(this, Math.min(rest * (clock.nanos() - begun), REST_NANOS_MAX));
+    }
+    return Optional.of(answering);
   }
 
-  /** For a replica without others. */
-  boolean alone() {
-    return walk(page -> Optional.of(page.covered()));
+  /** Returns the part of the page that is done, and removes the nodes that don't answer. */
+  private RegisterPage compareWithAll(Set<Long> answering, RegisterPage first) {
+    RegisterPage page = first;
+    for (long node : List.copyOf(answering)) {
+      RegisterPage own = page;
+      Optional<RegisterPage> compared = compare(node, own).or(() -> compare(node, own));
+      if (compared.isEmpty()) {
+        answering.remove(node);
+      }
+      page = compared.orElse(own);
+    }
+    return page;
   }
 
   /**
-   * Reads all keys here.
-   *
-   * @param step returns the part of a page that is done; empty to give up
+   * Also moves this node's clock past them. A shard forgets deletions by the slowest clock of its
+   * replicas, and would keep those of a node whose date was a year ahead for a year.
    */
-  private boolean walk(Function<RegisterPage, Optional<KeyRange>> step) {
-    KeyRange left = KeyRange.ALL;
-    long found = 0;
-    while (!left.isEmpty()) {
-      if (!goesOn.getAsBoolean()) {
-        return false;
+  private void countDeletions(RegisterPage page) {
+    for (RegisterPage.Row row : page.rows()) {
+      if (row.value().value().isEmpty()) {
+        coordination.versions().observe(row.value().version());
+        deletions++;
       }
-      long begun = clock.nanos();
-      Optional<RegisterPage> own = ownPage(left);
-      Optional<KeyRange> done = own.flatMap(step);
-      if (done.isEmpty()) {
-        return false;
-      }
-      found +=
-          own.get().rows().stream()
-              .filter(row -> row.value().value().isEmpty() && done.get().contains(row.key()))
-              .count();
-      left = LeaderlessScan.after(done.get(), left, Direction.FORWARD);
-      clock.parkNanos(this, Math.min(rest * (clock.nanos() - begun), REST_NANOS_MAX));
     }
-    deletions = found;
-    return true;
   }
 
   private Optional<RegisterPage> ownPage(KeyRange range) {
@@ -132,8 +139,8 @@ final class ReplicaComparison {
     }
   }
 
-  /** Returns the range in which the replica here now has all that the other one had. */
-  private Optional<KeyRange> compare(long node, RegisterPage own) {
+  /** Returns the first part of the page, in which this replica now has all that the other had. */
+  private Optional<RegisterPage> compare(long node, RegisterPage own) {
     var round = new Round<ReplicaReply>(List.of(node), 1);
     var request =
         new ReplicaRequest.Compare(
@@ -147,24 +154,16 @@ final class ReplicaComparison {
             own.digest());
     coordination.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
     return switch (round.answers().get(node)) {
-      case ReplicaReply.Same _ -> Optional.of(own.covered());
-      case ReplicaReply.Rows(RegisterPage theirs) ->
-          takeOver(own, theirs) ? Optional.of(theirs.covered()) : Optional.empty();
+      case ReplicaReply.Same _ -> Optional.of(own);
+      case ReplicaReply.Rows(RegisterPage theirs) -> takeOver(own, theirs);
       case null, default -> Optional.empty();
     };
   }
 
-  private boolean takeOver(RegisterPage own, RegisterPage theirs) {
-    Map<byte[], RegisterValue> here = new TreeMap<>(Arrays::compareUnsigned);
-    own.rows().forEach(row -> here.put(row.key(), row.value()));
+  private Optional<RegisterPage> takeOver(RegisterPage own, RegisterPage theirs) {
+    MergedPage merged = MergedPage.of(own, theirs);
     List<ReplicaRequest.Store> newer =
-        theirs.rows().stream()
-            .filter(
-                row ->
-                    Long.compareUnsigned(
-                            row.value().version(),
-                            here.getOrDefault(row.key(), RegisterValue.NOTHING).version())
-                        > 0)
+        merged.newer().stream()
             .map(
                 row ->
                     coordination.copy(shard, row.key(), row.value(), clock.nanos() + TIMEOUT_NANOS))
@@ -174,7 +173,7 @@ final class ReplicaComparison {
     for (int i = 0; i < newer.size(); i++) {
       stored &= isStored(newer.get(i), replies.get(i).join());
     }
-    return stored;
+    return stored ? Optional.of(merged.page()) : Optional.empty();
   }
 
   /** Tries again while the replica here is busy. */
@@ -208,8 +207,15 @@ final class ReplicaComparison {
     return isKnown || log(new RegisterCommand.Compared(shard.epoch(), isWhole, deletions));
   }
 
-  /** Removes the deletions that the shard has forgotten. Returns false if that didn't end. */
+  /**
+   * Removes the deletions that the shard has forgotten, once in an epoch. Returns false if that
+   * didn't end.
+   */
   boolean forgetDeletions() {
+    boolean isDone = replica.machine().registerState().comparedEpoch() == shard.epoch();
+    if (isDone || shard.deletions().forgotten() == 0) {
+      return true;
+    }
     KeyRange left = KeyRange.ALL;
     while (true) {
       KeyRange range = left;
@@ -225,13 +231,8 @@ final class ReplicaComparison {
   }
 
   private boolean log(RegisterCommand command) {
-    var store =
-        new ReplicaRequest.Store(
-            shard.id(),
-            shard.epoch(),
-            (int) Duration.ofNanos(TIMEOUT_NANOS).toMillis(),
-            true,
-            command.encode());
+    ReplicaRequest.Store store =
+        coordination.store(shard, command, true, clock.nanos() + TIMEOUT_NANOS);
     return isStored(store, store(store).join());
   }
 }

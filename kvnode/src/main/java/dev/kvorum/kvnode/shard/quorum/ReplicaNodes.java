@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.quorum;
 
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.ArrayList;
@@ -19,17 +18,20 @@ record ReplicaNodes(List<Long> voters, List<Long> learners) {
    *     many requests
    */
   static ReplicaNodes of(ShardDescriptor shard, long self, int hash) {
-    List<Long> voters = new ArrayList<>(shard.votingNodes());
+    List<Long> voters = new ArrayList<>(shard.replicas().size());
+    List<Long> learners = new ArrayList<>();
+    for (Placement place : shard.replicas()) {
+      switch (place.standing()) {
+        case VOTER -> voters.add(place.node());
+        case LEARNER -> learners.add(place.node());
+        case LEAVING -> {}
+      }
+    }
     boolean isHere = voters.remove(self);
     Collections.rotate(voters, hash);
     if (isHere) {
       voters.addFirst(self);
     }
-    List<Long> learners =
-        shard.replicas().stream()
-            .filter(place -> place.standing() == IntendedRole.LEARNER)
-            .map(Placement::node)
-            .toList();
     return new ReplicaNodes(voters, learners);
   }
 

@@ -108,7 +108,8 @@ public final class ReplicaService implements RequestHandler {
                       mayAnswer(reader, get.alone())
                           ? reader.find(get.key(), get.epoch())
                           : Optional.empty(),
-                  found(replica)));
+                  value -> new ReplicaReply.Found(0, value))); // only writes need the time
+
       case ReplicaRequest.Compare compare ->
           end.accept(read(replica, reader -> page(reader, compare), page -> rows(page, compare)));
     }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.shard.quorum;
 
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -13,24 +15,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Brings the leaderless replicas here up to date, one after the other, on a thread of its own. A
  * sweep compares all keys of a replica with those of the shard's other replicas, and takes over
  * what is newer there. Each replica looks after itself alone.
  *
- * <p>A sweep begins in each new epoch, when the connection to another replica was lost and is back,
- * and now and then.
+ * <p>A sweep begins in each new epoch that needs one, when the connection to another replica was
+ * lost and is back, and now and then.
  */
 public final class Sweeper implements Runnable {
 
   private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** After a sweep that too few replicas have answered. */
+  /** Before the next sweep of a replica that may lack writes. */
   private static final long AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** After a sweep that the engine has ended. */
-  private static final long DAMAGED_NANOS = Duration.ofMinutes(1).toNanos();
+  /** After a sweep that has failed, this doubles with each further one, up to a limit. */
+  private static final int DOUBLED_MAX = 6;
 
   private static final System.Logger LOG = System.getLogger(Sweeper.class.getName());
 
@@ -48,10 +51,15 @@ public final class Sweeper implements Runnable {
   /**
    * The last sweep of a replica.
    *
-   * @param connected how often each node that has answered all of it had been connected when it
-   *     began
+   * @param connected how often each other node had been connected when it began
+   * @param failures how many sweeps in a row a connected node has not answered, or too few nodes
    */
-  private record Sweep(long epoch, boolean finished, Map<Long, Integer> connected, long endNanos) {}
+  private record Sweep(long epoch, Map<Long, Integer> connected, int failures, long endNanos) {
+
+    long againNanos() {
+      return AGAIN_NANOS << Math.clamp(failures - 1, 0, DOUBLED_MAX);
+    }
+  }
 
   /**
    * @param every how often all replicas are compared, whatever happens
@@ -102,18 +110,33 @@ public final class Sweeper implements Runnable {
       return Optional.empty(); // it enters the epoch soon
     }
     Sweep before = last.get(replica.id());
-    if (before == null || before.epoch() < shard.epoch()) {
+    if (before == null || before.epoch() < shard.epoch() && isAwaited(shard)) {
       return Optional.of(new Due(replica, shard, true, Long.MAX_VALUE));
     }
     long passed = clock.nanos() - before.endNanos();
-    boolean isUrgent =
-        !before.finished() || others(shard).stream().anyMatch(node -> isBack(node, before));
-    return passed >= (isUrgent ? AGAIN_NANOS : everyNanos)
+    boolean isBack = others(shard).stream().anyMatch(node -> isBack(node, before));
+    boolean isUrgent = isBack || before.failures() > 0;
+    long pause = isBack ? AGAIN_NANOS : before.failures() > 0 ? before.againNanos() : everyNanos;
+    return passed >= pause
         ? Optional.of(new Due(replica, shard, isUrgent, passed))
         : Optional.empty();
   }
 
-  /** Whether a node is connected that may have writes which this one was not sent. */
+  /**
+   * Whether the shard's next step may wait for a sweep of the replica here. It doesn't for one that
+   * leaves, nor for voters while a learner gets its data.
+   */
+  private boolean isAwaited(ShardDescriptor shard) {
+    long self = coordination.node().self();
+    if (!shard.votingNodes().contains(self)) {
+      return shard.memberOn(self).isPresent();
+    }
+    return shard.change() instanceof ShardChange.Promote
+        || shard.change() instanceof ShardChange.Leave
+        || shard.replicas().stream().noneMatch(place -> place.standing() == IntendedRole.LEARNER);
+  }
+
+  /** Whether a node was connected again, and may have writes which this one was not sent. */
   private boolean isBack(long node, Sweep before) {
     return connections.reachable().contains(node)
         && before.connected().getOrDefault(node, 0) != connections.timesConnected(node);
@@ -124,54 +147,63 @@ public final class Sweeper implements Runnable {
   }
 
   private void sweep(Due due) {
+    Optional<Sweep> before =
+        Optional.ofNullable(last.get(due.replica().id()))
+            .filter(sweep -> sweep.epoch() == due.shard().epoch());
+    Map<Long, Integer> connected = new HashMap<>();
+    others(due.shard()).forEach(node -> connected.put(node, connections.timesConnected(node)));
+    boolean succeeded = false;
     try {
-      last.put(due.replica().id(), compare(due));
+      succeeded = compare(due);
     } catch (EngineException e) {
       LOG.log(
           System.Logger.Level.ERROR,
           "the keys of shard %d can't be compared with those on other nodes"
               .formatted(due.shard().id()),
           e);
-      long later = clock.nanos() + DAMAGED_NANOS;
-      last.put(due.replica().id(), new Sweep(due.shard().epoch(), false, Map.of(), later));
     }
+    int failures = succeeded ? 0 : before.map(Sweep::failures).orElse(0) + 1;
+    last.put(
+        due.replica().id(), new Sweep(due.shard().epoch(), connected, failures, clock.nanos()));
   }
 
-  private Sweep compare(Due due) {
+  /** Returns whether a majority has answered, and each node that is connected. */
+  private boolean compare(Due due) {
     ShardDescriptor shard = due.shard();
     var comparison =
         new ReplicaComparison(
             coordination, due.replica(), shard, due.isUrgent(), () -> goesOn(due));
-    Map<Long, Integer> answered = new HashMap<>();
-    for (long node : others(shard)) {
-      int times = connections.timesConnected(node);
-      if (!stopping && comparison.with(node)) {
-        answered.put(node, times);
-      }
+    List<Long> others = others(shard);
+    Optional<Set<Long>> walked = comparison.with(others);
+    if (walked.isEmpty()) {
+      return false;
     }
+    Set<Long> answered = walked.get();
     long voters =
         shard.votingNodes().stream()
-            .filter(node -> node == coordination.node().self() || answered.containsKey(node))
+            .filter(node -> node == coordination.node().self() || answered.contains(node))
             .count();
-    boolean isWhole = answered.size() == others(shard).size();
+    boolean isWhole = answered.size() == others.size();
     boolean finished =
-        (!others(shard).isEmpty() || comparison.alone())
-            && voters > shard.votingNodes().size() / 2
-            && (!due.isUrgent() || comparison.forgetDeletions()) // the first in an epoch is
+        voters > shard.votingNodes().size() / 2
+            && comparison.forgetDeletions()
             && comparison.recordEnd(isWhole);
-    Sweep before = last.get(due.replica().id());
-    if (!finished && !due.isUrgent() && before != null && !goesOn(due)) {
-      return before;
-    }
     if (finished) {
-      local.swept(due.replica().id(), shard.epoch(), answered.keySet(), isWhole);
+      local.swept(due.replica().id(), shard.epoch(), answered, isWhole);
     }
-    return new Sweep(shard.epoch(), finished, answered, clock.nanos());
+    return finished
+        && others.stream()
+            .allMatch(node -> answered.contains(node) || !connections.reachable().contains(node));
   }
 
-  /** An ordinary sweep makes way for an urgent one, and begins anew afterwards. */
+  /** An ordinary sweep lets the urgent ones of other replicas go first. */
   private boolean goesOn(Due due) {
     coordination.versions().prepare();
-    return !stopping && (due.isUrgent() || next().filter(Due::isUrgent).isEmpty());
+    if (!due.isUrgent()) {
+      next()
+          .filter(next -> next.isUrgent() && next.replica() != due.replica())
+          .ifPresent(this::sweep);
+    }
+    return !stopping;
   }
 }

@@ -66,6 +66,11 @@ public final class VersionClock {
         : OptionalLong.empty();
   }
 
+  /** A replica here has this version, which may be ahead of the date. */
+  synchronized void observe(long version) {
+    hybridClock.observe(Version.timeOf(version));
+  }
+
   private synchronized long nextTime(long above) {
     hybridClock.observe(above);
     return hybridClock.next(clock.wallMillis(), clock.nanos());
@@ -74,8 +79,9 @@ public final class VersionClock {
   /** Raises the limit early, so that no write has to wait for it. */
   void prepare() {
     long before = limit;
-    if (before > 0 && time() >= before - AHEAD / 2) {
-      boolean _ = raiseLimitAbove(before);
+    long now = time();
+    if (before > 0 && now >= before - AHEAD / 2) {
+      boolean _ = raiseLimitAbove(Math.max(before, now));
     }
   }
 

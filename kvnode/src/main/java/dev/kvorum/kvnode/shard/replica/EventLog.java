@@ -50,14 +50,23 @@ public final class EventLog {
   }
 
   void leaderElected(long shard, long term, LeadershipReason reason) {
-    log(LogEvent.LEADER_ELECTED, shard, term, () -> " reason=" + word(reason));
+    if (!isLeaderless(shard)) {
+      log(LogEvent.LEADER_ELECTED, shard, term, () -> " reason=" + word(reason));
+    }
   }
 
   /**
    * @param term in which it led
    */
   void leaderSteppedDown(long shard, long term, LeadershipReason reason) {
-    log(LogEvent.LEADER_STEPPED_DOWN, shard, term, () -> " reason=" + word(reason));
+    if (!isLeaderless(shard)) {
+      log(LogEvent.LEADER_STEPPED_DOWN, shard, term, () -> " reason=" + word(reason));
+    }
+  }
+
+  /** There each replica leads a group of its own, which says nothing to people. */
+  private boolean isLeaderless(long shard) {
+    return map.shard(shard).filter(found -> map.isLeaderless(found.keyspace())).isPresent();
   }
 
   void membershipChanged(long shard, long term, Membership before, Membership now) {

@@ -73,6 +73,14 @@ public final class DeadlineWatch implements Runnable {
     }
   }
 
+  /** Parks the calling thread until it is unparked, or up to 20 ms after a time. */
+  public void parkUntil(long untilNanos) {
+    Thread waiting = Thread.currentThread();
+    long alarm = add(() -> LockSupport.unpark(waiting), untilNanos);
+    LockSupport.park(this);
+    remove(alarm);
+  }
+
   /** Returns an id for {@link #remove}. */
   long add(PendingRequest request, long deadlineNanos) {
     long id = nextId.getAndIncrement();

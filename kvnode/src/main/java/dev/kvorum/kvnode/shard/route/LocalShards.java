@@ -27,18 +27,23 @@ public final class LocalShards {
   /** By shard: replicas of leaderless keyspaces, each the only member of its group. */
   private final Map<Long, RaftReplica> leaderless = new ConcurrentHashMap<>();
 
-  private final Map<Long, Long> sweptNanos = new ConcurrentHashMap<>();
-  private final Map<Long, SweptNodes> sweeps = new ConcurrentHashMap<>();
+  private final Map<Long, Sweeps> sweeps = new ConcurrentHashMap<>();
 
-  /** What a leaderless replica has taken over once in an epoch stays. */
-  private record SweptNodes(long epoch, Set<Long> nodes) {
+  /**
+   * The sweeps of a leaderless replica.
+   *
+   * @param nodes that it was compared with in the epoch: what it has taken over once stays
+   * @param wholeNanos when it was last compared with all others, in any epoch
+   */
+  private record Sweeps(long epoch, Set<Long> nodes, OptionalLong wholeNanos) {
 
-    SweptNodes and(SweptNodes later) {
+    Sweeps and(Sweeps later) {
       Set<Long> all = new TreeSet<>(later.nodes);
       if (later.epoch == epoch) {
         all.addAll(nodes);
       }
-      return new SweptNodes(later.epoch, all);
+      return new Sweeps(
+          later.epoch, all, later.wholeNanos.isPresent() ? later.wholeNanos : wholeNanos);
     }
   }
 
@@ -87,30 +92,28 @@ public final class LocalShards {
    * @param isWhole whether on all that have a replica
    */
   public void swept(long replica, long epoch, Collection<Long> nodes, boolean isWhole) {
-    sweeps.merge(replica, new SweptNodes(epoch, Set.copyOf(nodes)), SweptNodes::and);
-    if (isWhole) {
-      sweptNanos.put(replica, clock.nanos());
-    }
+    OptionalLong wholeNanos = isWhole ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
+    sweeps.merge(replica, new Sweeps(epoch, Set.copyOf(nodes), wholeNanos), Sweeps::and);
   }
 
   /** The nodes whose replicas a leaderless replica was compared with in its epoch. */
   public List<Long> sweptNodes(RaftReplica replica) {
     long epoch = replica.machine().shardState().map(ShardState::epoch).orElse(0L);
-    SweptNodes last = sweeps.get(replica.id());
+    Sweeps last = sweeps.get(replica.id());
     return last != null && last.epoch() == epoch ? List.copyOf(last.nodes()) : List.of();
   }
 
   OptionalLong millisSinceSweep(long replica) {
-    Long at = sweptNanos.get(replica);
-    return at == null
+    Sweeps last = sweeps.get(replica);
+    return last == null || last.wholeNanos().isEmpty()
         ? OptionalLong.empty()
-        : OptionalLong.of(Duration.ofNanos(clock.nanos() - at).toMillis());
+        : OptionalLong.of(
+            Duration.ofNanos(clock.nanos() - last.wholeNanos().getAsLong()).toMillis());
   }
 
   /** Removes this replica only, not a newer one of the same shard. */
   public void remove(RaftReplica replica) {
     leaderless.remove(replica.shard(), replica);
-    sweptNanos.remove(replica.id());
     sweeps.remove(replica.id());
     byReplica.remove(replica.id(), replica);
     byShard.computeIfPresent(

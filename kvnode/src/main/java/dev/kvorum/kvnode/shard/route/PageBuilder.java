@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ScanResult.Row;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
-import dev.kvorum.kvnode.shard.machine.ShardScan.Rest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,14 +24,11 @@ final class PageBuilder {
   private final Comparator<byte[]> inOrder;
   private final List<HashRange> covered = new ArrayList<>();
 
-  /** Invariant: all keys of the shards that have answered, up to the last of these rows. */
+  /** Invariant: all keys of the shards that have answered, up to {@link #last}. */
   private List<Row> rows = List.of();
 
-  /**
-   * Whether those shards have more keys after the rows. Invariant: {@code NOTHING} if there is no
-   * row.
-   */
-  private Rest rest = Rest.NOTHING;
+  /** The last key that those shards have spoken for; empty if that is the whole range. */
+  private Optional<byte[]> last = Optional.empty();
 
   PageBuilder(ScanRequest request) {
     this.request = request;
@@ -49,22 +45,23 @@ final class PageBuilder {
 
   /** The keys that may still get into the page: the remaining shards need to return no others. */
   KeyRange remainingRange() {
-    if (rest == Rest.NOTHING) {
-      return request.range();
-    }
-    byte[] last = rows.getLast().key();
-    return switch (request.direction()) {
-      case FORWARD -> new KeyRange(request.range().start(), justAfter(last));
-      case REVERSE -> new KeyRange(last, request.range().end());
-    };
+    return last.map(
+            key ->
+                switch (request.direction()) {
+                  case FORWARD -> new KeyRange(request.range().start(), justAfter(key));
+                  case REVERSE -> new KeyRange(key, request.range().end());
+                })
+        .orElse(request.range());
   }
 
   /**
    * Rows are complete only up to the nearest end of an answer that has more: beyond it that shard's
    * keys are unknown.
    */
-  void merge(List<ShardScan.Rows> answers) {
-    Optional<byte[]> horizon = nearestEnd(answers);
+  void merge(List<ShardScan.Page> answers) {
+    Optional<byte[]> horizon =
+        Stream.concat(last.stream(), answers.stream().flatMap(answer -> answer.last().stream()))
+            .min(inOrder);
     List<Row> certain =
         Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))
             .filter(row -> horizon.isEmpty() || inOrder.compare(row.key(), horizon.get()) <= 0)
@@ -72,7 +69,7 @@ final class PageBuilder {
             .toList();
     int fitting = countFitting(certain);
     rows = List.copyOf(certain.subList(0, fitting)); // a view would keep the others
-    rest = horizon.isEmpty() && fitting == certain.size() ? Rest.NOTHING : Rest.MORE;
+    last = fitting == certain.size() ? horizon : Optional.of(rows.getLast().key());
     answers.forEach(answer -> covered.add(answer.covered()));
   }
 
@@ -81,15 +78,6 @@ final class PageBuilder {
     return RangeCoverage.isWhole(covered)
         ? Optional.of(new ScanResult.Page(rows, nextRange()))
         : Optional.empty();
-  }
-
-  private Optional<byte[]> nearestEnd(List<ShardScan.Rows> answers) {
-    Stream<byte[]> own = rest == Rest.MORE ? Stream.of(rows.getLast().key()) : Stream.empty();
-    Stream<byte[]> theirs =
-        answers.stream()
-            .filter(answer -> answer.rest() == Rest.MORE)
-            .map(answer -> answer.rows().getLast().key());
-    return Stream.concat(own, theirs).min(inOrder);
   }
 
   /** How many of the rows one page holds. */
@@ -103,15 +91,12 @@ final class PageBuilder {
   }
 
   private Optional<KeyRange> nextRange() {
-    if (rest == Rest.NOTHING) {
-      return Optional.empty();
-    }
-    byte[] last = rows.getLast().key();
-    return Optional.of(
-        switch (request.direction()) {
-          case FORWARD -> new KeyRange(justAfter(last), request.range().end());
-          case REVERSE -> new KeyRange(request.range().start(), last);
-        });
+    return last.map(
+        key ->
+            switch (request.direction()) {
+              case FORWARD -> new KeyRange(justAfter(key), request.range().end());
+              case REVERSE -> new KeyRange(request.range().start(), key);
+            });
   }
 
   private static byte[] justAfter(byte[] key) {

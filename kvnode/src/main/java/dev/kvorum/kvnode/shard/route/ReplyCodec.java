@@ -104,6 +104,8 @@ final class ReplyCodec {
     return switch (scan) {
       case ShardScan.Refused(Outcome.Refusal why) -> encode(why);
       case ShardScan.KeyNotInShard _ -> begin(MOVED).done();
+      case ShardScan.Deleted _ ->
+          throw new IllegalArgumentException("a shard with a leader keeps no deleted keys");
       case ShardScan.Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) -> {
         boolean expire = rows.stream().anyMatch(row -> row.ttlMillis().isPresent());
         WireBuffer out = begin(expire ? ROWS_WITH_TTL : ROWS).hashes(covered);

@@ -116,19 +116,19 @@ public final class Scanner {
         return Optional.of(new ScanResult.Refused(why));
       }
     }
-    draft.merge(rows(scans));
+    draft.merge(pages(scans));
     return Optional.empty();
   }
 
-  private static List<ShardScan.Rows> rows(List<ShardScan> scans) {
+  private static List<ShardScan.Page> pages(List<ShardScan> scans) {
     return scans.stream()
-        .filter(ShardScan.Rows.class::isInstance)
-        .map(ShardScan.Rows.class::cast)
+        .filter(ShardScan.Page.class::isInstance)
+        .map(ShardScan.Page.class::cast)
         .toList();
   }
 
   private static long bytes(List<ShardScan> scans) {
-    return rows(scans).stream()
+    return pages(scans).stream()
         .flatMap(answer -> answer.rows().stream())
         .mapToLong(ScanResult.Row::bytes)
         .sum();

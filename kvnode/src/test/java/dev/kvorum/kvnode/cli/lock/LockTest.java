@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -153,7 +154,12 @@ class LockTest {
             new Endpoints(Endpoint.parseList(store.url()), Duration.ofSeconds(10)),
             "/kv/default/job",
             Duration.ofSeconds(10));
-    Lease late = Lease.begin(client, "7", System.nanoTime() - Duration.ofSeconds(7).toNanos());
+    var nanos = new AtomicLong();
+    var timer = new LeaseTimer(client.ttl(), nanos::get);
+    timer.sending();
+    nanos.set(Duration.ofSeconds(7).toNanos());
+    timer.granted();
+    Lease late = Lease.begin(client, "7", timer);
     Path ran = folder.resolve("ran");
     var locked = new LockedCommand(List.of("touch", ran.toString()), late);
     assertThrows(CommandFailedException.class, locked::run);

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
@@ -61,6 +62,9 @@ final class BalancerFixture {
   final Set<Long> thawed = new HashSet<>();
 
   final Map<Long, Long> leaders = new HashMap<>();
+
+  /** What leaderless replicas report. */
+  final Map<Long, LeaderlessReport> leaderless = new HashMap<>();
 
   BalancerFixture(int nodes, int replicationFactor, int shards) {
     state =
@@ -155,7 +159,7 @@ final class BalancerFixture {
                           shard.epoch(),
                           adopting.contains(place.replica()),
                           bytes,
-                          Optional.empty()))
+                          Optional.ofNullable(leaderless.get(place.replica()))))
                   .filter(_ -> !untold.contains(place.replica()))));
     }
     long leader = leaders.getOrDefault(shard.id(), shard.nodes().getFirst());

@@ -6,12 +6,19 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.touch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.raft.Entry;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +122,70 @@ class ExpiryTest {
     assertEquals(new WriteResult.KeyNotInShard(), log.passMillis(2_000).expire(500));
     assertEquals(1, stored());
     assertEquals(stamp, machine.stampMillis());
+  }
+
+  @Test
+  void aKeyThatIsRenewedDuringAReadIsFound() { // safety rule A6
+    var meanwhile = new ArrayDeque<Runnable>();
+    machine =
+        ScriptedLog.machine(
+            new DelegatingEngine(machine.engine()) {
+              @Override
+              public Optional<byte[]> get(byte[] key) {
+                Optional<byte[]> row = super.get(key);
+                Optional.ofNullable(meanwhile.poll()).ifPresent(Runnable::run);
+                return row;
+              }
+            });
+    log = new ScriptedLog(machine);
+    log.apply(put("k", "a", 1_000));
+    meanwhile.add(
+        () -> {
+          log.passMillis(900).apply(touch("k", 1_000));
+          log.passMillis(900).apply(put("other", ""));
+        });
+
+    assertInstanceOf(Outcome.Found.class, read("k"));
+    assertEquals(2, stored());
+  }
+
+  @Test
+  void aReplicaThatNobodyWaitsForIndexesTheKeyToo() { // safety rule A8
+    machine.apply(
+        List.of(log.append(put("k", "a", 1_000))),
+        new StateMachine.Applied() {
+          @Override
+          public void applied(Entry entry, WriteResult end) {}
+
+          @Override
+          public boolean wantsOutcomes() {
+            return false;
+          }
+        });
+    assertEquals(1, rows().size());
+
+    log.passMillis(1_000).expire(500);
+
+    assertEquals(0, stored());
+  }
+
+  @Test
+  void keysThatWereSplitOffAreLeftToTheirNewShard() { // safety rule A10
+    var lower = new HashRange(0, HashRange.END / 2);
+    List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+    keys.forEach(key -> log.apply(put(key, "", 1_000)));
+    Engine engine = machine.engine();
+    engine.apply(
+        new Batch(engine.appliedIndex())
+            .put(EngineKeys.SHARD, ShardState.begin(1, lower, 2).encode()));
+    machine.reload();
+
+    log.passMillis(1_000).expire(500);
+
+    long foreign =
+        keys.stream().filter(key -> !lower.contains(PartitionKey.hash(bytes(key)))).count();
+    assertTrue(foreign > 0 && foreign < keys.size());
+    assertEquals(foreign, stored());
   }
 
   private Outcome.OfRead read(String key) {

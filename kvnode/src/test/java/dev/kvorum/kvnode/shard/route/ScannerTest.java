@@ -118,6 +118,36 @@ class ScannerTest {
     assertEquals("m\0", new String(page.more().orElseThrow().start(), StandardCharsets.UTF_8));
   }
 
+  /** So a client gets on where very many keys in a row are deleted. */
+  @Test
+  void aPageMayEndAmongDeletedKeys() {
+    for (Direction direction : Direction.values()) {
+      ScanRequest request =
+          new ScanRequest(KeyRange.ALL, direction, Consistency.LINEARIZABLE, 10, MUCH);
+      ScanResult.Page page =
+          (ScanResult.Page)
+              page(
+                  shards(2),
+                  request,
+                  (shard, _) ->
+                      shard.id() == 1
+                          ? new ShardScan.Deleted(shard.range(), row("m").key())
+                          : new ShardScan.Rows(
+                              shard.range(),
+                              List.of(row(direction == Direction.FORWARD ? "z" : "a")),
+                              ShardScan.Rest.NOTHING));
+      assertEquals(List.of(), keys(page));
+      KeyRange more = page.more().orElseThrow();
+      assertEquals(
+          direction == Direction.FORWARD ? "m\0 to " : " to m",
+          new String(more.start(), StandardCharsets.UTF_8)
+              + " to "
+              + (direction == Direction.FORWARD
+                  ? ""
+                  : new String(more.end(), StandardCharsets.UTF_8)));
+    }
+  }
+
   @Test
   void streamsThatOverlapOrLeaveAHoleMakeNoPage() {
     List<ShardDescriptor> shards = shards(2);

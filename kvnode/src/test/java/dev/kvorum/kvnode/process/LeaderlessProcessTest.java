@@ -1,0 +1,82 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A leaderless keyspace on real nodes, of which a majority is killed. */
+@Tag("gate")
+@Tag("slow")
+@Tag("process")
+@Timeout(1800)
+class LeaderlessProcessTest {
+
+  private static final int KEYS = 100;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @ParameterizedTest
+  @MethodSource("dev.kvorum.kvnode.process.ProcessFaultsTest#engines")
+  void theLastNodeTakesWritesAndTheOthersGetThem(String engine) throws Exception {
+    try (var cluster = new ProcessCluster(folder, 3, engine, List.of())) {
+      cluster.awaitReady();
+      cluster.awaitNewestLevel();
+      cluster.admin(0, "PUT", "/admin/keyspaces/carts", "{\"mode\":\"leaderless\",\"shards\":2}");
+      ProcessCluster.await(
+          "its replicas have swept", () -> send(cluster, 0, "GET", "?r=one").status() == 200);
+      PatientHttp.answered(send(cluster, 1, "PUT", "/deleted?timeout=30s"));
+      cluster.kill(1);
+      cluster.kill(2);
+
+      RawHttp.Answer refused = send(cluster, 0, "PUT", "/refused?timeout=500ms");
+      assertTrue(
+          refused.status() == 503 && refused.body().contains("no-quorum"), refused::toString);
+      PatientHttp.answered(send(cluster, 0, "DELETE", "/deleted?w=one&timeout=30s"));
+      for (int key = 0; key < KEYS; key++) {
+        PatientHttp.answered(send(cluster, 0, "PUT", "/k" + key + "?w=one&timeout=30s"));
+      }
+      cluster.kill(0);
+      cluster.startAll();
+      cluster.awaitReady();
+
+      for (int node : List.of(0, 1, 2)) {
+        ProcessCluster.await("node " + node + " has all writes", () -> hasAll(cluster, node));
+      }
+      cluster.kill(0);
+      String rows = PatientHttp.answered(send(cluster, 2, "GET", "?timeout=30s")).body();
+      assertEquals(KEYS, rows.lines().count(), rows);
+    }
+  }
+
+  private static boolean hasAll(ProcessCluster cluster, int node) {
+    List<String> rows = send(cluster, node, "GET", "?r=one").body().lines().toList();
+    return rows.size() == KEYS && rows.stream().allMatch(row -> row.startsWith("{\"key\":\"k"));
+  }
+
+  private static RawHttp.Answer send(ProcessCluster cluster, int node, String method, String path) {
+    var request =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + cluster.clientPort(node) + "/kv/carts" + path))
+            .method(method, BodyPublishers.ofString(method.equals("PUT") ? "v" : ""))
+            .build();
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var response = http.sendAsync(request, BodyHandlers.ofString()).join();
+      return new RawHttp.Answer(response.statusCode(), Map.of(), response.body());
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.kvorum.kvnode.sim;
+
+import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+
+/** Reads locks, and checks that none seems free while a client holds it (safety rule A6). */
+record LockReader(
+    SimContext context, List<SimNode> nodes, LockClient.Locks locks, SplittableRandom random) {
+
+  void begin() {
+    if (context.now() < context.scenario().nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS) {
+      read(nodes.get(random.nextInt(nodes.size())), LockClient.someLock(random));
+      context.events().after(random.nextLong(100 * MILLI), this::begin);
+    }
+  }
+
+  private void read(SimNode node, String lock) {
+    OptionalLong token = locks.heldToken(lock, context.now());
+    if (token.isEmpty()) {
+      return;
+    }
+    node.serve(
+        store -> {
+          Outcome.OfRead outcome =
+              store.read(
+                  ClusterState.DEFAULT_KEYSPACE,
+                  SimClient.bytes(lock),
+                  Consistency.LINEARIZABLE,
+                  node.clock().nanos() + SimClient.DEADLINE_NANOS);
+          if (token.equals(locks.heldToken(lock, context.now()))) {
+            SimFailure.check(
+                !(outcome instanceof Outcome.Missing), "a lock that is held is there", lock, token);
+            context.totals().count("held locks read");
+          }
+        });
+  }
+}

@@ -192,7 +192,8 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
    * Takes back the promotion of a replica or the removal of a voter, since a node has died on which
    * it depends: the leader would wait with it for ever, and the shard with it. It doesn't matter
    * whether the leader has carried it out already: either membership differs by one voter at most
-   * from the one that this asks for.
+   * from the one that this asks for. A voter that has left by then can't come back, and its
+   * promotion is taken back in turn.
    */
   record Retract(long shard, long epoch, long atMillis) implements MemberCommand {
     @Override

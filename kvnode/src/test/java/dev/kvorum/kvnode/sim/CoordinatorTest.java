@@ -1,12 +1,16 @@
 package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.Commands.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -67,6 +71,31 @@ class CoordinatorTest {
               drained.replicas().stream()
                   .allMatch(replica -> replica.shard() == ShardDescriptor.META));
       cluster.untilConverged();
+    }
+  }
+
+  @Test
+  void aRemovalThatIsTakenBackTooLateDoesNotHoldItsShardUp() {
+    try (var cluster = ofFive(EngineKind.MEMORY)) {
+      write(cluster, 10);
+      cluster.pass(3_000);
+      RaftReplica leader = cluster.replica(cluster.leader());
+      ShardDescriptor shard = cluster.shards().getFirst();
+      long voter =
+          shard.voters().stream()
+              .map(Placement::replica)
+              .filter(replica -> replica != leader.id())
+              .findFirst()
+              .orElseThrow();
+      cluster.propose(new MemberCommand.Leave(shard.id(), shard.epoch(), voter, 0));
+      cluster.until("it has left", () -> !leader.status().members().contains(voter));
+
+      cluster.propose(new MemberCommand.Retract(shard.id(), shard.epoch() + 1, 0));
+
+      assertEquals(new ShardChange.Promote(voter), cluster.shards().getFirst().change());
+      cluster.until(
+          "it has three voters again",
+          () -> isSettled(cluster.map()) && cluster.shards().getFirst().voters().size() == 3);
     }
   }
 

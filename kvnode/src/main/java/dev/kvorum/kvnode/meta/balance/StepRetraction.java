@@ -22,13 +22,13 @@ final class StepRetraction {
             shard ->
                 balancerContext.commit(
                     new Retract(shard.id(), shard.epoch(), balancerContext.now()),
-                    "a node has died that epoch %d needs".formatted(shard.epoch())));
+                    "a replica is gone that epoch %d needs".formatted(shard.epoch())));
   }
 
   private static boolean isImpossible(BalancerContext balancerContext, ShardDescriptor shard) {
     return switch (shard.change()) {
       case ShardChange.Promote(long replica) ->
-          isDead(balancerContext, shard, replica)
+          (isDead(balancerContext, shard, replica) || hasLeft(balancerContext, shard, replica))
               && balancerContext.wouldHaveCaughtUpMajority(
                   shard,
                   shard.voters().stream().filter(place -> place.replica() != replica).toList());
@@ -52,6 +52,19 @@ final class StepRetraction {
           ShardChange.Configure _ ->
           false;
     };
+  }
+
+  /**
+   * Whether its removal was taken back too late. The leader sends it no entries any more, so it
+   * never catches up for its vote.
+   */
+  private static boolean hasLeft(
+      BalancerContext balancerContext, ShardDescriptor shard, long replica) {
+    return balancerContext
+        .seenOf(shard)
+        .filter(
+            seen -> seen.reached() == shard.epoch() - 1 && !seen.replicas().containsKey(replica))
+        .isPresent();
   }
 
   private static boolean isDead(

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -62,6 +64,10 @@ public final class StartupTraining {
 
   private static final List<EngineKind> ENGINES = List.of(EngineKind.MEMORY, EngineKind.ROCKSDB);
 
+  private static final int PORTS_FIRST = 10_000;
+  private static final int PORTS_END = 12_000;
+
+  private int nextPort = ThreadLocalRandom.current().nextInt(PORTS_FIRST, PORTS_END - 1_000);
   private final Path folder;
   private final EngineKind engine;
   private final int size;
@@ -199,7 +205,7 @@ public final class StartupTraining {
   private void writeClusterFile() throws IOException {
     List<BootstrapRecord.Member> members = new ArrayList<>();
     for (int node = 0; node < size; node++) {
-      ports.add(freePorts());
+      ports.add(List.of(freePort(), freePort(), freePort()));
       members.add(
           new BootstrapRecord.Member(
               node, DataDirectory.format(data(node)), "127.0.0.1:" + ports.get(node).get(2)));
@@ -237,12 +243,16 @@ public final class StartupTraining {
     }
   }
 
-  /** For clients, administration and peers. */
-  private static List<Integer> freePorts() throws IOException {
-    try (var client = new ServerSocket(0);
-        var admin = new ServerSocket(0);
-        var peer = new ServerSocket(0)) {
-      return List.of(client.getLocalPort(), admin.getLocalPort(), peer.getLocalPort());
+  /** From below the ports of outgoing connections: otherwise one of those may take it meanwhile. */
+  private int freePort() throws IOException {
+    while (true) {
+      try (var socket = new ServerSocket(nextPort++)) {
+        return socket.getLocalPort();
+      } catch (BindException taken) {
+        if (nextPort >= PORTS_END) {
+          throw taken;
+        }
+      }
     }
   }
 

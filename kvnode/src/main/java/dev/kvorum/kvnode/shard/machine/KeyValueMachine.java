@@ -290,7 +290,7 @@ public final class KeyValueMachine implements StateMachine {
    * stamp.
    */
   private WriteResult expire(Entry entry) {
-    var batch = new Batch(entry.index());
+    var batch = Batch.cold(entry.index());
     Optional<HashRange> own = state.filter(ShardState::isServing).map(ShardState::range);
     if (own.isEmpty()) {
       engine.apply(batch);

@@ -13,8 +13,13 @@ import java.util.OptionalLong;
  */
 final class ExpirySchedule {
 
-  /** Rows of the expiry index that one command looks at. */
-  static final int ROWS_MAX = 500;
+  /** Rows of the expiry index that one command looks at: a millisecond, for which writes wait. */
+  private static final int ROWS = 100;
+
+  /** When keys expire faster than they are removed. */
+  private static final int ROWS_WHEN_LATE = 500;
+
+  private static final long LATE_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
@@ -42,6 +47,11 @@ final class ExpirySchedule {
    */
   boolean isDue(long stampMillis, long nowNanos) {
     return !isUnderWay && nowNanos - dueNanos(stampMillis, nowNanos) >= 0;
+  }
+
+  /** How many rows a command with this stamp looks at. */
+  int rows(long stampMillis) {
+    return stampMillis - LATE_MILLIS > machine.nextRemovalMillis() ? ROWS_WHEN_LATE : ROWS;
   }
 
   void begin(long nowNanos) {

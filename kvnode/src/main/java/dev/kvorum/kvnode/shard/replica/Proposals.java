@@ -98,7 +98,7 @@ final class Proposals {
       expirySchedule.begin(now);
       var write =
           new PendingWrite(
-              CommandCodec.expire(ExpirySchedule.ROWS_MAX),
+              CommandCodec.expire(expirySchedule.rows(stamp())),
               PendingWrite.DiskSpace.FREED,
               now + EXPIRE_NANOS,
               _ -> expirySchedule.end(context.clock().nanos()));

@@ -130,7 +130,7 @@ public final class NodeReporter {
         known.wholeEpoch(),
         known.deletions(),
         versionMillis.getAsLong(),
-        local.sweptNodes(replica));
+        local.sweeps().sweptNodes(replica));
   }
 
   private ShardReport shard(RaftReplica replica) {

@@ -9,7 +9,6 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -50,7 +49,7 @@ final class AdminService implements Service {
   }
 
   private HttpResponse answer(String path, ServerRequest request) {
-    QueryParameters.of(request.prologue(), Set.of());
+    QueryParameters.of(request.prologue(), ClusterService.parametersOf(path));
     Matcher shardLeader = SHARD_LEADER.matcher(path);
     if (shardLeader.matches()) {
       return AllowedMethods.only("POST", request, () -> transfer(shardLeader.group(1), request));

@@ -11,6 +11,7 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
@@ -45,6 +46,11 @@ final class ClusterService {
   ClusterService(NodeControl node, ClusterControl cluster) {
     this.node = node;
     this.cluster = cluster;
+  }
+
+  /** The query parameters that a path takes. */
+  static Set<String> parametersOf(String path) {
+    return NODE.matcher(path).matches() ? Set.of("lost") : Set.of();
   }
 
   /** Empty for any other path. */

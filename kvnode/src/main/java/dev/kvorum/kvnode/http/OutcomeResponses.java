@@ -129,7 +129,7 @@ final class OutcomeResponses {
       case Outcome.NeedsRaft(String keyspace) ->
           problem(
               ProblemType.NEEDS_RAFT,
-              "Keyspace %s is leaderless: no majority agrees on an order there, which this needs. Use a keyspace with mode raft."
+              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, a TTL, atomic batches, watches and locks need. Leave these out, or use a keyspace with mode raft."
                   .formatted(keyspace));
       case Outcome.NoQuorum(int answering, int replicas) ->
           problem(

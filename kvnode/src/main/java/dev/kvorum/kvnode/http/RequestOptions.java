@@ -38,7 +38,7 @@ final class RequestOptions {
     return switch (queryParameters.text(name).orElse("quorum")) {
       case "quorum" -> false;
       case "one" -> {
-        if (!store.isLeaderless(keyspace) && store.layout(keyspace).isPresent()) {
+        if (hasRaft(store, keyspace)) {
           throw QueryParameters.bad(
               name, "takes one in leaderless keyspaces only: leave it out, or write quorum.");
         }
@@ -62,6 +62,13 @@ final class RequestOptions {
     return isOne("r", queryParameters, store, keyspace)
         ? new Consistency.Stale(Optional.empty())
         : Consistency.LINEARIZABLE;
+  }
+
+  /** Asks twice, since the layout may come from a newer map. */
+  private static boolean hasRaft(KeyValueStore store, String keyspace) {
+    return !store.isLeaderless(keyspace)
+        && store.layout(keyspace).isPresent()
+        && !store.isLeaderless(keyspace);
   }
 
   private static Consistency consistency(QueryParameters queryParameters) {

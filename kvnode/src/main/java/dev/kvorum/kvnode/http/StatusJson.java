@@ -105,7 +105,7 @@ final class StatusJson {
 
   private static ObjectNode sweep(Sweep sweep) {
     ObjectNode json = Json.object();
-    json.put("whole", sweep.isWhole());
+    json.put("current", sweep.isCurrent());
     sweep.ageMillis().ifPresent(age -> json.put("ageMs", age));
     return json.put("deletions", sweep.deletions());
   }

@@ -69,6 +69,10 @@ public final class RequestValidation {
     if (state.node(node).get().state().isUsable()) {
       return conflict("it takes replicas: drain it first");
     }
+    if (!state.isEmpty(node) && removeLost(state, node).isEmpty()) {
+      return conflict(
+          "it may have writes to leaderless keyspaces that nobody else has: start it again, or give them up with --lost (?lost=true)");
+    }
     long held = state.shards().stream().filter(shard -> shard.placeOn(node).isPresent()).count();
     return state.isEmpty(node)
         ? Optional.empty()

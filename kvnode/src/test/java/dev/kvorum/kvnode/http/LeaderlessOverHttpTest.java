@@ -79,7 +79,7 @@ class LeaderlessOverHttpTest {
     Response refused = servers.client("PUT /kv/default/a", "v");
     assertEquals(400, refused.status());
     assertTrue(refused.text().contains("needs-raft"), refused::text);
-    assertTrue(refused.text().contains("Use a keyspace with mode raft"), refused::text);
+    assertTrue(refused.text().contains("use a keyspace with mode raft"), refused::text);
   }
 
   @Test

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.cli.Typed;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,12 +37,9 @@ class LeaderlessProcessTest {
   @MethodSource("dev.kvorum.kvnode.process.ProcessFaultsTest#engines")
   void theLastNodeTakesWritesAndTheOthersGetThem(String engine) throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, engine, List.of())) {
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
-      cluster.admin(0, "PUT", "/admin/keyspaces/carts", "{\"mode\":\"leaderless\",\"shards\":2}");
-      ProcessCluster.await(
-          "its replicas have swept", () -> send(cluster, 0, "GET", "?r=one").status() == 200);
-      PatientHttp.answered(send(cluster, 1, "PUT", "/deleted?timeout=30s"));
+      createCarts(cluster);
+      PatientHttp.answered(send(cluster, 1, "PUT", "/deleted?ttl=none&timeout=30s"));
+      refusesWhatNeedsRaft(cluster);
       cluster.kill(1);
       cluster.kill(2);
 
@@ -60,6 +60,60 @@ class LeaderlessProcessTest {
       cluster.kill(0);
       String rows = PatientHttp.answered(send(cluster, 2, "GET", "?timeout=30s")).body();
       assertEquals(KEYS, rows.lines().count(), rows);
+    }
+  }
+
+  @Test
+  void aDeadNodeIsGivenUpOnlyOnRequest() throws Exception {
+    try (var cluster = new ProcessCluster(folder, 3, "rocksdb", List.of("--dead-after=10s"))) {
+      createCarts(cluster);
+      PatientHttp.answered(send(cluster, 2, "PUT", "/kept?timeout=30s"));
+      String dead = cluster.awaitStatus(2).path("nodeId").asText();
+      cluster.kill(2);
+      int added = cluster.add();
+      String admin = "http://127.0.0.1:" + cluster.adminPort(0);
+      ProcessCluster.await(
+          "only its leaderless replicas are left",
+          () -> {
+            Typed refused = Typed.with("KVORUM_ADMIN", admin);
+            return refused.run("nodes", "remove", dead) != 0 && refused.err().contains("--lost");
+          });
+
+      ProcessCluster.await(
+          "it is removed",
+          () -> Typed.with("KVORUM_ADMIN", admin).run("nodes", "remove", dead, "--lost") == 0);
+
+      assertEquals(3, cluster.admin(0, "GET", "/admin/cluster").path("nodes").size());
+      assertEquals("v", send(cluster, added, "GET", "/kept?timeout=30s").body());
+    }
+  }
+
+  private static void createCarts(ProcessCluster cluster) {
+    cluster.awaitReady();
+    cluster.awaitNewestLevel();
+    cluster.admin(0, "PUT", "/admin/keyspaces/carts", "{\"mode\":\"leaderless\",\"shards\":2}");
+    ProcessCluster.await(
+        "its replicas have swept", () -> send(cluster, 0, "GET", "?r=one").status() == 200);
+  }
+
+  private static void refusesWhatNeedsRaft(ProcessCluster cluster) throws IOException {
+    refuses(cluster, "PUT /kv/carts/a", Map.of("If-None-Match", "*"), "v");
+    refuses(cluster, "DELETE /kv/carts/a", Map.of("If-Match", "\"1\""), "");
+    refuses(cluster, "PUT /kv/carts/a", Map.of("Idempotency-Key", "once"), "v");
+    refuses(cluster, "PUT /kv/carts/a?ttl=1h", Map.of(), "v");
+    refuses(cluster, "PATCH /kv/carts/a?ttl=1h", Map.of(), "");
+    refuses(cluster, "POST /kv/carts?atomic=true", Map.of(), "{\"key\":\"a\",\"value\":\"v\"}");
+    refuses(cluster, "GET /watch/carts", Map.of(), "");
+  }
+
+  private static void refuses(
+      ProcessCluster cluster, String request, Map<String, String> headers, String body)
+      throws IOException {
+    try (var http = new RawHttp(cluster.clientPort(0), (int) PatientHttp.DEADLINE.toMillis())) {
+      String[] words = request.split(" ");
+      RawHttp.Answer answer = http.send(words[0], words[1], headers, body);
+      assertTrue(
+          answer.status() == 400 && answer.body().contains("needs-raft"), request + ": " + answer);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
@@ -107,7 +108,11 @@ final class ConvergenceChecker {
    */
   static Optional<String> unfinished(ClusterState map) {
     return map.shards().stream()
-        .filter(shard -> !shard.isSettled())
+        .filter(
+            shard ->
+                !shard.isSettled()
+                    || shard.replicas().stream()
+                        .anyMatch(place -> place.standing() == IntendedRole.LEAVING))
         .map(shard -> "unsettled is " + shard)
         .findFirst()
         .or(

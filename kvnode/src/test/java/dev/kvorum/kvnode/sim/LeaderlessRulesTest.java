@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NodeCommand;
@@ -18,6 +20,8 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +43,7 @@ class LeaderlessRulesTest {
     cluster.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
     cluster.until("it serves", () -> cluster.isServing(CARTS));
     cluster.until("all replicas take part", () -> write(cluster.node(0), put("first", "")) > 0);
+    cluster.pass(5_000); // for their first sweeps
   }
 
   @AfterEach
@@ -91,7 +96,7 @@ class LeaderlessRulesTest {
     node.clock().jump(millis);
     cluster.kill(node);
     cluster.boot(node);
-    cluster.until("it takes part", () -> !readHere(node, "first").equals("-"));
+    cluster.until("it takes part", () -> readHere(node, "first").isEmpty());
   }
 
   /** Otherwise the write of a node whose date is behind disappears behind the one before it. */
@@ -123,7 +128,7 @@ class LeaderlessRulesTest {
   private List<Outcome.OfWrite> writeWithoutAnswers(SimNode writer, Command.Write command) {
     cluster.others(writer).forEach(node -> cluster.network().arriveLate(node, 50 * MILLI));
     List<Outcome.OfWrite> end =
-        cluster.begin(writer, (store, until) -> store.write(CARTS, command, until + 30 * SECOND));
+        cluster.begin(writer, (store, until) -> store.write(CARTS, command, until + 120 * SECOND));
     cluster.pass(75);
     cluster.isolate(writer);
     cluster.others(writer).forEach(node -> cluster.network().arriveLate(node, 0));
@@ -313,6 +318,7 @@ class LeaderlessRulesTest {
     cluster.until("all have it", () -> readHere(away, "k").equals("v"));
     cluster.isolate(away);
     write(cluster.node(0), delete("k"));
+    awaitRegularSweep();
     cluster.pass(30_000); // much longer than deletions are kept
     assertEquals("-", read(cluster.node(0), "k"));
     cluster.rejoin(away);
@@ -327,8 +333,13 @@ class LeaderlessRulesTest {
     awaitForgotten(writeToOne(cluster.node(0), delete("first")));
   }
 
+  private void awaitRegularSweep() {
+    cluster.pass(Scenario.DIRECTED_SWEEP_INTERVAL.toMillis());
+  }
+
   private void awaitForgotten(long deletion) {
     assertTrue(deletion > 0);
+    awaitRegularSweep();
     cluster.until("the deletion is forgotten", () -> shard().deletions().forgotten() >= deletion);
     cluster.pass(1_000);
   }
@@ -380,6 +391,7 @@ class LeaderlessRulesTest {
     engine.apply(loss);
     assertEquals("-", readHere(damaged, "k"));
 
+    awaitRegularSweep();
     cluster.until("it is back", () -> readHere(damaged, "k").equals("v"));
   }
 
@@ -395,5 +407,57 @@ class LeaderlessRulesTest {
     cluster.nodes().forEach(cluster::boot);
     cluster.nodes().forEach(node -> node.disk().faults().slowLog(SECOND));
     assertEquals("last", read(cluster.node(0), "k"));
+  }
+
+  @Test
+  void aReplicaWhoseDiskWasFullGetsWhatItHasRefused() {
+    SimNode full = cluster.node(2);
+    full.disk()
+        .faults()
+        .limitCapacity(full.disk().usedBytes() + DirectedCluster.WAL.segmentBytes());
+    cluster.until("it is full", () -> !full.hasRoom());
+    assertTrue(write(cluster.node(0), put("k", "v")) > 0);
+    cluster.pass(100);
+    assertEquals("-", readHere(full, "k"));
+
+    full.disk().faults().limitCapacity(Long.MAX_VALUE);
+
+    cluster.until("it has the write", () -> readHere(full, "k").equals("v"));
+  }
+
+  @Test
+  void aScanThroughANodeThatLacksManyKeysReturnsTheFirstOnes() {
+    SimNode behind = cluster.node(2);
+    cluster.isolate(behind);
+    for (int i = 0; i < 300; i++) {
+      write(cluster.node(0), put("k" + i, "v"));
+    }
+    behind.disk().faults().slowLog(200 * MILLI);
+    cluster.isolate(cluster.node(0));
+    cluster.rejoin(behind);
+    var request =
+        new ScanRequest(KeyRange.ALL, Direction.FORWARD, Consistency.LINEARIZABLE, 3, 1 << 20);
+
+    ScanResult result = cluster.ask(behind, (store, until) -> store.scan(CARTS, request, until));
+
+    assertEquals(3, assertInstanceOf(ScanResult.Page.class, result).rows().size());
+  }
+
+  @Test
+  void aNodeThatHasNotHeardOfANewKeyspaceWritesToIt() {
+    SimNode late = joinAnother();
+    cluster.until(
+        "it follows meta",
+        () -> write(late, put("k", "v")) > 0 && late.replica(ShardDescriptor.META).isPresent());
+    cluster.pass(5_000);
+    cluster.isolate(late);
+    cluster.createKeyspace("new", 1, KeyspaceMode.LEADERLESS, node -> node != late.id());
+    cluster.until("it serves", () -> cluster.isServing("new"));
+    cluster.rejoin(late);
+
+    Outcome.OfWrite outcome =
+        cluster.ask(late, (store, until) -> store.write("new", put("k", "v"), until));
+
+    assertInstanceOf(Outcome.Replaced.class, outcome);
   }
 }

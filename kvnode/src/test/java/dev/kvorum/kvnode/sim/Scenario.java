@@ -90,7 +90,8 @@ record Scenario(
   static final RaftOptions RAFT =
       RaftVariants.of(RaftOptions.DEFAULT.slowDiskNanos(), 150 * MILLI, 1 << 10, 2 << 10);
 
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+  /** Longer than a directed test waits for anything, so that regular sweeps hide no missing one. */
+  static final Duration DIRECTED_SWEEP_INTERVAL = Duration.ofSeconds(90);
 
   /** Half of the seeds have logs that hold only a second or two of writes. */
   private static final long LOG_BYTES_MIN = 512;
@@ -148,7 +149,11 @@ record Scenario(
 
   NodeComponents.Options nodeOptions() {
     return new NodeComponents.Options(
-        wal.sync(), RAFT, limits, balancerLimits(), finishUpgradeAfter(), SWEEP_INTERVAL);
+        wal.sync(), RAFT, limits, balancerLimits(), finishUpgradeAfter(), sweepInterval());
+  }
+
+  private Duration sweepInterval() {
+    return isDirected() ? DIRECTED_SWEEP_INTERVAL : Duration.ofSeconds(seed % 3 == 0 ? 15 : 1);
   }
 
   /**
@@ -156,7 +161,13 @@ record Scenario(
    * often come back afterwards.
    */
   private BalancerLimits balancerLimits() {
-    return hasLeaderlessOnly() ? balancerLimits(1_500, 250L << (seed % 4)) : BALANCER_LIMITS;
+    if (!hasLeaderlessOnly()) {
+      return BALANCER_LIMITS;
+    }
+    // No shard outlives the loss of one voter while another one is replaced.
+    boolean losesNodes = wal.sync().relaxed() || faults.contains(Fault.WIPED_DISK);
+    return balancerLimits(
+        losesNodes ? BALANCER_LIMITS.deadAfterMillis() : 1_500, 250L << (seed % 4));
   }
 
   private static BalancerLimits balancerLimits(long deadAfterMillis, long deletionsKeptMillis) {

@@ -161,7 +161,7 @@ final class Clients implements AutoCloseable {
 
   private void awaitAnswers(String when) {
     try {
-      if (traffic.readAll(COMEBACK).isEmpty()) {
+      if (!traffic.learnMode(COMEBACK) || traffic.readAll(COMEBACK).isEmpty()) {
         throw new OutOfTime("not all keys could be read " + when + ": " + traffic.errorCounts());
       }
     } catch (InterruptedException e) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv nodes remove node2",
-      "  kv nodes remove node2 --lost          its disk is gone, or won't come back",
+      "  kv nodes remove 1 --lost              a dead node, by the ordinal in kv nodes list",
       "",
       "Its id never comes back: started again, it would join as a new node. With --lost a dead node",
       "is removed though it may have writes to leaderless keyspaces that nobody else has."

@@ -94,7 +94,7 @@ public final class StatusParser {
 
   private static Sweep sweep(JsonNode json) {
     return new Sweep(
-        json.path("whole").asBoolean(),
+        json.path("current").asBoolean(),
         json.has("ageMs") ? OptionalLong.of(json.path("ageMs").asLong()) : OptionalLong.empty(),
         json.path("deletions").asLong());
   }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * Prints which replicas of leaderless shards may lack writes: those that don't answer, and those
- * that have not been compared with all others since.
+ * that have not caught up since they missed some.
  */
 final class SweepTable {
 
@@ -24,18 +25,36 @@ final class SweepTable {
     if (shards.isEmpty()) {
       return "";
     }
-    var textTable = new TextTable("LEADERLESS", "ANSWERING", "MAY LACK WRITES", "DELETIONS KEPT");
+    var textTable =
+        new TextTable(
+            "LEADERLESS SHARD",
+            "KEYSPACE",
+            "ANSWERING",
+            "MAY LACK WRITES",
+            "ALL COMPARED",
+            "DELETIONS KEPT");
     for (ShardStatus shard : shards) {
       Map<Long, Sweep> sweeps = sweeps(shard.id(), view);
       textTable.row(
           Long.toUnsignedString(shard.id()),
+          shard.keyspace(),
           shard.nodes().stream().filter(node -> answers(node, sweeps, view)).count()
               + " of "
               + shard.nodes().size(),
           behind(shard, sweeps, view),
+          age(sweeps.values()),
           String.valueOf(sweeps.values().stream().mapToLong(Sweep::deletions).max().orElse(0)));
     }
     return "\n" + textTable;
+  }
+
+  /** Of the oldest sweep with all other replicas; a replica knows only those since its start. */
+  private static String age(Collection<Sweep> sweeps) {
+    return sweeps.isEmpty() || sweeps.stream().anyMatch(sweep -> sweep.ageMillis().isEmpty())
+        ? "-"
+        : sweeps.stream().mapToLong(sweep -> sweep.ageMillis().orElseThrow()).max().orElseThrow()
+                / 1000
+            + " s ago";
   }
 
   /** By node. */
@@ -56,7 +75,7 @@ final class SweepTable {
             .filter(
                 node ->
                     !answers(node, sweeps, view)
-                        || sweeps.containsKey(node) && !sweeps.get(node).isWhole())
+                        || sweeps.containsKey(node) && !sweeps.get(node).isCurrent())
             .map(view::nameOf)
             .sorted()
             .collect(Collectors.joining(" "));

@@ -51,7 +51,7 @@ final class DeletionPlanner {
     long time = reports.stream().mapToLong(LeaderlessReport::clockMillis).min().orElse(0);
     long kept = balancerContext.limits().deletionsKeptMillis();
     long open = kept / PART_OPEN;
-    long pause = deletions > DELETIONS_MAX ? 2 * open : kept; // so it always closes for some more
+    long pause = deletions > DELETIONS_MAX ? 2 * open : kept; // the bound has to move on
     long closed = Version.firstAt(time - open);
     return deletions > 0 && time >= Version.millisOf(now.closed()) + pause
         ? settle(

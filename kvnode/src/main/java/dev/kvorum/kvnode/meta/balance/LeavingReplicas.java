@@ -30,7 +30,15 @@ final class LeavingReplicas {
   private static boolean isLetGo(
       BalancerContext balancerContext, ShardDescriptor shard, Placement place) {
     if (balancerContext.isDead(place.node())) {
-      return balancerContext.node(place.node()).filter(balancerContext::isReplaced).isPresent();
+      boolean isReplaced =
+          balancerContext.node(place.node()).filter(balancerContext::isReplaced).isPresent();
+      if (!isReplaced) {
+        balancerContext.addBlocked(
+            "%s may have writes that nobody else has: start it, or give it up with kv nodes remove --lost"
+                .formatted(balancerContext.label(place.node())),
+            shard);
+      }
+      return isReplaced;
     }
     long compared =
         shard.voters().stream()

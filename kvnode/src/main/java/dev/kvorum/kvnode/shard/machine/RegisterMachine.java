@@ -25,8 +25,8 @@ public final class RegisterMachine implements StateMachine {
   private final Engine engine;
   private Optional<ShardState> state = Optional.empty();
 
-  /** Versions that the current batch has written; the engine doesn't have them yet. */
-  private final Map<ByteBuffer, Long> inBatch = new HashMap<>();
+  /** Rows that the current batch has written; the engine doesn't have them yet. */
+  private final Map<ByteBuffer, RegisterValue> inBatch = new HashMap<>();
 
   /** Also empty while the engine changes from one epoch to the next: see {@link RegisterReader}. */
   private volatile Optional<ShardState> published = Optional.empty();
@@ -129,25 +129,27 @@ public final class RegisterMachine implements StateMachine {
     }
     byte[] engineKey = EngineKeys.data(key);
     ByteBuffer name = ByteBuffer.wrap(engineKey);
-    Long written = inBatch.get(name);
+    RegisterValue written = inBatch.get(name);
     long stored =
-        written != null ? written : engine.get(engineKey).map(RegisterValue::versionOf).orElse(0L);
+        written != null
+            ? written.version()
+            : engine.get(engineKey).map(RegisterValue::versionOf).orElse(0L);
     if (value.version() > stored && !value.isForgotten(registerState.bounds())) {
-      inBatch.put(name, value.version());
+      inBatch.put(name, value);
       batch.put(engineKey, value.encode());
     }
     return done(value.version());
   }
 
   private void forget(byte[] engineKey, Batch batch) {
+    ByteBuffer name = ByteBuffer.wrap(engineKey);
     boolean isForgotten =
-        !inBatch.containsKey(ByteBuffer.wrap(engineKey))
-            && engine
-                .get(engineKey)
-                .map(RegisterValue::decode)
-                .filter(value -> value.isForgotten(registerState.bounds()))
-                .isPresent();
+        Optional.ofNullable(inBatch.get(name))
+            .or(() -> engine.get(engineKey).map(RegisterValue::decode))
+            .filter(value -> value.isForgotten(registerState.bounds()))
+            .isPresent();
     if (isForgotten) {
+      inBatch.put(name, RegisterValue.NOTHING);
       batch.delete(engineKey);
     }
   }

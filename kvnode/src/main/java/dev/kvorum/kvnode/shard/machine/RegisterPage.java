@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -39,6 +40,17 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
       digest.update(number.putLong(0, row.value().version()).array());
     }
     return Arrays.copyOf(digest.digest(), DIGEST_BYTES);
+  }
+
+  /** A page that ends with the last of these rows, before the end of the range. */
+  public static RegisterPage firstOf(KeyRange range, Direction direction, List<Row> rows) {
+    byte[] last = rows.getLast().key();
+    return new RegisterPage(
+        switch (direction) {
+          case FORWARD -> new KeyRange(range.start(), Arrays.copyOf(last, last.length + 1));
+          case REVERSE -> new KeyRange(last, range.end());
+        },
+        rows);
   }
 
   private static MessageDigest sha256() {

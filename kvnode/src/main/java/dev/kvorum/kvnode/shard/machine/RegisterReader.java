@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,7 +67,7 @@ public final class RegisterReader {
         Cursor pairs = view.scan(EngineKeys.data(range), direction)) {
       while (pairs.hasNext()) {
         if (rows.size() >= rowsMax || bytes >= bytesMax) {
-          return new RegisterPage(covered(range, direction, rows.getLast().key()), rows);
+          return RegisterPage.firstOf(range, direction, rows);
         }
         KeyValue pair = pairs.next();
         RegisterValue value = RegisterValue.decode(pair.value());
@@ -80,13 +79,6 @@ public final class RegisterReader {
       }
     }
     return new RegisterPage(range, rows);
-  }
-
-  private static KeyRange covered(KeyRange range, Direction direction, byte[] last) {
-    return switch (direction) {
-      case FORWARD -> new KeyRange(range.start(), Arrays.copyOf(last, last.length + 1));
-      case REVERSE -> new KeyRange(last, range.end());
-    };
   }
 
   /** The first keys of a range whose deletions are forgotten, and can be removed. */

@@ -18,7 +18,7 @@ public record Coordination(NodeContext node, ReplicaCalls calls, VersionClock ve
   }
 
   /** Then a request begins anew, maybe with a newer map: an answer may be lost. */
-  private static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
+  static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 

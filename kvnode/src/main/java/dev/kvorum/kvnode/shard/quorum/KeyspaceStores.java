@@ -24,6 +24,9 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
     implements KeyValueStore {
 
   private KeyValueStore of(String keyspace) {
+    if (map.shardsOf(keyspace).isEmpty()) {
+      var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
+    }
     return isLeaderless(keyspace) ? leaderless : raft;
   }
 
@@ -39,9 +42,6 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
 
   @Override
   public boolean isLeaderless(String keyspace) {
-    if (map.shardsOf(keyspace).isEmpty()) {
-      var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
-    }
     return map.isLeaderless(keyspace);
   }
 

@@ -49,6 +49,9 @@ record LeaderlessScan(
   /** Then the page ends, with or without rows, and the client gets a cursor. */
   private static final int DELETED_MAX = 16 << 10;
 
+  /** Keys of a page on which the replicas differ: each waits for a disk. */
+  private static final int REPAIRS_MAX = 32;
+
   private static final int BYTES_MAX = 1 << 20;
 
   @Override
@@ -60,11 +63,12 @@ record LeaderlessScan(
         .orElseGet(Attempt.NoLeader::new);
   }
 
-  /** Goes on until there is a row, or very many keys were deleted. */
+  /** Goes on until there is a row, or deleted keys have taken too long. */
   private ShardScan scan(ShardDescriptor shard, ScanRequest part, long deadlineNanos) {
     KeyRange rest = part.range();
     ScanRequest look = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
     int deleted = 0;
+    long lookUntil = coordination.attemptUntil(deadlineNanos);
     while (!rest.isEmpty()) {
       long until = coordination.attemptUntil(deadlineNanos);
       Optional<RegisterPage> page = new ShardPage(shard, look.within(rest), until).read();
@@ -81,7 +85,8 @@ record LeaderlessScan(
             isAll ? ShardScan.Rest.NOTHING : ShardScan.Rest.MORE);
       }
       deleted += page.get().rows().size();
-      if (deleted >= DELETED_MAX && !after.isEmpty()) {
+      if (!after.isEmpty()
+          && (deleted >= DELETED_MAX || coordination.node().clock().nanos() - lookUntil >= 0)) {
         return new ShardScan.Deleted(shard.range(), page.get().rows().getLast().key());
       }
       rest = after;
@@ -188,16 +193,17 @@ record LeaderlessScan(
       var keys = new TreeSet<>(order);
       pages.forEach(each -> keys.addAll(each.keySet()));
       List<RegisterPage.Row> rows = new ArrayList<>();
+      int repairs = 0;
       for (byte[] key : keys) {
         if (covered.contains(key)) {
-          Optional<RegisterValue> value =
-              same(key, pages)
-                  .or(
-                      () ->
-                          new QuorumRead(coordination, key, withoutKeyspace)
-                              .read(shard, nodes, until));
+          Optional<RegisterValue> value = same(key, pages);
+          if (value.isEmpty() && repairs++ < REPAIRS_MAX) {
+            value = new QuorumRead(coordination, key, withoutKeyspace).read(shard, nodes, until);
+          }
           if (value.isEmpty()) {
-            return Optional.empty();
+            return rows.isEmpty()
+                ? Optional.empty()
+                : Optional.of(RegisterPage.firstOf(covered, part.direction(), rows));
           }
           rows.add(new RegisterPage.Row(key, value.get()));
         }

@@ -80,7 +80,7 @@ public final class LeaderlessStore implements KeyValueStore {
     return !(command.condition() instanceof Condition.Always)
         || command.idempotencyKey().isPresent()
         || command instanceof Command.Touch
-        || command instanceof Command.Put put && put.ttlMillis().isPresent();
+        || command instanceof Command.Put put && put.ttlMillis().orElse(0) > 0;
   }
 
   private RequestRetry<ShardDescriptor> ofKey(String keyspace, byte[] key) {

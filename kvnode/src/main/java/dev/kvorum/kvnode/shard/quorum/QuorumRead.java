@@ -95,7 +95,7 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
     RegisterValue newest =
         answers.values().stream()
             .map(QuorumRead::value)
-            .max(Comparator.comparing(RegisterValue::version, Long::compareUnsigned))
+            .max(Comparator.comparingLong(RegisterValue::version))
             .orElseThrow();
     int lacking = nodes.majority() - holders(newest, answers.values());
     return lacking <= 0 || copy(shard, nodes, newest, answers, lacking, until)
@@ -116,7 +116,16 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
             .toList();
     ReplicaRequest.Store store = coordination.copy(shard, key, newest, until);
     var round = new Round<ReplicaReply>(behind, lacking);
-    coordination.calls().askAll(round, _ -> store, until);
+    List<ReplicaReply> failures = coordination.calls().askAll(round, _ -> store, until);
+    boolean isBusy =
+        failures.stream()
+            .anyMatch(
+                why -> why instanceof ReplicaReply.Busy || why instanceof ReplicaReply.DiskFull);
+    refusal =
+        isBusy
+            ? new Outcome.Busy()
+            : new Outcome.NoQuorum(
+                nodes.majority() - lacking + round.answers().size(), nodes.voters().size());
     return round.hasEnough();
   }
 

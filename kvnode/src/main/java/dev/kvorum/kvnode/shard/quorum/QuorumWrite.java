@@ -89,7 +89,8 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     var stored = new Round<ReplicaReply>(nodes.voters(), need.of(nodes));
     List<ReplicaReply> failures = coordination.calls().askAll(stored, _ -> store, until);
     if (stored.hasEnough()) {
-      coordination.calls().tell(nodes.learners(), store, until); // else they bring a refused write
+      // Only now: a learner could spread a write that was reported as not done.
+      coordination.calls().tell(nodes.learners(), store, until);
       return new Attempt.Done<>(
           value.isPresent() ? new Outcome.Replaced(version) : new Outcome.Deleted(version), true);
     }

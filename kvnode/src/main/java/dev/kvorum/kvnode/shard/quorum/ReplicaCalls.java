@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.shard.quorum;
 
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.peer.PeerResponse;
-import dev.kvorum.kvnode.shard.quorum.ReplicaReply.InEpoch;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
@@ -24,6 +23,7 @@ public final class ReplicaCalls {
   private final NodeContext node;
   private final DeadlineWatch watch;
   private final ReplicaService here;
+  private final MissedWrites missedWrites = new MissedWrites();
 
   ReplicaCalls(NodeContext node, DeadlineWatch watch, ReplicaService here) {
     this.node = node;
@@ -57,11 +57,34 @@ public final class ReplicaCalls {
   /** Sends a request to nodes, and waits for no answer. */
   void tell(List<Long> nodes, ReplicaRequest request, long deadlineNanos) {
     for (long each : nodes) {
-      if (each == node.self()) {
-        here.answer(request, _ -> {});
-      } else {
-        watch.request(node.peers(), each, request.encode(), deadlineNanos, _ -> {});
-      }
+      send(each, request, deadlineNanos, _ -> {});
+    }
+  }
+
+  MissedWrites missedWrites() {
+    return missedWrites;
+  }
+
+  private void send(
+      long to, ReplicaRequest request, long deadlineNanos, Consumer<ReplicaReply> end) {
+    Consumer<ReplicaReply> noting =
+        reply -> {
+          if (isFailure(reply)
+              && (request instanceof ReplicaRequest.Store
+                  || request instanceof ReplicaRequest.Sweep)) {
+            missedWrites.add(request.shard(), to);
+          }
+          end.accept(reply);
+        };
+    if (to == node.self()) {
+      here.answer(request, noting);
+    } else {
+      watch.request(
+          node.peers(),
+          to,
+          request.encode(),
+          deadlineNanos,
+          response -> noting.accept(reply(response)));
     }
   }
 
@@ -124,21 +147,16 @@ public final class ReplicaCalls {
     private void send(List<Long> nodes) {
       for (long each : nodes) {
         if (each != node.self()) {
-          sendAway(each);
+          sendTo(each);
         }
       }
       if (nodes.contains(node.self())) {
-        here.answer(request.apply(node.self()), reply -> arrived(node.self(), reply));
+        sendTo(node.self());
       }
     }
 
-    private void sendAway(long to) {
-      watch.request(
-          node.peers(),
-          to,
-          request.apply(to).encode(),
-          deadlineNanos,
-          response -> arrived(to, reply(response)));
+    private void sendTo(long to) {
+      ReplicaCalls.this.send(to, request.apply(to), deadlineNanos, reply -> arrived(to, reply));
     }
 
     private void arrived(long from, ReplicaReply reply) {
@@ -161,7 +179,7 @@ public final class ReplicaCalls {
     return switch (response) {
       case PeerResponse.Replied(byte[] payload) -> decode(payload);
       case PeerResponse.Busy _ -> new ReplicaReply.Busy();
-      case PeerResponse.NotTaken _ -> new InEpoch(0);
+      case PeerResponse.NotTaken _ -> ReplicaReply.unavailable();
       case PeerResponse.Lost _ -> new ReplicaReply.Unknown();
     };
   }

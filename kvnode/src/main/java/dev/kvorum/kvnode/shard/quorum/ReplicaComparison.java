@@ -89,9 +89,13 @@ final class ReplicaComparison {
       }
       countDeletions(done.get());
       left = LeaderlessScan.after(done.get().covered(), left, Direction.FORWARD);
-      clock.parkNanos(this, Math.min(rest * (clock.nanos() - begun), REST_NANOS_MAX));
+      restAfter(begun);
     }
     return Optional.of(answering);
+  }
+
+  private void restAfter(long begunNanos) {
+    clock.parkNanos(this, Math.min(rest * (clock.nanos() - begunNanos), REST_NANOS_MAX));
   }
 
   /** Returns the part of the page that is done, and removes the nodes that don't answer. */
@@ -208,8 +212,8 @@ final class ReplicaComparison {
   }
 
   /**
-   * Removes the deletions that the shard has forgotten, once in an epoch. Returns false if that
-   * didn't end.
+   * Removes the deletions that the shard has forgotten, once in an epoch. That comes before the
+   * walk, where one page would have to skip all of them. Returns false if that didn't end.
    */
   boolean forgetDeletions() {
     boolean isDone = replica.machine().registerState().comparedEpoch() == shard.epoch();
@@ -217,7 +221,8 @@ final class ReplicaComparison {
       return true;
     }
     KeyRange left = KeyRange.ALL;
-    while (true) {
+    while (goesOn.getAsBoolean()) {
+      long begun = clock.nanos();
       KeyRange range = left;
       Optional<List<byte[]>> keys = whileOpen(() -> reader.forgotten(range, ROWS_MAX));
       if (keys.filter(List::isEmpty).isPresent()) {
@@ -227,7 +232,9 @@ final class ReplicaComparison {
         return false;
       }
       left = new KeyRange(keys.get().getLast(), left.end());
+      restAfter(begun);
     }
+    return false;
   }
 
   private boolean log(RegisterCommand command) {

@@ -12,12 +12,12 @@ import java.nio.ByteBuffer;
 sealed interface ReplicaReply {
 
   /**
-   * @param time of the node's clock for versions
+   * @param time of the node's clock for versions; 0 if the value was asked for
    * @param value without the value if only the version was asked for
    */
   record Found(long time, RegisterValue value) implements ReplicaReply {}
 
-  /** The replica has the write on its disk, or a newer one. */
+  /** The replica has the write on its disk, or a newer one; or it has noted to sweep. */
   record Stored() implements ReplicaReply {}
 
   record Rows(RegisterPage page) implements ReplicaReply {}
@@ -41,6 +41,11 @@ sealed interface ReplicaReply {
   record Busy() implements Refusal {}
 
   record DiskFull() implements Refusal {}
+
+  /** The replica can't be reached, or can't answer in any epoch now. */
+  static Refusal unavailable() {
+    return new InEpoch(0);
+  }
 
   byte FOUND = 1;
   byte STORED = 2;

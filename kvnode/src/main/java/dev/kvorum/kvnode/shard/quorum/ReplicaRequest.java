@@ -53,14 +53,18 @@ sealed interface ReplicaRequest {
       byte[] digest)
       implements ReplicaRequest {}
 
+  /** Asks for a sweep, in whichever epoch: the replica has missed a write. */
+  record Sweep(long shard, long epoch) implements ReplicaRequest {}
+
   int GET_VERSION = 0xA0;
   int GET_VALUE = 0xA1;
   int STORE = 0xA2;
   int COMPARE = 0xA3;
+  int SWEEP = 0xA4;
   int KINDS = 0xF0;
 
   /** Whether a request of another node is one of these; looks at nothing but its first byte. */
-  static boolean isOne(byte[] bytes) {
+  static boolean isReplicaRequest(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] & KINDS) == GET_VERSION;
   }
 
@@ -74,6 +78,7 @@ sealed interface ReplicaRequest {
               .u8(store.deletes() ? 1 : 0)
               .bytes(store.command())
               .done();
+      case Sweep _ -> begin(SWEEP).done();
       case Compare compare ->
           begin(COMPARE)
               .u8(compare.alone() ? 1 : 0)
@@ -103,6 +108,7 @@ sealed interface ReplicaRequest {
       case GET_VERSION -> new GetVersion(shard, epoch, WireBuffer.bytes(in));
       case GET_VALUE -> new GetValue(shard, epoch, WireBuffer.flag(in), WireBuffer.bytes(in));
       case STORE -> new Store(shard, epoch, in.getInt(), WireBuffer.flag(in), WireBuffer.bytes(in));
+      case SWEEP -> new Sweep(shard, epoch);
       case COMPARE ->
           new Compare(
               shard,

@@ -57,7 +57,7 @@ public final class ReplicaService implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    if (!ReplicaRequest.isOne(payload)) {
+    if (!ReplicaRequest.isReplicaRequest(payload)) {
       others.handle(node, payload, reply);
       return;
     }
@@ -75,7 +75,7 @@ public final class ReplicaService implements RequestHandler {
     try {
       answer(request, answer -> reply.send(answer.encode()));
     } catch (RuntimeException e) {
-      reply.send(new ReplicaReply.InEpoch(0).encode());
+      reply.send(ReplicaReply.unavailable().encode());
       throw e;
     }
   }
@@ -88,12 +88,16 @@ public final class ReplicaService implements RequestHandler {
     Optional<RaftReplica> found =
         host.local().leaderlessReplica(request.shard()).filter(ReplicaService::isReady);
     if (found.isEmpty()) {
-      end.accept(new ReplicaReply.InEpoch(0));
+      end.accept(ReplicaReply.unavailable());
       return;
     }
     RaftReplica replica = found.get();
     switch (request) {
       case ReplicaRequest.Store store -> store(replica, store, end);
+      case ReplicaRequest.Sweep _ -> {
+        host.local().sweeps().request(replica.id());
+        end.accept(new ReplicaReply.Stored());
+      }
       case ReplicaRequest.GetVersion get ->
           end.accept(
               read(
@@ -141,7 +145,7 @@ public final class ReplicaService implements RequestHandler {
       case WriteResult.Ended(Outcome.Unknown _) -> new ReplicaReply.Unknown();
       case WriteResult.Ended _ -> new ReplicaReply.Busy();
       case WriteResult.KeyNotInShard _ -> new ReplicaReply.InEpoch(reader.epoch());
-      case WriteResult.NotLeader _ -> new ReplicaReply.InEpoch(0);
+      case WriteResult.NotLeader _ -> ReplicaReply.unavailable();
     };
   }
 
@@ -190,7 +194,7 @@ public final class ReplicaService implements RequestHandler {
           .orElseGet(ReplicaReply.Busy::new);
     } catch (EngineException e) {
       if (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
-        return new ReplicaReply.InEpoch(0);
+        return ReplicaReply.unavailable();
       }
       throw e;
     }

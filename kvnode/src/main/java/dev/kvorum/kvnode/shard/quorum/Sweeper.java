@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Brings the leaderless replicas here up to date, one after the other, on a thread of its own. A
@@ -23,7 +25,7 @@ import java.util.Set;
  * what is newer there. Each replica looks after itself alone.
  *
  * <p>A sweep begins in each new epoch that needs one, when the connection to another replica was
- * lost and is back, and now and then.
+ * lost and is back, when a node reports that the replica has missed a write, and now and then.
  */
 public final class Sweeper implements Runnable {
 
@@ -52,9 +54,11 @@ public final class Sweeper implements Runnable {
    * The last sweep of a replica.
    *
    * @param connected how often each other node had been connected when it began
+   * @param requested how often a sweep had been asked for when it began
    * @param failures how many sweeps in a row a connected node has not answered, or too few nodes
    */
-  private record Sweep(long epoch, Map<Long, Integer> connected, int failures, long endNanos) {
+  private record Sweep(
+      long epoch, Map<Long, Integer> connected, int requested, int failures, long endNanos) {
 
     long againNanos() {
       return AGAIN_NANOS << Math.clamp(failures - 1, 0, DOUBLED_MAX);
@@ -75,9 +79,9 @@ public final class Sweeper implements Runnable {
   @Override
   public void run() {
     while (!stopping) {
-      coordination.versions().prepare();
+      tick();
       last.keySet().retainAll(local.leaderlessReplicas().stream().map(RaftReplica::id).toList());
-      next().ifPresentOrElse(this::sweep, () -> clock.parkNanos(this, TICK_NANOS));
+      allDue().min(ORDER).ifPresentOrElse(this::sweep, () -> clock.parkNanos(this, TICK_NANOS));
     }
   }
 
@@ -95,14 +99,51 @@ public final class Sweeper implements Runnable {
   private static final Comparator<Due> ORDER =
       Comparator.comparing(Due::isUrgent).thenComparing(Due::waitedNanos).reversed();
 
-  /** The replica to sweep next. */
-  private Optional<Due> next() {
+  /** The work that can't wait for the end of a sweep. */
+  private void tick() {
+    coordination.versions().prepare();
+    coordination.calls().missedWrites().takeDue(clock.nanos()).forEach(this::requestSweep);
+    local
+        .sweeps()
+        .setCurrent(last.keySet().stream().filter(this::isCurrent).collect(Collectors.toSet()));
+  }
+
+  /** Not needed where a connection between two replicas is lost: both sweep when it is back. */
+  private void requestSweep(MissedWrites.Replica behind) {
+    long self = coordination.node().self();
+    boolean isConnected = behind.node() == self || connections.reachable().contains(behind.node());
+    coordination
+        .node()
+        .map()
+        .shard(behind.shard())
+        .filter(shard -> shard.memberOn(behind.node()).isPresent())
+        .filter(shard -> isConnected || shard.placeOn(self).isEmpty())
+        .map(shard -> new ReplicaRequest.Sweep(shard.id(), shard.epoch()))
+        .ifPresent(
+            request ->
+                coordination
+                    .calls()
+                    .tell(List.of(behind.node()), request, clock.nanos() + AGAIN_NANOS));
+  }
+
+  private boolean isCurrent(long replica) {
+    Sweep before = last.get(replica);
+    return before != null
+        && before.failures() == 0
+        && !isRequested(replica, before)
+        && !isAnyBack(before);
+  }
+
+  private boolean isRequested(long replica, Sweep before) {
+    return local.sweeps().timesRequested(replica) != before.requested();
+  }
+
+  private Stream<Due> allDue() {
     return local.leaderlessReplicas().stream()
         .flatMap(
             replica ->
                 coordination.node().map().shard(replica.shard()).stream()
-                    .flatMap(shard -> due(replica, shard).stream()))
-        .min(ORDER);
+                    .flatMap(shard -> due(replica, shard).stream()));
   }
 
   private Optional<Due> due(RaftReplica replica, ShardDescriptor shard) {
@@ -114,9 +155,11 @@ public final class Sweeper implements Runnable {
       return Optional.of(new Due(replica, shard, true, Long.MAX_VALUE));
     }
     long passed = clock.nanos() - before.endNanos();
-    boolean isBack = others(shard).stream().anyMatch(node -> isBack(node, before));
+    boolean isBack = isAnyBack(before);
     boolean isUrgent = isBack || before.failures() > 0;
-    long pause = isBack ? AGAIN_NANOS : before.failures() > 0 ? before.againNanos() : everyNanos;
+    // A requested sweep is not urgent: a replica that was too busy for a write gets little more
+    // work.
+    long pause = isBack ? AGAIN_NANOS : isCurrent(replica.id()) ? everyNanos : before.againNanos();
     return passed >= pause
         ? Optional.of(new Due(replica, shard, isUrgent, passed))
         : Optional.empty();
@@ -137,9 +180,12 @@ public final class Sweeper implements Runnable {
   }
 
   /** Whether a node was connected again, and may have writes which this one was not sent. */
-  private boolean isBack(long node, Sweep before) {
-    return connections.reachable().contains(node)
-        && before.connected().getOrDefault(node, 0) != connections.timesConnected(node);
+  private boolean isAnyBack(Sweep before) {
+    return before.connected().entrySet().stream()
+        .anyMatch(
+            node ->
+                connections.reachable().contains(node.getKey())
+                    && node.getValue() != connections.timesConnected(node.getKey()));
   }
 
   private List<Long> others(ShardDescriptor shard) {
@@ -152,6 +198,7 @@ public final class Sweeper implements Runnable {
             .filter(sweep -> sweep.epoch() == due.shard().epoch());
     Map<Long, Integer> connected = new HashMap<>();
     others(due.shard()).forEach(node -> connected.put(node, connections.timesConnected(node)));
+    int requested = local.sweeps().timesRequested(due.replica().id());
     boolean succeeded = false;
     try {
       succeeded = compare(due);
@@ -164,7 +211,8 @@ public final class Sweeper implements Runnable {
     }
     int failures = succeeded ? 0 : before.map(Sweep::failures).orElse(0) + 1;
     last.put(
-        due.replica().id(), new Sweep(due.shard().epoch(), connected, failures, clock.nanos()));
+        due.replica().id(),
+        new Sweep(due.shard().epoch(), connected, requested, failures, clock.nanos()));
   }
 
   /** Returns whether a majority has answered, and each node that is connected. */
@@ -174,7 +222,8 @@ public final class Sweeper implements Runnable {
         new ReplicaComparison(
             coordination, due.replica(), shard, due.isUrgent(), () -> goesOn(due));
     List<Long> others = others(shard);
-    Optional<Set<Long>> walked = comparison.with(others);
+    Optional<Set<Long>> walked =
+        comparison.forgetDeletions() ? comparison.with(others) : Optional.empty();
     if (walked.isEmpty()) {
       return false;
     }
@@ -184,26 +233,27 @@ public final class Sweeper implements Runnable {
             .filter(node -> node == coordination.node().self() || answered.contains(node))
             .count();
     boolean isWhole = answered.size() == others.size();
-    boolean finished =
-        voters > shard.votingNodes().size() / 2
-            && comparison.forgetDeletions()
-            && comparison.recordEnd(isWhole);
+    boolean finished = voters > shard.votingNodes().size() / 2 && comparison.recordEnd(isWhole);
     if (finished) {
-      local.swept(due.replica().id(), shard.epoch(), answered, isWhole);
+      local.sweeps().swept(due.replica().id(), shard.epoch(), answered, isWhole);
     }
     return finished
         && others.stream()
             .allMatch(node -> answered.contains(node) || !connections.reachable().contains(node));
   }
 
-  /** An ordinary sweep lets the urgent ones of other replicas go first. */
-  private boolean goesOn(Due due) {
-    coordination.versions().prepare();
-    if (!due.isUrgent()) {
-      next()
-          .filter(next -> next.isUrgent() && next.replica() != due.replica())
-          .ifPresent(this::sweep);
+  /**
+   * An ordinary sweep lets the urgent ones of other replicas go first, and ends if its own replica
+   * needs an urgent one.
+   */
+  private boolean goesOn(Due running) {
+    tick();
+    Optional<Due> urgent =
+        running.isUrgent() ? Optional.empty() : allDue().filter(Due::isUrgent).min(ORDER);
+    if (urgent.filter(next -> next.replica() == running.replica()).isPresent()) {
+      return false;
     }
+    urgent.ifPresent(this::sweep);
     return !stopping;
   }
 }

@@ -18,8 +18,11 @@ import java.util.Set;
  */
 public final class VersionClock {
 
-  /** How far ahead the time in the file is when it is written. */
-  private static final long AHEAD = Version.timeAt(Duration.ofSeconds(20).toMillis());
+  /**
+   * How far ahead the time in the file is when it is written. A node that starts again sooner is
+   * ahead of the others, and its writes replace later ones that it doesn't know of.
+   */
+  private static final long AHEAD = Version.timeAt(Duration.ofSeconds(2).toMillis());
 
   private static final System.Logger LOG = System.getLogger(VersionClock.class.getName());
 
@@ -34,6 +37,7 @@ public final class VersionClock {
   private final MetaFile<Limit> file;
   private final HybridClock hybridClock;
   private volatile long limit;
+  private volatile long lastGiven;
 
   public VersionClock(Disk disk, Clock clock) throws IOException {
     this.clock = clock;
@@ -73,15 +77,16 @@ public final class VersionClock {
 
   private synchronized long nextTime(long above) {
     hybridClock.observe(above);
-    return hybridClock.next(clock.wallMillis(), clock.nanos());
+    long next = hybridClock.next(clock.wallMillis(), clock.nanos());
+    lastGiven = next;
+    return next;
   }
 
-  /** Raises the limit early, so that no write has to wait for it. */
+  /** Raises the limit early while there are writes, so that none has to wait for it. */
   void prepare() {
     long before = limit;
-    long now = time();
-    if (before > 0 && now >= before - AHEAD / 2) {
-      boolean _ = raiseLimitAbove(Math.max(before, now));
+    if (lastGiven < before && lastGiven >= before - AHEAD / 2) {
+      boolean _ = raiseLimitAbove(before);
     }
   }
 

@@ -1,17 +1,11 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -27,25 +21,7 @@ public final class LocalShards {
   /** By shard: replicas of leaderless keyspaces, each the only member of its group. */
   private final Map<Long, RaftReplica> leaderless = new ConcurrentHashMap<>();
 
-  private final Map<Long, Sweeps> sweeps = new ConcurrentHashMap<>();
-
-  /**
-   * The sweeps of a leaderless replica.
-   *
-   * @param nodes that it was compared with in the epoch: what it has taken over once stays
-   * @param wholeNanos when it was last compared with all others, in any epoch
-   */
-  private record Sweeps(long epoch, Set<Long> nodes, OptionalLong wholeNanos) {
-
-    Sweeps and(Sweeps later) {
-      Set<Long> all = new TreeSet<>(later.nodes);
-      if (later.epoch == epoch) {
-        all.addAll(nodes);
-      }
-      return new Sweeps(
-          later.epoch, all, later.wholeNanos.isPresent() ? later.wholeNanos : wholeNanos);
-    }
-  }
+  private final LocalSweeps sweeps;
 
   public LocalShards(Clock clock, BooleanSupplier hasRoom) {
     this(clock, hasRoom, ReadLimit.OF_PROCESS);
@@ -56,6 +32,7 @@ public final class LocalShards {
    */
   public LocalShards(Clock clock, BooleanSupplier hasRoom, ReadLimit limit) {
     this.clock = clock;
+    sweeps = new LocalSweeps(clock);
     this.hasRoom = hasRoom;
     this.limit = limit;
   }
@@ -86,29 +63,8 @@ public final class LocalShards {
     return leaderless.values();
   }
 
-  /**
-   * A leaderless replica has just compared its keys with those on other nodes.
-   *
-   * @param isWhole whether on all that have a replica
-   */
-  public void swept(long replica, long epoch, Collection<Long> nodes, boolean isWhole) {
-    OptionalLong wholeNanos = isWhole ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
-    sweeps.merge(replica, new Sweeps(epoch, Set.copyOf(nodes), wholeNanos), Sweeps::and);
-  }
-
-  /** The nodes whose replicas a leaderless replica was compared with in its epoch. */
-  public List<Long> sweptNodes(RaftReplica replica) {
-    long epoch = replica.machine().shardState().map(ShardState::epoch).orElse(0L);
-    Sweeps last = sweeps.get(replica.id());
-    return last != null && last.epoch() == epoch ? List.copyOf(last.nodes()) : List.of();
-  }
-
-  OptionalLong millisSinceSweep(long replica) {
-    Sweeps last = sweeps.get(replica);
-    return last == null || last.wholeNanos().isEmpty()
-        ? OptionalLong.empty()
-        : OptionalLong.of(
-            Duration.ofNanos(clock.nanos() - last.wholeNanos().getAsLong()).toMillis());
+  public LocalSweeps sweeps() {
+    return sweeps;
   }
 
   /** Removes this replica only, not a newer one of the same shard. */

@@ -119,11 +119,11 @@ public interface NodeControl {
   /**
    * How far a leaderless replica has compared its keys with those of the shard's other replicas.
    *
-   * @param isWhole whether it has reached all of them since the shard last changed
+   * @param isCurrent whether it has all writes of the nodes that it reaches, as far as it knows
    * @param ageMillis since it has reached all of them; empty if this process never has
    * @param deletions that it keeps, until all replicas have them
    */
-  record Sweep(boolean isWhole, OptionalLong ageMillis, long deletions) {}
+  record Sweep(boolean isCurrent, OptionalLong ageMillis, long deletions) {}
 
   /**
    * @param freeBytes may still be written

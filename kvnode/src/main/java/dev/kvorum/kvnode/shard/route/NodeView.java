@@ -196,7 +196,7 @@ public final class NodeView implements NodeControl {
         shard.nodes(),
         local
             .leaderlessReplica(shard.id())
-            .map(replica -> replica(replica, "replica", Optional.of(sweep(replica, shard)))),
+            .map(replica -> replica(replica, "replica", Optional.of(sweep(replica)))),
         Map.of(),
         OptionalInt.empty(),
         true);
@@ -221,11 +221,11 @@ public final class NodeView implements NodeControl {
         false);
   }
 
-  private Sweep sweep(RaftReplica replica, ShardDescriptor shard) {
+  private Sweep sweep(RaftReplica replica) {
     RegisterState known = replica.machine().registerState();
     return new Sweep(
-        known.wholeEpoch() == shard.epoch(),
-        local.millisSinceSweep(replica.id()),
+        local.sweeps().isCurrent(replica.id()),
+        local.sweeps().millisSinceSweep(replica.id()),
         known.deletions());
   }
 

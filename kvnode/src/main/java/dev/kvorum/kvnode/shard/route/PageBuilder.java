@@ -59,9 +59,7 @@ final class PageBuilder {
    * keys are unknown.
    */
   void merge(List<ShardScan.Page> answers) {
-    Optional<byte[]> horizon =
-        Stream.concat(last.stream(), answers.stream().flatMap(answer -> answer.last().stream()))
-            .min(inOrder);
+    Optional<byte[]> horizon = nearestEnd(answers);
     List<Row> certain =
         Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))
             .filter(row -> horizon.isEmpty() || inOrder.compare(row.key(), horizon.get()) <= 0)
@@ -78,6 +76,11 @@ final class PageBuilder {
     return RangeCoverage.isWhole(covered)
         ? Optional.of(new ScanResult.Page(rows, nextRange()))
         : Optional.empty();
+  }
+
+  private Optional<byte[]> nearestEnd(List<ShardScan.Page> answers) {
+    return Stream.concat(last.stream(), answers.stream().flatMap(answer -> answer.last().stream()))
+        .min(inOrder);
   }
 
   /** How many of the rows one page holds. */

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -150,17 +151,15 @@ public final class Router implements KeyValueStore {
 
   @Override
   public Optional<KeyspaceLayout> layout(String keyspace) {
+    List<HashRange> ranges =
+        shared.owners().shards(keyspace).stream().map(ShardDescriptor::range).toList();
     return map.state()
         .flatMap(
             state ->
                 state
                     .keyspace(keyspace)
                     .map(found -> state.clusterId().getLeastSignificantBits() + found.id()))
-        .map(
-            id ->
-                new KeyspaceLayout(
-                    id,
-                    shared.owners().shards(keyspace).stream().map(ShardDescriptor::range).toList()))
+        .map(id -> new KeyspaceLayout(id, ranges))
         .filter(layout -> !layout.shards().isEmpty());
   }
 

@@ -53,13 +53,13 @@ class StatusTablesTest {
     String table = StatusTables.of(answers);
     assertEquals(
         """
-        LEADERLESS  ANSWERING  MAY LACK WRITES  DELETIONS KEPT
-        5           2 of 3     3 node2          14
+        LEADERLESS SHARD  KEYSPACE  ANSWERING  MAY LACK WRITES  ALL COMPARED  DELETIONS KEPT
+        5                 carts     2 of 3     3 node2          42 s ago      14
         """,
         table.substring(table.indexOf("LEADERLESS")));
   }
 
-  private static AdminResponse.Success sweeping(int node, String whole, long deletions)
+  private static AdminResponse.Success sweeping(int node, String current, long deletions)
       throws IOException {
     JsonNode status =
         new ObjectMapper()
@@ -67,9 +67,9 @@ class StatusTablesTest {
                 """
                 {"nodeId":"%d","name":"node%d","phase":"ready","shards":[
                   {"id":"5","keyspace":"carts","mode":"leaderless","nodes":["1","2","3"],
-                   "local":{"replica":"7","sweep":{"whole":%s,"deletions":%d}}}]}
+                   "local":{"replica":"7","sweep":{"current":%s,"ageMs":42000,"deletions":%d}}}]}
                 """
-                    .formatted(node, node, whole, deletions));
+                    .formatted(node, node, current, deletions));
     return new AdminResponse.Success(
         new Endpoint("127.0.0.1", 9080 + node), StatusParser.read(status), status);
   }

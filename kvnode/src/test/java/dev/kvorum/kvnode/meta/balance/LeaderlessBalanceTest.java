@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.meta.NodeCommand.NodeDied;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeLost;
 import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import java.util.List;
@@ -109,6 +110,9 @@ class LeaderlessBalanceTest {
   void aLostNodeIsGivenUpOnRequest() {
     loseTheNode();
     long epoch = shard().epoch();
+    assertTrue(
+        RequestValidation.remove(cluster.state, LOST).orElseThrow().why().contains("--lost"));
+    assertEquals(Optional.empty(), RequestValidation.removeLost(cluster.state, LOST));
     cluster.does(new NodeLost(LOST));
     assertTrue(shard().placeOn(LOST).isEmpty() && shard().epoch() == epoch + 1);
     assertTrue(cluster.state.node(LOST).isEmpty());
@@ -121,6 +125,7 @@ class LeaderlessBalanceTest {
     cluster.silent.add(LOST);
     cluster.next(new NodeDied(LOST, 0));
     assertSame(cluster.state, lost.next(cluster.state), "its replicas still vote");
+    assertTrue(RequestValidation.removeLost(cluster.state, LOST).isPresent());
   }
 
   /** What the node had of the shard is replaced, but it may have writes that nobody else has. */

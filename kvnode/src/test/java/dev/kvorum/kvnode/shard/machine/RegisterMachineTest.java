@@ -149,6 +149,18 @@ class RegisterMachineTest {
     assertEquals(Optional.empty(), replica.engine.get(EngineKeys.data(bytes("a"))));
   }
 
+  /** As when a log is applied again after a start. */
+  @Test
+  void aDeletionIsRemovedByTheBatchThatBringsIt() {
+    replica.apply(
+        List.of(
+            delete(1, "a", 9),
+            new RegisterCommand.Enter(2, 1, HashRange.ALL, new DeletionBounds(10, 10)),
+            new RegisterCommand.Forget(2, List.of(bytes("a")))));
+
+    assertEquals(Optional.empty(), replica.engine.get(EngineKeys.data(bytes("a"))));
+  }
+
   @Test
   void aReplicaKnowsAfterARestartWhatItHasCompared() {
     replica.apply(new RegisterCommand.Compared(1, true, 4));

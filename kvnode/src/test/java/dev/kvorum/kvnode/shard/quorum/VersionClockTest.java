@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.quorum;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -46,5 +47,16 @@ class VersionClockTest {
       }
       disk.crash();
     }
+  }
+
+  @Test
+  void restartsDoNotDriveTheClockAhead() throws IOException {
+    new VersionClock(disk, clock).next(0, 5).orElseThrow();
+    for (int start = 0; start < 10; start++) {
+      dateMillis += 1_000;
+      new VersionClock(disk, clock).prepare();
+    }
+
+    assertEquals(dateMillis, new VersionClock(disk, clock).millis());
   }
 }

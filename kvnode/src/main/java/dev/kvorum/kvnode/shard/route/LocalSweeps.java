@@ -1,0 +1,92 @@
+package dev.kvorum.kvnode.shard.route;
+
+import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The state of the sweeps of the leaderless replicas here, by replica. Thread-safe. */
+public final class LocalSweeps {
+
+  private final Clock clock;
+  private final Map<Long, Integer> requests = new ConcurrentHashMap<>();
+  private volatile Set<Long> current = Set.of();
+  private final Map<Long, Sweeps> sweeps = new ConcurrentHashMap<>();
+
+  /**
+   * The sweeps of a leaderless replica.
+   *
+   * @param nodes that it was compared with in the epoch: what it has taken over once stays
+   * @param wholeNanos when it was last compared with all others, in any epoch
+   */
+  private record Sweeps(long epoch, Set<Long> nodes, OptionalLong wholeNanos) {
+
+    Sweeps and(Sweeps later) {
+      Set<Long> all = new TreeSet<>(later.nodes);
+      if (later.epoch == epoch) {
+        all.addAll(nodes);
+      }
+      return new Sweeps(
+          later.epoch, all, later.wholeNanos.isPresent() ? later.wholeNanos : wholeNanos);
+    }
+  }
+
+  LocalSweeps(Clock clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * A leaderless replica has just compared its keys with those on other nodes.
+   *
+   * @param isWhole whether on all that have a replica
+   */
+  public void swept(long replica, long epoch, Collection<Long> nodes, boolean isWhole) {
+    OptionalLong wholeNanos = isWhole ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();
+    sweeps.merge(replica, new Sweeps(epoch, Set.copyOf(nodes), wholeNanos), Sweeps::and);
+  }
+
+  /** The nodes whose replicas a leaderless replica was compared with in its epoch. */
+  public List<Long> sweptNodes(RaftReplica replica) {
+    long epoch = replica.machine().shardState().map(ShardState::epoch).orElse(0L);
+    Sweeps last = sweeps.get(replica.id());
+    return last != null && last.epoch() == epoch ? List.copyOf(last.nodes()) : List.of();
+  }
+
+  OptionalLong millisSinceSweep(long replica) {
+    Sweeps last = sweeps.get(replica);
+    return last == null || last.wholeNanos().isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            Duration.ofNanos(clock.nanos() - last.wholeNanos().getAsLong()).toMillis());
+  }
+
+  /** A replica has missed a write. */
+  public void request(long replica) {
+    requests.merge(replica, 1, Integer::sum);
+  }
+
+  public int timesRequested(long replica) {
+    return requests.getOrDefault(replica, 0);
+  }
+
+  /** These replicas have all writes of the nodes that they reach, as far as they know. */
+  public void setCurrent(Set<Long> replicas) {
+    current = replicas;
+  }
+
+  boolean isCurrent(long replica) {
+    return current.contains(replica);
+  }
+
+  void remove(long replica) {
+    sweeps.remove(replica);
+    requests.remove(replica);
+  }
+}

@@ -28,6 +28,8 @@ import java.util.function.Function;
 final class LeaderlessClient {
 
   private static final int CUTS_ONE_IN = 50;
+  private static final int STALLS_ONE_IN = 4;
+  private static final long SHORT_CUT_NANOS = 10 * MILLI;
 
   private final LeaderlessClients all;
   private final int number;
@@ -80,31 +82,45 @@ final class LeaderlessClient {
     if (random.nextInt(CUTS_ONE_IN) == 0) {
       cutOffSoon(node, random.nextLong(100 * MILLI));
     }
+    write(node, key, input, () -> {});
+  }
+
+  /**
+   * @param onThread runs on the request's thread, before the write
+   */
+  private void write(SimNode node, String key, Input input, Runnable onThread) {
     Recorder.Call call = all.recorder().invoke(number, key, input);
     send(
         node,
         key + " " + input.text(),
-        store ->
-            all.checkRising(
-                node,
-                () ->
-                    store.write(
-                        LeaderlessClients.NAME, command(key, input), deadline(node.clock()))),
+        store -> {
+          onThread.run();
+          return all.checkRising(
+              node,
+              () -> store.write(LeaderlessClients.NAME, command(key, input), deadline(node.clock())));
+        },
         outcome -> call.complete(outcome.map(end -> written(key, end)).orElse(Output.UNKNOWN)));
   }
 
-  /**
-   * Without a replica on its node, the write may be stuck there while the others delete the key and
-   * forget that.
-   */
+  /** The write may be stuck on its node while the others delete the key and forget that. */
   private void writeShortLived(SimNode node, Input input) {
     String key = all.keys().shortLived();
     if (all.context().scenario().hasLeaderlessOnly()
-        && OwnReplicaRead.voterOn(node, key).isEmpty()
-        && random.nextInt(3) == 0) {
-      cutOffSoon(node, patienceNanos);
+        && patienceNanos > 0
+        && random.nextInt(STALLS_ONE_IN) == 0) {
+      write(node, key, input, () -> stallBeforeNextAttempt(node));
+    } else {
+      write(node, key, input);
     }
-    write(node, key, input);
+  }
+
+  /** Loses some messages of the calling request, whose thread then gets no processor for long. */
+  private void stallBeforeNextAttempt(SimNode node) {
+    Thread request = Thread.currentThread();
+    cutOffSoon(node, SHORT_CUT_NANOS);
+    all.context()
+        .events()
+        .after(SHORT_CUT_NANOS, () -> node.carrier().stall(request, random.nextLong(patienceNanos)));
   }
 
   private void cutOffSoon(SimNode node, long nanos) {

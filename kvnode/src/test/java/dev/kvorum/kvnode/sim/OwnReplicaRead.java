@@ -34,7 +34,7 @@ record OwnReplicaRead(SimContext context, SimNode node, String key) {
   }
 
   /** The node's voting replica of a key, by its own map. */
-  static Optional<Long> voterOn(SimNode node, String key) {
+  private static Optional<Long> voterOn(SimNode node, String key) {
     return node.map().flatMap(map -> LeaderlessClients.shardOf(map, key)).stream()
         .flatMap(shard -> shard.voters().stream())
         .filter(voter -> voter.node() == node.id())

@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.sim;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
 /**
  * The thread of one simulation. It runs all events, and carries the virtual threads of all nodes.
  */
@@ -7,11 +11,21 @@ final class SimCarrier {
 
   private final Thread thread = Thread.currentThread();
   private volatile Thread carried = thread;
+  private final Map<Thread, Long> stallNanos = new HashMap<>();
 
   /** Whether the calling thread belongs to this simulation, and not to another one beside it. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
     return current == thread || current == carried;
+  }
+
+  /** The next time that a virtual thread can go on, it waits this much longer for a processor. */
+  void stall(Thread virtual, long nanos) {
+    stallNanos.put(virtual, nanos);
+  }
+
+  long takeStallNanos(Thread virtual) {
+    return Objects.requireNonNullElse(stallNanos.remove(virtual), 0L);
   }
 
   /** Lets a virtual thread go on until it waits or ends. */

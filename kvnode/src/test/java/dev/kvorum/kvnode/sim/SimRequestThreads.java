@@ -69,7 +69,8 @@ final class SimRequestThreads implements Executor {
     public void execute(Runnable continuation) {
       if (node.carrier().isCurrent()) {
         scheduled = true;
-        node.after(delay.getAsLong(), () -> goOn(continuation));
+        long nanos = delay.getAsLong() + node.carrier().takeStallNanos(thread);
+        node.after(nanos, () -> goOn(continuation));
       } else {
         unlocked.add(continuation);
       }

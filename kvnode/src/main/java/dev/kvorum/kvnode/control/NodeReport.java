@@ -61,7 +61,7 @@ public record NodeReport(
    * @param failed of the requests, as no replica could serve them in time, or their answer was lost
    * @param longestPauseMillis the longest time until a retried request was served, of those that
    *     ended since the last report
-   * @param bytesMoved in snapshots to other nodes, and from one replica here to another
+   * @param bytesMoved in snapshots to other nodes, by sweeps, and from one replica here to another
    */
   public record Traffic(
       long requests, long retried, long failed, long longestPauseMillis, long bytesMoved) {

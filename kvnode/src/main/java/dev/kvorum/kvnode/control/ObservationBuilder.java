@@ -89,7 +89,10 @@ final class ObservationBuilder {
       replicas.put(
           place.replica(),
           new ReplicaSeen(
-              report.isPresent(), 0, hasData ? 0 : Long.MAX_VALUE, ownReport(place.replica())));
+              report.isPresent(),
+              0,
+              hasData ? 0 : ReplicaSeen.WITHOUT_DATA,
+              ownReport(place.replica())));
     }
     long done =
         shard.voters().stream()

@@ -35,7 +35,8 @@ public record ObservedCluster(
   /**
    * @param heard whether the leader has heard from it lately
    * @param lag entries that it lacks
-   * @param adopting whether it still takes over data of another replica beside it
+   * @param adopting whether it still copies data: of another replica beside it, or by its first
+   *     sweep
    * @param bytes size of its engine; nodes of feature level 1 don't know it
    */
   public record ReplicaSight(
@@ -64,11 +65,12 @@ public record ObservedCluster(
             .collect(Collectors.toMap(Map.Entry::getKey, replica -> sight(replica.getValue()))));
   }
 
-  private static ReplicaSight sight(ReplicaSeen replica) {
+  static ReplicaSight sight(ReplicaSeen replica) {
+    boolean isWithoutData = replica.lag() == ReplicaSeen.WITHOUT_DATA;
     return new ReplicaSight(
         replica.heard(),
-        replica.lag(),
-        replica.ownReport().filter(OwnReport::adopting).isPresent(),
+        isWithoutData ? 0 : replica.lag(),
+        isWithoutData || replica.ownReport().filter(OwnReport::adopting).isPresent(),
         replica.ownReport().map(OwnReport::bytes).orElse(0L));
   }
 }

@@ -40,7 +40,7 @@ final class ClusterCollector extends Collector {
             traffic.failed()),
         new CounterMetricFamily(
             "kvorum_moved_bytes_total",
-            "Sent in snapshots, and copied from one replica here to another.",
+            "Sent in snapshots, fetched by sweeps, and copied from one replica here to another.",
             traffic.bytesMoved()));
   }
 

@@ -55,11 +55,21 @@ final class OperationProgress {
         .map(seen -> seen.shards().get(move.shard()))
         .map(shard -> shard.replicas().get(arriving.get().replica()))
         .map(
-            replica ->
-                replica.heard()
-                    ? "the new replica lacks %d entries".formatted(replica.lag())
-                    : "the new replica does not respond")
+            replica -> {
+              if (!replica.heard()) {
+                return "the new replica does not respond";
+              }
+              return state.shard(move.shard()).filter(state::isLeaderless).isPresent()
+                  ? sweep(replica)
+                  : "the new replica lacks %d entries".formatted(replica.lag());
+            })
         .orElse("the new replica has not been seen");
+  }
+
+  private static String sweep(ReplicaSight arriving) {
+    return arriving.adopting()
+        ? "the new replica copies the keys"
+        : "the replicas compare their keys";
   }
 
   private static String merge(Merge merge, ClusterState state, Optional<ObservedCluster> observed) {

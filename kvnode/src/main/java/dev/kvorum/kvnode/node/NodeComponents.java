@@ -368,6 +368,6 @@ public final class NodeComponents {
         retryStats.retried(),
         retryStats.failures(),
         TimeUnit.NANOSECONDS.toMillis(retryStats.longestNanosSince(since)),
-        movedBytes.sum());
+        movedBytes.sum() + local.sweeps().copiedBytes());
   }
 }

@@ -80,7 +80,11 @@ public record ClusterObservation(
    * @param match the index up to which the leader knows its log to be the same, and on disk
    * @param lag entries that it lacks of the leader's log
    */
-  public record ReplicaSeen(boolean heard, long match, long lag, Optional<OwnReport> ownReport) {}
+  public record ReplicaSeen(boolean heard, long match, long lag, Optional<OwnReport> ownReport) {
+
+    /** The lag of a new leaderless replica, until its first sweep has ended. */
+    public static final long WITHOUT_DATA = Long.MAX_VALUE;
+  }
 
   /**
    * The report of a replica's own node. It is missing while the node isn't heard, or the replica

@@ -31,15 +31,11 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
    * the same keys. Without the range, a page that ends where it is full looks like all there is.
    */
   public byte[] digest() {
-    MessageDigest digest = sha256();
-    digest.update(new WireBuffer().range(covered).done());
-    ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    var versions = new WireBuffer().range(covered);
     for (Row row : rows) {
-      digest.update(number.putLong(0, row.key().length).array());
-      digest.update(row.key());
-      digest.update(number.putLong(0, row.value().version()).array());
+      versions.bytes(row.key()).u64(row.value().version());
     }
-    return Arrays.copyOf(digest.digest(), DIGEST_BYTES);
+    return Arrays.copyOf(sha256().digest(versions.done()), DIGEST_BYTES);
   }
 
   /** A page that ends with the last of these rows, before the end of the range. */

@@ -28,6 +28,7 @@ final class ReplicaComparison {
 
   private static final int ROWS_MAX = 1024;
   private static final int BYTES_MAX = 256 << 10;
+  private static final int ATTEMPTS = 2;
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long BUSY_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -99,16 +100,16 @@ final class ReplicaComparison {
   }
 
   /** Returns the part of the page that is done, and removes the nodes that don't answer. */
-  private RegisterPage compareWithAll(Set<Long> answering, RegisterPage first) {
-    RegisterPage page = first;
-    for (long node : List.copyOf(answering)) {
-      RegisterPage own = page;
-      Optional<RegisterPage> compared = compare(node, own).or(() -> compare(node, own));
-      if (compared.isEmpty()) {
-        answering.remove(node);
-      }
-      page = compared.orElse(own);
+  private RegisterPage compareWithAll(Set<Long> answering, RegisterPage own) {
+    Set<Long> open = new LinkedHashSet<>(answering);
+    RegisterPage page = own;
+    if (!reader.hasSwept()) { // otherwise every node sends all rows to a new replica
+      page = compare(open.stream().limit(1).toList(), page, open);
     }
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      page = compare(List.copyOf(open), page, open);
+    }
+    answering.removeAll(open);
     return page;
   }
 
@@ -143,9 +144,17 @@ final class ReplicaComparison {
     }
   }
 
-  /** Returns the first part of the page, in which this replica now has all that the other had. */
-  private Optional<RegisterPage> compare(long node, RegisterPage own) {
-    var round = new Round<ReplicaReply>(List.of(node), 1);
+  /**
+   * Asks some nodes at once.
+   *
+   * @param open loses each node whose rows this replica now has
+   * @return the first part of the page, for which that is true
+   */
+  private RegisterPage compare(List<Long> nodes, RegisterPage own, Set<Long> open) {
+    if (nodes.isEmpty()) {
+      return own;
+    }
+    var round = new Round<ReplicaReply>(nodes, nodes.size());
     var request =
         new ReplicaRequest.Compare(
             shard.id(),
@@ -157,11 +166,20 @@ final class ReplicaComparison {
             BYTES_MAX,
             own.digest());
     coordination.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
-    return switch (round.answers().get(node)) {
-      case ReplicaReply.Same _ -> Optional.of(own);
-      case ReplicaReply.Rows(RegisterPage theirs) -> takeOver(own, theirs);
-      case null, default -> Optional.empty();
-    };
+    RegisterPage page = own;
+    for (long node : nodes) {
+      Optional<RegisterPage> merged =
+          switch (round.answers().get(node)) {
+            case ReplicaReply.Same _ -> Optional.of(page);
+            case ReplicaReply.Rows(RegisterPage theirs) -> takeOver(page, theirs);
+            case null, default -> Optional.empty();
+          };
+      if (merged.isPresent()) {
+        page = merged.get();
+        open.remove(node);
+      }
+    }
+    return page;
   }
 
   private Optional<RegisterPage> takeOver(RegisterPage own, RegisterPage theirs) {
@@ -177,6 +195,8 @@ final class ReplicaComparison {
     for (int i = 0; i < newer.size(); i++) {
       stored &= isStored(newer.get(i), replies.get(i).join());
     }
+    long bytes = merged.newer().stream().mapToLong(RegisterPage.Row::bytes).sum();
+    coordination.node().local().sweeps().countCopied(bytes);
     return stored ? Optional.of(merged.page()) : Optional.empty();
   }
 

@@ -18,19 +18,22 @@ class MergedPageTest {
   private static final int KEYS = 8;
 
   @Test
-  void hasTheNewerRowOfEachKeyInTheRangeOfTheAnswer() {
+  void hasTheNewerRowOfEachKeyInTheRangeOfBoth() {
     for (int seed = 0; seed < 1_000; seed++) {
       var random = new SplittableRandom(seed);
-      int end = random.nextInt(1, KEYS + 1);
-      TreeMap<Integer, Long> own = versions(random, KEYS);
-      TreeMap<Integer, Long> theirs = versions(random, end);
+      int ownEnd = random.nextInt(1, KEYS + 1);
+      int theirEnd = random.nextInt(1, KEYS + 1);
+      int end = Math.min(ownEnd, theirEnd);
+      TreeMap<Integer, Long> own = versions(random, ownEnd);
+      TreeMap<Integer, Long> theirs = versions(random, theirEnd);
       var all = new TreeMap<>(own.headMap(end));
-      theirs.forEach((key, version) -> all.merge(key, version, Math::max));
+      theirs.headMap(end).forEach((key, version) -> all.merge(key, version, Math::max));
       var newer = new TreeMap<>(all);
       newer.entrySet().removeAll(own.entrySet());
 
-      MergedPage merged = MergedPage.of(page(own, KEYS), page(theirs, end));
+      MergedPage merged = MergedPage.of(page(own, ownEnd), page(theirs, theirEnd));
 
+      assertEquals(end, merged.page().covered().end()[0], "seed " + seed);
       assertEquals(List.copyOf(all.entrySet()), entries(merged.page().rows()), "seed " + seed);
       assertEquals(List.copyOf(newer.entrySet()), entries(merged.newer()), "seed " + seed);
     }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "CSV and TSV have the columns key, value, key64 and value64. A key or value that isn't text",
       "is base64 in its second column, and so is one with control characters. The file gets its",
       "name when it is complete. Each page is read as --consistency says; all pages together are no",
-      "snapshot of one moment."
+      "snapshot of one moment. Only NDJSON has the TTLs of keys."
     })
 public final class Export implements Callable<Integer> {
 
@@ -118,9 +118,20 @@ public final class Export implements Callable<Integer> {
         rows += page.rows().size();
         next = page.cursor();
       } while (next.isPresent() && rows < left && !commandEnvironment.out().checkError());
+      warnOfTtls(writer.ttlsLeftOut());
     }
     next.ifPresent(more -> commandEnvironment.err().println("There is more: --cursor " + more));
     return rows;
+  }
+
+  private void warnOfTtls(long leftOut) {
+    if (leftOut > 0) {
+      commandEnvironment
+          .err()
+          .printf(
+              "A table has no column for TTLs, and %d of these keys expire. NDJSON keeps TTLs.%n",
+              leftOut);
+    }
   }
 
   private FileFormat formatOfName() {

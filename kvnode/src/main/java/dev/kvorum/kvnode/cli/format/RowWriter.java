@@ -12,6 +12,11 @@ public interface RowWriter extends Closeable {
    */
   void write(String line) throws IOException;
 
+  /** How many rows so far had a TTL for which the format has no place. */
+  default long ttlsLeftOut() {
+    return 0;
+  }
+
   static RowWriter open(FileFormat format, OutputStream out) throws IOException {
     return switch (format) {
       case NDJSON -> new JsonRowWriter(out);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringReader;
 import java.util.Base64;
+import java.util.OptionalLong;
 
 /**
  * Writes a table with the columns {@code key,value,key64,value64}. Each key and each value is in
@@ -19,6 +20,7 @@ final class TableRowWriter implements RowWriter {
   private static final Layout.Objects NAMES = new Layout.Objects("key", "value");
 
   private final CsvGenerator table;
+  private long ttlsLeftOut;
 
   TableRowWriter(OutputStream out, char separator) throws IOException {
     CsvSchema schema =
@@ -39,7 +41,8 @@ final class TableRowWriter implements RowWriter {
   public void write(String line) throws IOException {
     try (JsonRowReader row = new JsonRowReader(new StringReader(line), NAMES)) {
       switch (row.next().orElseThrow(() -> new IOException("no row: " + line))) {
-        case Row.Pair(_, Content key, Content value, _) -> {
+        case Row.Pair(_, Content key, Content value, OptionalLong ttlMillis) -> {
+          ttlsLeftOut += ttlMillis.isPresent() ? 1 : 0;
           table.writeStartArray();
           table.writeString(text(key));
           table.writeString(text(value));
@@ -50,6 +53,11 @@ final class TableRowWriter implements RowWriter {
         case Row.Malformed(_, String reason, _) -> throw new IOException(reason + ": " + line);
       }
     }
+  }
+
+  @Override
+  public long ttlsLeftOut() {
+    return ttlsLeftOut;
   }
 
   private static String text(Content content) {

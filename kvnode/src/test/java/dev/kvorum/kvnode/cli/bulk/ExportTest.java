@@ -49,6 +49,16 @@ class ExportTest {
   }
 
   @Test
+  void aTableWarnsOfTheTtlsThatItLeavesOut() throws IOException {
+    String expiring = page("{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":5000}\n");
+    try (ScriptedServer server = new ScriptedServer(expiring)) {
+      Typed typed = at(server);
+      assertEquals(0, typed.run("export", "--format", "csv"), typed.err());
+      assertTrue(typed.err().contains("1 of these keys expire"), typed.err());
+    }
+  }
+
+  @Test
   void pageThatIsCutOffIsReadAgain() throws IOException {
     String cut = FIRST.substring(0, FIRST.length() - 5);
     try (ScriptedServer server = new ScriptedServer(cut, FIRST, LAST)) {

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -145,6 +146,19 @@ class WatchOverHttpTest {
     assertEquals(410, get("/watch/default?from=" + id).status());
     assertTrue(
         servers.admin("GET /metrics").text().contains("kvorum_watch_history_gone_total 2.0"));
+  }
+
+  @Test
+  void aCursorThatWasCutOrIsOfAnotherKeyspaceIsRefused() throws IOException {
+    serve(new ChangesResult.Gone());
+    String id =
+        get("/watch/default").text().lines().findFirst().orElseThrow().substring("id: ".length());
+    for (int length = 1; length < id.length(); length++) {
+      assertEquals(400, get("/watch/default?from=" + id.substring(0, length)).status());
+    }
+    WatchCursor own = WatchCursor.parse(id).orElseThrow();
+    String foreign = new WatchCursor(own.keyspace() + 1, own.positions()).text();
+    assertEquals(410, get("/watch/default?from=" + foreign).status());
   }
 
   @Test

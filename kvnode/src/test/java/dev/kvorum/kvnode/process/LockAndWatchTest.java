@@ -36,9 +36,12 @@ class LockAndWatchTest {
   private static final int RUNS = KILLS;
   private static final int WRITERS = 2;
 
-  /** Says so if another runs at the same time, and writes its token. */
+  /**
+   * Notes if another runs at the same time, and writes its token. A holder's first run lasts long
+   * enough for two renewals.
+   */
   private static final String ALONE =
-      "mkdir busy || echo two at a time >> wrong; echo $KVORUM_LOCK_TOKEN >> tokens; sleep 0.5;"
+      "mkdir busy || echo two at a time >> wrong; echo $KVORUM_LOCK_TOKEN >> tokens; sleep %s;"
           + " rmdir busy";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -124,7 +127,7 @@ class LockAndWatchTest {
     String endpoints = endpoints(cluster, holder);
     List<Integer> codes = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
-      String script = "cd '" + folder + "' && " + ALONE;
+      String script = "cd '" + folder + "' && " + ALONE.formatted(run == 0 ? "13" : "0.5");
       String[] words = {"lock", "job", "--ttl=30s", "--wait=10m", "--", "sh", "-c", script};
       codes.add(Typed.with("KVORUM_ENDPOINTS", endpoints).run(words));
     }

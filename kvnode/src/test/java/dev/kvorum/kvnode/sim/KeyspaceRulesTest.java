@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.sim;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +21,8 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What happens to keyspaces that come and go, one rule of {@code docs/safety.md} after another. */
 class KeyspaceRulesTest {
@@ -189,5 +193,32 @@ class KeyspaceRulesTest {
     }
     cluster.rejoin(cluster.node(2));
     cluster.until("it serves", () -> cluster.isServing(NAME));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aKeyspaceAboveItsQuotaRefusesPutsAndNothingElse(KeyspaceMode mode) {
+    SimNode node = cluster.node(0);
+    cluster.createKeyspace(NAME, 1, mode, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing(NAME));
+    assertFalse(put(node, "v") instanceof Outcome.Refusal);
+    cluster.propose(new KeyspaceCommand.SetQuota(id(), 1));
+    cluster.until("it is full", () -> isFull(node));
+
+    assertEquals(new Outcome.QuotaExceeded(), put(node, "more"));
+    assertArrayEquals(
+        SimClient.bytes("v"), assertInstanceOf(Outcome.Found.class, get(node)).value());
+    var delete = new Command.Delete(SimClient.bytes("k"), Condition.ALWAYS, Optional.empty());
+    assertInstanceOf(
+        Outcome.Deleted.class,
+        cluster.ask(node, (store, until) -> store.write(NAME, delete, until)));
+
+    cluster.propose(new KeyspaceCommand.SetQuota(id(), 0));
+    cluster.until("it has room", () -> !isFull(node));
+    assertFalse(put(node, "more") instanceof Outcome.Refusal);
+  }
+
+  private static boolean isFull(SimNode node) {
+    return node.map().orElseThrow().keyspace(NAME).orElseThrow().full();
   }
 }

@@ -97,7 +97,8 @@ final class LeaderlessClient {
           onThread.run();
           return all.checkRising(
               node,
-              () -> store.write(LeaderlessClients.NAME, command(key, input), deadline(node.clock())));
+              () ->
+                  store.write(LeaderlessClients.NAME, command(key, input), deadline(node.clock())));
         },
         outcome -> call.complete(outcome.map(end -> written(key, end)).orElse(Output.UNKNOWN)));
   }
@@ -120,7 +121,8 @@ final class LeaderlessClient {
     cutOffSoon(node, SHORT_CUT_NANOS);
     all.context()
         .events()
-        .after(SHORT_CUT_NANOS, () -> node.carrier().stall(request, random.nextLong(patienceNanos)));
+        .after(
+            SHORT_CUT_NANOS, () -> node.carrier().stall(request, random.nextLong(patienceNanos)));
   }
 
   private void cutOffSoon(SimNode node, long nanos) {

@@ -66,13 +66,13 @@ final class Simulation {
       if (scenario.hasSlowReads()) {
         new LockReader(context, nodes, locks, random.split()).begin();
       }
-    }
-    if (scenario.hasLocks()) {
       var counters = new BatchClient.Counters();
       for (int i = 0; i < BATCH_CLIENTS; i++) {
         batchClients.add(
             new BatchClient(context, sender("batch" + i, random), counters, random.split()));
       }
+    }
+    if (scenario.hasLocks()) {
       upgradeLater(nodes.get(random.nextInt(nodes.size())), record, random);
     }
     new MetaClient(context, nodes, formed, random.split()).begin();

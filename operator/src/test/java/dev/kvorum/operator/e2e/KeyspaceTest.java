@@ -1,9 +1,14 @@
 package dev.kvorum.operator.e2e;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +25,14 @@ class KeyspaceTest {
       apiVersion: kvorum.dev/v1alpha1
       kind: KVKeyspace
       metadata: {name: sessions}
-      spec: {cluster: %s, shards: 2, deletionPolicy: Delete}
+      spec: {cluster: %s, shards: 2, history: 1h, deletionPolicy: Delete}
       """
           .formatted(TestCluster.NAME);
+
+  private static final int SILENCE_MILLIS_MAX = 120_000;
+
+  /** Of a watch: its head, and some minutes of idle events. */
+  private static final int LINES_MAX = 300;
 
   @TempDir private Path directory;
 
@@ -40,6 +50,25 @@ class KeyspaceTest {
     apply(cluster);
     assertEquals("kept", cluster.kv(0, "get", "--keyspace", "sessions", "a").strip());
     cluster.figure("a KVKeyspace was made, dropped and restored, and its key is there");
+    watchThroughTheIngress(cluster);
+  }
+
+  /** An ingress that buffers the stream would never pass the change on. */
+  private static void watchThroughTheIngress(TestCluster cluster) throws IOException {
+    new Keys(cluster).write(1); // waits until the ingress knows the cluster
+    URI ingress = cluster.settings().ingress();
+    try (var socket =
+        new Socket(ingress.getHost(), ingress.getPort() < 0 ? 80 : ingress.getPort())) {
+      socket.setSoTimeout(SILENCE_MILLIS_MAX);
+      String request = "GET /watch/sessions HTTP/1.1\r\nHost: " + cluster.host() + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      var events = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      assertEquals("HTTP/1.1 200 OK", events.readLine());
+      cluster.kv(0, "put", "--keyspace", "sessions", "b", "watched");
+      assertTrue(
+          events.lines().limit(LINES_MAX).anyMatch(line -> line.contains("\"value\":\"watched\"")));
+    }
+    cluster.figure("a watch got a change through the ingress");
   }
 
   private void apply(TestCluster cluster) throws IOException {

@@ -171,7 +171,10 @@ class CrossSiteTest {
       assertTrue(answer.status() != 403, answer::text);
       assertEquals(APP, answer.header("access-control-allow-origin"));
       assertEquals("Origin", answer.header("vary"));
-      assertTrue(answer.header("access-control-expose-headers").contains("ETag"));
+      for (String exposed :
+          List.of("ETag", "Kvorum-Outcome", "Kvorum-Staleness-Ms", "Kvorum-Ttl-Ms")) {
+        assertTrue(answer.header("access-control-expose-headers").contains(exposed), exposed);
+      }
     }
   }
 

@@ -32,10 +32,24 @@ groups:
       description: 'Shards of {{ $labels.job }} without a leader for a minute: {{ $value }}. Requests for their keys fail.'
       runbook: docs/operations.md#alerts
 
+  - alert: KvorumShardWithoutMajority
+    expr: |
+      count by (cluster, namespace, job) (
+        max by (cluster, namespace, job, shard) (kvorum_leaderless_spare_voters) < 0
+      )
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: Leaderless shards of {{ $labels.job }} have no majority
+      description: 'Leaderless shards of {{ $labels.job }} without a majority for a minute: {{ $value }}. Only requests with w=one and r=one work for their keys.'
+      runbook: docs/operations.md#alerts
+
   - alert: KvorumShardAtRisk
     expr: |
       count by (cluster, namespace, job) (
         min by (cluster, namespace, job, shard) (kvorum_raft_spare_voters) == 0
+          or max by (cluster, namespace, job, shard) (kvorum_leaderless_spare_voters) == 0
       )
     for: 10m
     labels:

@@ -49,6 +49,27 @@ tests:
   - alertname: KvorumShardAtRisk
     eval_time: 21m
 
+- name: a leaderless shard loses one of three voters, and then another; a node that is cut off reaches none
+  interval: 1m
+  input_series:
+  - series: kvorum_leaderless_spare_voters{job="carts", instance="10.0.0.1:9080", shard="5"}
+    values: 1x4 0x14 -1x9
+  - series: kvorum_leaderless_spare_voters{job="carts", instance="10.0.0.4:9080", shard="5"}
+    values: -2x29
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 14m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 16m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumShardAtRisk", alertstate="firing", job="carts", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 22m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumShardWithoutMajority", alertstate="firing", job="carts", severity="critical"}
+      value: 1
+
 - name: one of three nodes is down, and another isn't ready
   interval: 1m
   input_series:

@@ -12,12 +12,15 @@ import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /** A node's status as gauges, read at each scrape. */
 final class NodeCollector extends Collector {
@@ -124,7 +127,17 @@ final class NodeCollector extends Collector {
             "Deletions that the replica here keeps until all others have them.",
             found -> DoubleStream.of(found.deletions())));
     all.add(lags(local));
-    all.add(spareVoters(local));
+    all.add(
+        spareVoters(
+            local.stream().filter(shard -> !shard.isLeaderless()),
+            "kvorum_raft_spare_voters",
+            "Voters that may fail before no majority is left, as the leader here knows."));
+    all.add(
+        spareVoters(
+            status.shards().stream().filter(ShardStatus::isLeaderless),
+            "kvorum_leaderless_spare_voters",
+            "Voters that this node reaches beyond a majority; negative without one."));
+    all.add(keyspaceBytes(status.shards()));
     all.add(leadersKnown(status.shards()));
     return all;
   }
@@ -213,15 +226,29 @@ final class NodeCollector extends Collector {
     return family;
   }
 
-  private static MetricFamilySamples spareVoters(List<ShardStatus> shards) {
+  private static MetricFamilySamples spareVoters(
+      Stream<ShardStatus> shards, String name, String help) {
+    var family = new GaugeMetricFamily(name, help, BY_SHARD);
+    shards.forEach(
+        shard -> shard.spareVoters().ifPresent(spare -> family.addMetric(labels(shard), spare)));
+    return family;
+  }
+
+  private static MetricFamilySamples keyspaceBytes(List<ShardStatus> shards) {
+    Map<String, Long> bytes = new TreeMap<>();
+    for (ShardStatus shard : shards) {
+      if (!shard.keyspace().isEmpty()) {
+        shard
+            .local()
+            .ifPresent(here -> bytes.merge(shard.keyspace(), here.engineBytes(), Long::sum));
+      }
+    }
     var family =
         new GaugeMetricFamily(
-            "kvorum_raft_spare_voters",
-            "Voters that may fail before no majority is left, as the leader here knows.",
-            BY_SHARD);
-    for (ShardStatus shard : shards) {
-      shard.spareVoters().ifPresent(spare -> family.addMetric(labels(shard), spare));
-    }
+            "kvorum_keyspace_bytes",
+            "Size of the engines of a keyspace's replicas here.",
+            List.of("keyspace"));
+    bytes.forEach((keyspace, size) -> family.addMetric(List.of(keyspace), size));
     return family;
   }
 

@@ -91,6 +91,12 @@ class MetricsOverHttpTest {
   }
 
   @Test
+  void theSizeOfAKeyspaceCountsShardsWithoutSamplesOfTheirOwn() throws IOException {
+    servers.node.shards = NodeCollector.SHARDS_MAX + 45; // one of them is meta
+    assertSample("kvorum_keyspace_bytes{keyspace=\"default\",} " + 300 * 4_194_304.0);
+  }
+
+  @Test
   void syncsAreFedInNanoseconds() throws IOException {
     servers.metrics.walSyncNanos().accept(200_000);
     assertSample("kvorum_wal_fsync_duration_seconds_bucket{le=\"1.0E-4\",} 0.0");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +42,11 @@ class LeaderlessProcessTest {
       createCarts(cluster);
       PatientHttp.answered(send(cluster, 1, "PUT", "/deleted?ttl=none&timeout=30s"));
       refusesWhatNeedsRaft(cluster);
+      awaitSpareVoters(cluster, 1);
       cluster.kill(1);
+      awaitSpareVoters(cluster, 0);
       cluster.kill(2);
+      awaitSpareVoters(cluster, -1);
 
       RawHttp.Answer refused = send(cluster, 0, "PUT", "/refused?timeout=500ms");
       assertTrue(
@@ -94,6 +99,21 @@ class LeaderlessProcessTest {
     cluster.admin(0, "PUT", "/admin/keyspaces/carts", "{\"mode\":\"leaderless\",\"shards\":2}");
     ProcessCluster.await(
         "its replicas have swept", () -> send(cluster, 0, "GET", "?r=one").status() == 200);
+  }
+
+  private static void awaitSpareVoters(ProcessCluster cluster, int spare) {
+    String sample = "kvorum_leaderless_spare_voters\\{.*keyspace=\"carts\",} " + spare + ".0";
+    ProcessCluster.await(
+        spare + " voters to spare",
+        () -> metrics(cluster).filter(line -> line.matches(sample)).count() == 2);
+  }
+
+  private static Stream<String> metrics(ProcessCluster cluster) {
+    try (var http = new RawHttp(cluster.adminPort(0), (int) PatientHttp.DEADLINE.toMillis())) {
+      return http.send("GET", "/metrics", Map.of(), "").body().lines();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void refusesWhatNeedsRaft(ProcessCluster cluster) throws IOException {

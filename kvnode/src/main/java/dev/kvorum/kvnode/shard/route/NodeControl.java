@@ -79,7 +79,8 @@ public interface NodeControl {
    * @param lagByNode how many entries the replica on each responsive node lacks, as the leader
    *     knows; empty on other nodes
    * @param spareVoters how many voters may fail before no caught-up majority is left, as the leader
-   *     knows; empty on other nodes, and where there is only one voter
+   *     knows; empty on other nodes, and where there is only one voter. Of a leaderless shard each
+   *     node counts the voters that it reaches
    */
   record ShardStatus(
       long id,

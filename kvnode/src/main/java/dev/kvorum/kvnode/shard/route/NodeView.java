@@ -175,13 +175,7 @@ public final class NodeView implements NodeControl {
 
   private List<Node> nodes(ClusterState state) {
     return state.nodes().stream()
-        .map(
-            node ->
-                new Node(
-                    node.id(),
-                    node.ordinal(),
-                    node.address(),
-                    node.id() == self.node() || messageDispatcher.reachable().contains(node.id())))
+        .map(node -> new Node(node.id(), node.ordinal(), node.address(), isReachable(node.id())))
         .toList();
   }
 
@@ -198,8 +192,20 @@ public final class NodeView implements NodeControl {
             .leaderlessReplica(shard.id())
             .map(replica -> replica(replica, "replica", Optional.of(sweep(replica)))),
         Map.of(),
-        OptionalInt.empty(),
+        spareVoters(shard),
         true);
+  }
+
+  /** Of a leaderless shard: negative if this node reaches no majority. */
+  private OptionalInt spareVoters(ShardDescriptor shard) {
+    List<Long> voters = shard.votingNodes();
+    int reached = (int) voters.stream().filter(this::isReachable).count();
+    int spare = reached - (voters.size() / 2 + 1);
+    return voters.size() > 1 ? OptionalInt.of(spare) : OptionalInt.empty();
+  }
+
+  private boolean isReachable(long node) {
+    return node == self.node() || messageDispatcher.reachable().contains(node);
   }
 
   private ShardStatus shard(ShardDescriptor shard) {

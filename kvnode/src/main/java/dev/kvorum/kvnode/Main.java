@@ -5,8 +5,8 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.NodeFlags;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.log.DataDirectory;
+import dev.kvorum.kvnode.node.BuildVersion;
 import dev.kvorum.kvnode.node.NodeThreads;
-import dev.kvorum.kvnode.node.Version;
 import dev.kvorum.kvnode.process.NodeProcess;
 import dev.kvorum.kvnode.process.ShutdownLogs;
 import java.util.Map;
@@ -31,6 +31,6 @@ public final class Main {
   /** This build's node. */
   public static NodeProgram program() {
     return new NodeProgram(
-        NodeProcess::run, DataDirectory::format, Main.class.getName(), Version.TEXT);
+        NodeProcess::run, DataDirectory::format, Main.class.getName(), BuildVersion.TEXT);
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,21 @@ class TidyTest {
             !EMPTY_NAMES.matcher(source.file().getFileName().toString()).matches(),
             () -> source.file() + " has a name that says nothing");
       }
+    }
+  }
+
+  @Test
+  void noTwoTopLevelClassesOfAModuleShareAName() {
+    for (String module : List.of("kvnode/src", "chaos/src", "operator/src")) {
+      Map<String, List<Path>> filesByName = new TreeMap<>();
+      for (Source source : sources(module)) {
+        String name = source.file().getFileName().toString();
+        if (!name.equals("package-info.java")) {
+          filesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(source.file());
+        }
+      }
+      assertEquals(
+          List.of(), filesByName.values().stream().filter(files -> files.size() > 1).toList());
     }
   }
 

@@ -183,7 +183,12 @@ public final class Node implements AutoCloseable {
   private NodeView view(long node, NodeReadiness readiness) {
     var self =
         new NodeView.Self(
-            node, config.name(), Version.TEXT, readiness::phase, readiness::detail, this::storage);
+            node,
+            config.name(),
+            BuildVersion.TEXT,
+            readiness::phase,
+            readiness::detail,
+            this::storage);
     return new NodeView(
         self,
         core.context().map(),

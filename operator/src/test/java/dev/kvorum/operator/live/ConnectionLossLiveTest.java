@@ -60,7 +60,7 @@ class ConnectionLossLiveTest {
       trouble.happens(operator.wire());
       liveCluster.awaitDesiredState();
       assertEquals(List.of(0, 1, 2, 3), liveCluster.nodes().ordinals());
-      Await.that("its watches live", operator::isHealthy, liveCluster::status);
+      Eventually.that("its watches live", operator::isHealthy, liveCluster::status);
       assertEquals(List.of(), liveCluster.nodes().changes());
     }
   }

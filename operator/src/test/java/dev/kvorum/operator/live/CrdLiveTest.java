@@ -236,11 +236,11 @@ class CrdLiveTest {
     String namespace = server.namespace();
     try (KubernetesClient editor = server.as("edit", namespace);
         KubernetesClient viewer = server.as("view", namespace)) {
-      Await.that(
+      Eventually.that(
           "edit has the rules",
           () -> K3s.may(editor, "create", namespace),
           () -> server.client().rbac().clusterRoles().withName("edit").get());
-      Await.that(
+      Eventually.that(
           "view has the rules",
           () -> K3s.may(viewer, "get", namespace),
           () -> server.client().rbac().clusterRoles().withName("view").get());

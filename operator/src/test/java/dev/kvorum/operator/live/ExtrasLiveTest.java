@@ -31,7 +31,7 @@ class ExtrasLiveTest {
   @AfterEach
   void takeKindsAway(K3s.Server server) {
     server.client().resourceList(kinds).delete();
-    Await.that(
+    Eventually.that(
         "the kinds go",
         () -> server.client().resourceList(kinds).get().stream().allMatch(Objects::isNull),
         () -> kinds);
@@ -63,7 +63,7 @@ class ExtrasLiveTest {
       liveCluster.patchSpec(
           "{\"httpRoute\":{\"enabled\":false},\"metrics\":{\"podMonitor\":false}}");
       for (GenericKubernetesResource gone : wanted) {
-        Await.that(
+        Eventually.that(
             gone.getKind() + " goes", () -> there(liveCluster, gone) == null, liveCluster::status);
       }
       liveCluster.await("Accepted", true);
@@ -72,7 +72,7 @@ class ExtrasLiveTest {
 
   /** Checks that the API server has all fields of the object, and dropped none as unknown. */
   private static void isThere(LiveCluster liveCluster, GenericKubernetesResource wanted) {
-    Await.that(
+    Eventually.that(
         wanted.getKind() + " is there",
         () -> there(liveCluster, wanted) != null,
         liveCluster::status);

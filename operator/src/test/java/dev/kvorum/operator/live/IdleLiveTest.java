@@ -19,7 +19,7 @@ class IdleLiveTest {
     liveCluster.create(3, "storage: {size: 1Gi}", "ingress: {enabled: true}");
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.awaitDesiredState();
-      Await.that("Kubernetes has seen all of it", liveCluster::isSeen, liveCluster::versions);
+      Eventually.that("Kubernetes has seen all of it", liveCluster::isSeen, liveCluster::versions);
       liveCluster.awaitReconciliation(); // so that it sees the latest status of pods and budget
     }
     var before = liveCluster.versions();

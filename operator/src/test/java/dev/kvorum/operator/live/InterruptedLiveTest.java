@@ -68,7 +68,7 @@ class InterruptedLiveTest {
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.awaitDesiredState();
       liveCluster.patchSpec("{\"replicas\":3}");
-      Await.that(
+      Eventually.that(
           "the highest node is being emptied",
           () -> liveCluster.nodes().changes().size() == 1,
           liveCluster::status);
@@ -79,7 +79,7 @@ class InterruptedLiveTest {
     liveCluster.patchSpec(spec);
     for (int changes = first; changes <= CHANGES_MAX; changes++) {
       try (LiveOperator operator = liveCluster.tendUntil(changes)) {
-        Await.that(
+        Eventually.that(
             "it dies, or the cluster matches its spec",
             () -> operator.diesWithin(Duration.ofMillis(100)) || rests(liveCluster),
             liveCluster::status);

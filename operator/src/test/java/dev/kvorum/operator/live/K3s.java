@@ -91,7 +91,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
       refuseAnOperator();
       client
           .resourceList(CRDS.stream().flatMap(each -> apply(each).stream()).toList())
-          .waitUntilCondition(K3s::isEstablished, Await.LONG.toSeconds(), TimeUnit.SECONDS);
+          .waitUntilCondition(K3s::isEstablished, Eventually.LONG.toSeconds(), TimeUnit.SECONDS);
       grant();
     }
 
@@ -163,7 +163,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
           .create();
       bind(OPERATOR, "kvorum-operator", name);
       try (KubernetesClient operator = as(OPERATOR)) {
-        Await.that("the binding counts", () -> may(operator, "list", name), () -> name);
+        Eventually.that("the binding counts", () -> may(operator, "list", name), () -> name);
       }
       return name;
     }
@@ -199,7 +199,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
       ROLES.forEach(file -> client.resourceList(read(file)).delete());
       List<HasMetadata> crds = CRDS.stream().flatMap(each -> read(each).stream()).toList();
       client.resourceList(crds).delete();
-      Await.that(
+      Eventually.that(
           "the CRD goes",
           () -> client.resourceList(crds).get().stream().allMatch(Objects::isNull),
           () -> client.resourceList(crds).get());

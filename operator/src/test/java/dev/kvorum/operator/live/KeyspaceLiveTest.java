@@ -40,7 +40,7 @@ class KeyspaceLiveTest {
   }
 
   private static void await(Resource<KVKeyspace> keyspace, String type, boolean is) {
-    Await.that(
+    Eventually.that(
         type + " is " + is,
         () ->
             condition(keyspace, type)
@@ -59,7 +59,7 @@ class KeyspaceLiveTest {
       await(orders, "Ready", true);
       FakeKeyspaces keyspaces = cluster.nodes().keyspaces();
       keyspaces.set("orders", "defaultTtl", "60s");
-      Await.that(
+      Eventually.that(
           "the TTL is put back",
           () -> keyspaces.setting("orders", "defaultTtl").equals("30m"),
           cluster::status);
@@ -68,7 +68,7 @@ class KeyspaceLiveTest {
       assertEquals("NameTaken", condition(second, "Accepted").orElseThrow().getReason());
       second.delete();
       orders.delete();
-      Await.that("the resource goes", () -> orders.get() == null, cluster::status);
+      Eventually.that("the resource goes", () -> orders.get() == null, cluster::status);
       assertTrue(keyspaces.has("orders"), "it is retained");
     }
   }
@@ -85,7 +85,7 @@ class KeyspaceLiveTest {
       await(orders, "Ready", false);
       assertTrue(keyspaces.has("orders"));
       cluster.deafen(false);
-      Await.that("the resource goes", () -> orders.get() == null, cluster::status);
+      Eventually.that("the resource goes", () -> orders.get() == null, cluster::status);
       assertFalse(keyspaces.has("orders"));
     }
   }
@@ -97,9 +97,9 @@ class KeyspaceLiveTest {
     try (LiveOperator operator = cluster.startOperator()) {
       await(orders, "Ready", true);
       cluster.kv().delete();
-      Await.that("the cluster goes", () -> cluster.kv().get() == null, cluster::status);
+      Eventually.that("the cluster goes", () -> cluster.kv().get() == null, cluster::status);
       orders.delete();
-      Await.that("the resource goes", () -> orders.get() == null, () -> orders.get());
+      Eventually.that("the resource goes", () -> orders.get() == null, () -> orders.get());
     }
   }
 }

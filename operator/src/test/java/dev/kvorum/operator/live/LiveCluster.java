@@ -111,7 +111,7 @@ final class LiveCluster implements AutoCloseable {
   /** Waits until the condition has this status for the resource's current generation. */
   void await(String type, boolean is) {
     long generation = kv().get().getMetadata().getGeneration();
-    Await.that(
+    Eventually.that(
         type + " is " + is,
         () ->
             condition(type)
@@ -125,7 +125,7 @@ final class LiveCluster implements AutoCloseable {
   void awaitDesiredState() {
     await("Ready", true);
     await("Progressing", false);
-    Await.that(
+    Eventually.that(
         "the cluster matches its spec",
         () ->
             condition("Progressing")
@@ -137,7 +137,7 @@ final class LiveCluster implements AutoCloseable {
   /** Waits until the operator has finished another reconciliation. */
   void awaitReconciliation() {
     int answers = nodes().looks() + 2 * nodes().ordinals().size();
-    Await.that("the operator reconciles again", () -> nodes().looks() > answers, this::status);
+    Eventually.that("the operator reconciles again", () -> nodes().looks() > answers, this::status);
   }
 
   /** Whether Kubernetes' controllers have seen the latest StatefulSet and disruption budget. */

@@ -21,7 +21,7 @@ class NetworkPolicyLiveTest {
   void firstPodsWaitForTheNetworkPolicyAndNoLaterOnesDo(LiveCluster liveCluster) throws Exception {
     ResourceQuota none = quota(liveCluster);
     liveCluster.client().resource(none).create();
-    Await.that(
+    Eventually.that(
         "the quota counts",
         () -> !liveCluster.client().resource(none).get().getStatus().getHard().isEmpty(),
         () -> liveCluster.client().resource(none).get());

@@ -65,7 +65,7 @@ class ReconcilerLiveTest {
               .allMatch(each -> each.getMetadata().getOwnerReferences().isEmpty()));
       assertEquals(1, unavailable(liveCluster));
       liveCluster.patchSpec("{\"ingress\":{\"enabled\":false}}");
-      Await.that(
+      Eventually.that(
           "the Ingress goes",
           () -> liveCluster.objects(Ingress.class).findAny().isEmpty(),
           liveCluster::status);
@@ -109,7 +109,7 @@ class ReconcilerLiveTest {
       String id = liveCluster.kv().get().getStatus().clusterId();
       List<Integer> nodes = liveCluster.nodes().ordinals();
       liveCluster.kv().delete();
-      Await.that(
+      Eventually.that(
           "everything goes that the resource owns",
           () ->
               liveCluster.names(Pod.class).isEmpty()
@@ -136,7 +136,7 @@ class ReconcilerLiveTest {
     liveCluster.create(3, "storage: {size: 1Gi, retain: Delete}");
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.awaitDesiredState();
-      Await.that(
+      Eventually.that(
           "volumes belong to the resource",
           () ->
               liveCluster
@@ -144,7 +144,7 @@ class ReconcilerLiveTest {
                   .noneMatch(each -> each.getMetadata().getOwnerReferences().isEmpty()),
           liveCluster::status);
       liveCluster.kv().delete();
-      Await.that(
+      Eventually.that(
           "record and volumes go",
           () ->
               liveCluster.record() == null
@@ -160,7 +160,7 @@ class ReconcilerLiveTest {
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.awaitDesiredState();
       Set<String> former = uids(liveCluster);
-      Await.that(
+      Eventually.that(
           "volumes belong to the resource",
           () ->
               liveCluster
@@ -169,7 +169,7 @@ class ReconcilerLiveTest {
           liveCluster::status);
       liveCluster.kv().delete();
       KVCluster second = liveCluster.create(3, "storage: {size: 1Gi, retain: Delete}");
-      Await.that(
+      Eventually.that(
           "it is formed",
           () ->
               Optional.ofNullable(liveCluster.record())
@@ -188,7 +188,7 @@ class ReconcilerLiveTest {
       delete(liveCluster);
       List<PersistentVolumeClaim> lost = liveCluster.objects(PersistentVolumeClaim.class).toList();
       lost.forEach(each -> liveCluster.client().resource(each).delete());
-      Await.that(
+      Eventually.that(
           "no volume is left",
           () -> liveCluster.names(PersistentVolumeClaim.class).isEmpty(),
           lost::size);
@@ -196,7 +196,7 @@ class ReconcilerLiveTest {
       liveCluster.await("Accepted", false);
       assertEquals("DataGone", liveCluster.condition("Accepted").orElseThrow().getReason());
       lost.forEach(each -> liveCluster.client().resource(withoutLabels(each)).create());
-      Await.that(
+      Eventually.that(
           "its nodes start", () -> liveCluster.names(Pod.class).size() == 3, liveCluster::status);
       assertEquals(
           3, liveCluster.names(PersistentVolumeClaim.class).size(), "they have labels again");
@@ -229,7 +229,7 @@ class ReconcilerLiveTest {
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.deafen(true);
       liveCluster.create(5);
-      Await.that(
+      Eventually.that(
           "volumes are asked for",
           () -> liveCluster.names(PersistentVolumeClaim.class).size() == 5,
           liveCluster::status);
@@ -247,7 +247,7 @@ class ReconcilerLiveTest {
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.deafen(true);
       KVCluster cluster = liveCluster.create(3);
-      Await.that(
+      Eventually.that(
           "the set has seen that its pods run",
           () ->
               liveCluster.set() != null
@@ -312,7 +312,7 @@ class ReconcilerLiveTest {
       var pod = liveCluster.client().pods().inNamespace(liveCluster.namespace()).withName("kv-3");
       String former = pod.get().getMetadata().getUid();
       pod.delete();
-      Await.that(
+      Eventually.that(
           "another pod is there",
           () ->
               Optional.ofNullable(pod.get())
@@ -403,7 +403,7 @@ class ReconcilerLiveTest {
         .create();
     liveCluster.create(3);
     try (LiveOperator operator = liveCluster.startOperator()) {
-      Await.that(
+      Eventually.that(
           "the quota is named",
           () ->
               liveCluster
@@ -460,8 +460,8 @@ class ReconcilerLiveTest {
   /** Deletes the cluster and waits until its pods are gone. */
   private static void delete(LiveCluster liveCluster) {
     liveCluster.kv().delete();
-    Await.that("the set goes", () -> liveCluster.set() == null, liveCluster::set);
-    Await.that(
+    Eventually.that("the set goes", () -> liveCluster.set() == null, liveCluster::set);
+    Eventually.that(
         "pods go",
         () -> liveCluster.names(Pod.class).isEmpty(),
         () -> liveCluster.names(Pod.class));

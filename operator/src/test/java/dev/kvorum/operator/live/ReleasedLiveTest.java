@@ -75,7 +75,7 @@ class ReleasedLiveTest {
   /** Waits until the API server uses the new CRD, which takes a moment. */
   private static void awaitDefault(LiveCluster liveCluster, String image) {
     GenericKubernetesResource asked = applied(liveCluster, "asked");
-    Await.that(
+    Eventually.that(
         "the default image is " + image,
         () -> {
           var made = liveCluster.client().resource(asked).dryRun().create();

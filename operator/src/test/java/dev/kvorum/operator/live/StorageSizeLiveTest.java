@@ -62,7 +62,7 @@ class StorageSizeLiveTest {
   }
 
   private static void awaitRequests(LiveCluster liveCluster, String... sizes) {
-    Await.that(
+    Eventually.that(
         "claims ask for " + List.of(sizes),
         () -> requests(liveCluster).equals(List.of(sizes)),
         () -> requests(liveCluster) + "\n" + liveCluster.status());

@@ -22,7 +22,7 @@ final class BatchSender implements Runnable {
   private final ImportState state;
   private final Rejects rejects;
 
-  private final BlockingQueue<Batch> batches = new ArrayBlockingQueue<>(1);
+  private final BlockingQueue<ImportBatch> batches = new ArrayBlockingQueue<>(1);
   private volatile boolean ended;
 
   BatchSender(BatchConnection connection, ImportState state, Rejects rejects) {
@@ -32,7 +32,7 @@ final class BatchSender implements Runnable {
   }
 
   /** Waits while there is no room. A batch that comes after the import was stopped isn't sent. */
-  void offer(Batch batch) {
+  void offer(ImportBatch batch) {
     try {
       boolean taken = false;
       while (!taken && !state.isStopped()) {
@@ -51,7 +51,7 @@ final class BatchSender implements Runnable {
   @Override
   public void run() {
     try (connection) {
-      for (Optional<Batch> next = take(); next.isPresent(); next = take()) {
+      for (Optional<ImportBatch> next = take(); next.isPresent(); next = take()) {
         send(next.get());
       }
     } catch (RuntimeException failed) {
@@ -63,9 +63,9 @@ final class BatchSender implements Runnable {
   }
 
   /** The next batch, empty at the end. */
-  private Optional<Batch> take() {
+  private Optional<ImportBatch> take() {
     try {
-      Optional<Batch> next = Optional.empty();
+      Optional<ImportBatch> next = Optional.empty();
       while (next.isEmpty() && !state.isStopped() && !(ended && batches.isEmpty())) {
         next = Optional.ofNullable(batches.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS));
       }
@@ -75,7 +75,7 @@ final class BatchSender implements Runnable {
     }
   }
 
-  private void send(Batch batch) {
+  private void send(ImportBatch batch) {
     ResendPolicy policy = new ResendPolicy(connection.requestTime());
     int from = 0;
     while (from < batch.size() && !state.isStopped()) {
@@ -100,7 +100,7 @@ final class BatchSender implements Runnable {
   }
 
   /** Counts what was written up to the first line whose rejection can't be reported. */
-  private void finish(Batch batch, int from, List<LineAnswer> answers) {
+  private void finish(ImportBatch batch, int from, List<LineAnswer> answers) {
     int line = from;
     int written = 0;
     try {

@@ -37,7 +37,7 @@ final class ImportCheckpoint {
    * @param from the first one that was open until now
    * @param to the first one that is open now; the size of the batch at its end
    */
-  synchronized void advance(Batch batch, int from, int to) {
+  synchronized void advance(ImportBatch batch, int from, int to) {
     open.remove(batch.number(from));
     if (to < batch.size()) {
       open.add(batch.number(to));

@@ -20,7 +20,7 @@ final class RowDistributor {
   private final ImportState state;
   private final Rejects rejects;
   private final KeyPartition partition;
-  private final List<BatchBuilder> builders = new ArrayList<>();
+  private final List<ImportBatchBuilder> builders = new ArrayList<>();
   private final List<BatchSender> senders = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 
@@ -40,7 +40,7 @@ final class RowDistributor {
     for (int i = 0; i < connections; i++) {
       BatchSender sender =
           new BatchSender(new BatchConnection(endpoints, keyspace, i), state, rejects);
-      builders.add(new BatchBuilder(ttlMillis));
+      builders.add(new ImportBatchBuilder(ttlMillis));
       senders.add(sender);
       threads.add(Thread.ofPlatform().daemon().name("kv-import-" + i).start(sender));
     }
@@ -96,8 +96,8 @@ final class RowDistributor {
       }
       case Row.Pair pair -> {
         int connection = partition.of(pair.key());
-        BatchBuilder builder = builders.get(connection);
-        Optional<Batch> full = builder.add(pair);
+        ImportBatchBuilder builder = builders.get(connection);
+        Optional<ImportBatch> full = builder.add(pair);
         if (builder.size() == 1) {
           state.checkpoint().begin(pair.line());
         } else {

@@ -13,14 +13,14 @@ final class Lease {
   private static final String TOO_SLOW = "this process didn't run for a while";
   private static final String UNANSWERED = "no node has answered in time";
 
-  private final LockClient client;
+  private final HttpLockClient client;
   private final String token;
   private final LeaseTimer timer;
   private volatile boolean isLost;
   private volatile boolean isReleased;
   private volatile String problem = TOO_SLOW;
 
-  private Lease(LockClient client, String token, LeaseTimer timer) {
+  private Lease(HttpLockClient client, String token, LeaseTimer timer) {
     this.client = client;
     this.token = token;
     this.timer = timer;
@@ -29,7 +29,7 @@ final class Lease {
   /**
    * @param timer has counted the request that took the lock
    */
-  static Lease begin(LockClient client, String token, LeaseTimer timer) {
+  static Lease begin(HttpLockClient client, String token, LeaseTimer timer) {
     Lease lease = new Lease(client, token, timer);
     Thread.ofVirtual().name("kv-lock-renewal").start(lease::renew);
     return lease;

@@ -84,7 +84,8 @@ public final class Lock implements Callable<Integer> {
       throw CommandFailedException.usage("--ttl is at least 5s", "");
     }
     String target = KeyTarget.of(endpointOptions.keyspace(), KeyEncoding.ofText(name));
-    LockClient client = new LockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);
+    HttpLockClient client =
+        new HttpLockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);
     Lease lease = new LockWaiter(client, name, wait, commandEnvironment.err()).acquire();
     LockedCommand locked = new LockedCommand(command, lease);
     CountDownLatch released = new CountDownLatch(1);

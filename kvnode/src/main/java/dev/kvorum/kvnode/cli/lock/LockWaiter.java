@@ -16,12 +16,12 @@ final class LockWaiter {
   private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int SHOWN_CHARS_MAX = 300;
 
-  private final LockClient client;
+  private final HttpLockClient client;
   private final String name;
   private final Duration wait;
   private final PrintStream err;
 
-  LockWaiter(LockClient client, String name, Duration wait, PrintStream err) {
+  LockWaiter(HttpLockClient client, String name, Duration wait, PrintStream err) {
     this.client = client;
     this.name = name;
     this.wait = wait;

@@ -23,7 +23,7 @@ class InterruptedImportTest {
   @Test
   void requestsUnderWayAreAnsweredAndTheNextLineIsNamed() throws Exception {
     Path file = folder.resolve("many.csv");
-    Files.writeString(file, "key,value\n" + "a/1,1\n".repeat(3 * BatchBuilder.LINES_MAX));
+    Files.writeString(file, "key,value\n" + "a/1,1\n".repeat(3 * ImportBatchBuilder.LINES_MAX));
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     try (BatchServer store =

@@ -149,8 +149,8 @@ class LockTest {
 
   @Test
   void aLockThatTookTooLongRunsNothing() {
-    LockClient client =
-        new LockClient(
+    HttpLockClient client =
+        new HttpLockClient(
             new Endpoints(Endpoint.parseList(store.url()), Duration.ofSeconds(10)),
             "/kv/default/job",
             Duration.ofSeconds(10));

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * @param offsets where each line begins in the body, and where the last one ends
  * @param numbers of the lines in the file
  */
-record Batch(byte[] body, int[] offsets, long[] numbers) {
+record ImportBatch(byte[] body, int[] offsets, long[] numbers) {
 
   int size() {
     return numbers.length;

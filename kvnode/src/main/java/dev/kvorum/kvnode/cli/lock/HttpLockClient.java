@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
  * The requests for one lock. Each may be repeated without harm, and goes to one node after the
  * other until one has answered for good.
  */
-final class LockClient {
+final class HttpLockClient {
 
   private static final int PRECONDITION_FAILED = 412;
   private static final int BAD_REQUEST = 400;
@@ -42,7 +42,7 @@ final class LockClient {
   /**
    * @param target of the key that is the lock
    */
-  LockClient(Endpoints endpoints, String target, Duration ttl) {
+  HttpLockClient(Endpoints endpoints, String target, Duration ttl) {
     this.endpoints = endpoints;
     this.target = target;
     this.ttl = ttl;

@@ -9,12 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-class VersionTest {
+class BuildVersionTest {
 
   @Test
   void aNodeIsOfTheVersionThatWasBuilt() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
-    assertTrue(pom.contains("<version>" + Version.TEXT + "</version>"), Version.TEXT);
+    assertTrue(pom.contains("<version>" + BuildVersion.TEXT + "</version>"), BuildVersion.TEXT);
   }
 
   @Test

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 import org.opentest4j.AssertionFailedError;
 
 /** Waits for a condition. */
-final class Await {
+final class Eventually {
 
   /** Long enough for a slow machine. */
   static final Duration LONG = Duration.ofMinutes(5);
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private Await() {}
+  private Eventually() {}
 
   /** Waits until the claim holds. After the deadline it fails, and shows the actual state. */
   static void that(String claim, Callable<Boolean> holds, Supplier<?> instead) {

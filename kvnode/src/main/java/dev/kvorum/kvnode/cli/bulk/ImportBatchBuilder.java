@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Collects lines until a request is full. */
-final class BatchBuilder {
+final class ImportBatchBuilder {
 
   /** Many ingresses refuse a body above 1 MiB. A line that is longer goes alone. */
   static final int BODY_BYTES_MAX = 900 << 10;
@@ -30,12 +30,12 @@ final class BatchBuilder {
   /**
    * @param ttlMillis of rows that have none; 0: for ever
    */
-  BatchBuilder(OptionalLong ttlMillis) {
+  ImportBatchBuilder(OptionalLong ttlMillis) {
     this.ttlMillis = ttlMillis;
   }
 
   /** Adds a line, and returns the batch before it where that is full. */
-  Optional<Batch> add(Row.Pair pair) throws IOException {
+  Optional<ImportBatch> add(Row.Pair pair) throws IOException {
     line.reset();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
@@ -51,7 +51,7 @@ final class BatchBuilder {
       json.writeRaw('\n');
     }
     boolean fits = body.size() + line.size() <= BODY_BYTES_MAX && numbers.size() < LINES_MAX;
-    Optional<Batch> full = fits ? Optional.empty() : take();
+    Optional<ImportBatch> full = fits ? Optional.empty() : take();
     offsets.add(body.size());
     numbers.add(pair.line());
     line.writeTo(body);
@@ -64,13 +64,13 @@ final class BatchBuilder {
   }
 
   /** What has been collected since the last batch, if anything. */
-  Optional<Batch> take() {
+  Optional<ImportBatch> take() {
     if (numbers.isEmpty()) {
       return Optional.empty();
     }
     offsets.add(body.size());
-    Batch batch =
-        new Batch(
+    ImportBatch batch =
+        new ImportBatch(
             body.toByteArray(),
             offsets.stream().mapToInt(Integer::intValue).toArray(),
             numbers.stream().mapToLong(Long::longValue).toArray());

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A {@code storage.size} that was ten times too large by mistake, and is corrected. */
-class VolumeGrowthTest {
+class GrowthCancellationTest {
 
   private static final long GIB = 1L << 30;
   private static final long MIB = 1L << 20;

@@ -25,13 +25,13 @@ COPY --from=program /opt/kvorum ./
 
 # The cache of what a start loads fits only the very runtime that it is made by. Without the compiler's profiles it is 6 MB
 # smaller, and a start no slower.
-RUN mkdir /tmp/rehearsal \
+RUN mkdir /tmp/training \
  && java -XX:AOTCacheOutput=/opt/kvorum/kvnode.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTReplayTraining \
       -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
       @jvm.options -Djava.library.path=/opt/kvorum/lib -Xmx256m -cp /opt/kvorum/kvnode.jar \
-      dev.kvorum.kvnode.StartupTraining /tmp/rehearsal \
+      dev.kvorum.kvnode.StartupTraining /tmp/training \
  && test -s kvnode.aot \
- && rm -rf /tmp/rehearsal /tmp/hsperfdata_* kvnode.aot.config \
+ && rm -rf /tmp/training /tmp/hsperfdata_* kvnode.aot.config \
  && chmod a+r kvnode.aot \
  && ln -s /opt/kvorum/kv /usr/local/bin/kv
 

@@ -29,7 +29,7 @@ public final class StartupTraining {
   private static final int LOOKS = 5;
 
   /** Long enough for a busy build machine. */
-  private static final long PATIENCE_SECONDS = 120;
+  private static final long TIMEOUT_SECONDS = 120;
 
   private static final String CLUSTERS = "/kvclusters";
 
@@ -75,7 +75,7 @@ public final class StartupTraining {
     System.setProperty("kubernetes.auth.tryKubeConfig", "false");
     System.setProperty("kubernetes.auth.tryServiceAccount", "false");
     Main.main(new String[] {"--lease-namespace", "training", "--port", "0"});
-    if (!startupTraining.looks.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!startupTraining.looks.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.log(System.Logger.Level.ERROR, "the cluster of the training run was not reconciled");
       Runtime.getRuntime().halt(FAILED); // write no cache of an incomplete run
     }

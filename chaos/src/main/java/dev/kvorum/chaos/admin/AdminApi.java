@@ -19,22 +19,22 @@ import java.util.concurrent.TimeoutException;
 public final class AdminApi implements AutoCloseable {
 
   /** A node that answers later than this counts as gone when a strike chooses its nodes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** A node checks for up to two seconds whether it may stop. */
-  private static final Duration PERMIT_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final ObjectMapper json = new ObjectMapper();
 
   /** The id of the node itself: {@code curl http://HOST:9080/admin/status}. */
   public String nodeId(URI admin) throws IOException {
-    return read(send("GET", admin, "/admin/status", PATIENCE)).path("nodeId").asText();
+    return read(send("GET", admin, "/admin/status", TIMEOUT)).path("nodeId").asText();
   }
 
   /** {@code curl http://HOST:9080/admin/cluster}. */
   public ClusterResponse cluster(URI admin) throws IOException {
-    return ClusterResponse.of(read(send("GET", admin, "/admin/cluster", PATIENCE)));
+    return ClusterResponse.of(read(send("GET", admin, "/admin/cluster", TIMEOUT)));
   }
 
   /** A node's answer to the request to stop it. */
@@ -42,7 +42,7 @@ public final class AdminApi implements AutoCloseable {
 
   /** {@code curl -X POST http://HOST:9080/admin/safe-to-stop}: sent to the node that is to stop. */
   public Permission permit(URI admin) throws IOException {
-    HttpResponse<String> response = send("POST", admin, "/admin/safe-to-stop", PERMIT_PATIENCE);
+    HttpResponse<String> response = send("POST", admin, "/admin/safe-to-stop", PERMIT_TIMEOUT);
     if (response.statusCode() == 200) {
       return new Permission(true, "permitted");
     }
@@ -57,7 +57,7 @@ public final class AdminApi implements AutoCloseable {
     return json.readTree(response.body());
   }
 
-  private HttpResponse<String> send(String method, URI admin, String path, Duration patience)
+  private HttpResponse<String> send(String method, URI admin, String path, Duration timeout)
       throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(admin.resolve(path)).method(method, BodyPublishers.noBody()).build();
@@ -65,9 +65,9 @@ public final class AdminApi implements AutoCloseable {
     // begins.
     var answer = http.sendAsync(request, BodyHandlers.ofString());
     try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("%s has not answered within %s".formatted(admin, patience), e);
+      throw new IOException("%s has not answered within %s".formatted(admin, timeout), e);
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e.getCause());
     } catch (InterruptedException e) {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 public final class KubeCluster implements Target {
 
   private static final int ADMIN_PORT = 9080;
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * No strike is due after the verdict, so announcing it may be retried for longer than a strike.
@@ -71,8 +71,8 @@ public final class KubeCluster implements Target {
   static KubernetesClient client(Config access) {
     Config config =
         new ConfigBuilder(access)
-            .withConnectionTimeout((int) PATIENCE.toMillis())
-            .withRequestTimeout((int) PATIENCE.toMillis())
+            .withConnectionTimeout((int) TIMEOUT.toMillis())
+            .withRequestTimeout((int) TIMEOUT.toMillis())
             .withRequestRetryBackoffLimit(1)
             .build();
     return new KubernetesClientBuilder()

@@ -94,7 +94,7 @@ final class Connection implements Closeable {
       return false;
     }
     try {
-      int patience = socket.getSoTimeout();
+      int timeoutMillis = socket.getSoTimeout();
       socket.setSoTimeout(1);
       try {
         in.read();
@@ -102,7 +102,7 @@ final class Connection implements Closeable {
       } catch (SocketTimeoutException e) {
         return true;
       } finally {
-        socket.setSoTimeout(patience);
+        socket.setSoTimeout(timeoutMillis);
       }
     } catch (IOException e) {
       return false;

@@ -48,7 +48,7 @@ public final class Processes implements Target {
     }
   }
 
-  private static final Duration COMMAND_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
   private final SortedMap<String, URI> nodes;
   private final Commands commands;
@@ -177,7 +177,7 @@ public final class Processes implements Target {
             .redirectError(Redirect.INHERIT)
             .start();
     try {
-      if (!process.waitFor(COMMAND_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IOException("no end after a minute: " + named(command, node));
       }

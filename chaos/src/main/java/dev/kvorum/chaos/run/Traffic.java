@@ -36,12 +36,12 @@ public final class Traffic {
   }
 
   /** Learns what the keyspace can do; returns false if no node answers in time. */
-  public boolean learnMode(Duration patience) throws InterruptedException {
+  public boolean learnMode(Duration timeout) throws InterruptedException {
     long begun = System.nanoTime();
     var client = new Client(load.clients() + 1, load, seed, recorder, clientErrors, stop);
     try {
       Optional<Boolean> answer = client.learnMode();
-      while (answer.isEmpty() && System.nanoTime() - begun < patience.toNanos()) {
+      while (answer.isEmpty() && System.nanoTime() - begun < timeout.toNanos()) {
         TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         answer = client.learnMode();
       }
@@ -77,13 +77,13 @@ public final class Traffic {
    *
    * @return how long that took; empty if it wasn't done in time
    */
-  public Optional<Duration> readAll(Duration patience) throws InterruptedException {
+  public Optional<Duration> readAll(Duration timeout) throws InterruptedException {
     long begun = System.nanoTime();
     var reader = new Client(load.clients() + 1, load, seed, recorder, clientErrors, stop);
     try {
       for (int key = 0; key < load.keys(); key++) {
         while (reader.ask(load.key(key), Input.get()) instanceof Output.Failed) {
-          if (System.nanoTime() - begun > patience.toNanos()) {
+          if (System.nanoTime() - begun > timeout.toNanos()) {
             return Optional.empty();
           }
           TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);

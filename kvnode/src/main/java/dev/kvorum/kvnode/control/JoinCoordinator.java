@@ -122,8 +122,8 @@ final class JoinCoordinator {
         leader.getAsLong(),
         new ClusterRequest.ForwardedJoin(newcomer).encode(),
         peerResponse -> {
-          if (peerResponse instanceof PeerResponse.Replied(byte[] welcome)) {
-            reply.send(welcome);
+          if (peerResponse instanceof PeerResponse.Replied(byte[] joinResponse)) {
+            reply.send(joinResponse);
           } else {
             refuse(reply, "the leader of meta was not reached");
           }

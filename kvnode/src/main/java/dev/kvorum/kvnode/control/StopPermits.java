@@ -99,12 +99,12 @@ public final class StopPermits {
     if (!steps.isEmpty()) {
       return steps;
     }
-    Optional<ObservedCluster> outlook = control.clusterView();
+    Optional<ObservedCluster> clusterView = control.clusterView();
     return stopCheck
         .check(
             node,
             shard ->
-                outlook
+                clusterView
                     .map(ObservedCluster::shards)
                     .map(shards -> shards.get(shard))
                     .map(ObservedCluster.ShardSight::leader))

@@ -48,9 +48,9 @@ final class ValueMemory implements PageMemory {
    */
   boolean reserve(int bytes, long deadlineNanos) {
     try {
-      long patience = Math.min(WAIT_MAX.toNanos(), deadlineNanos - System.nanoTime());
+      long waitNanos = Math.min(WAIT_MAX.toNanos(), deadlineNanos - System.nanoTime());
       return bytes <= SMALL_BYTES_MAX
-          || free.tryAcquire(counted(bytes), patience, TimeUnit.NANOSECONDS);
+          || free.tryAcquire(counted(bytes), waitNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the connection is cut off
       return false;

@@ -28,7 +28,7 @@ final class KubernetesApi implements AutoCloseable {
   /** Phases of terminated pods. */
   private static final Set<String> OVER = Set.of("Succeeded", "Failed");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Generic resources instead of the client's model: that has hundreds of classes for a pod, of
@@ -55,8 +55,8 @@ final class KubernetesApi implements AutoCloseable {
   static KubernetesClient client(Config access) {
     Config config =
         new ConfigBuilder(access)
-            .withConnectionTimeout((int) PATIENCE.toMillis())
-            .withRequestTimeout((int) PATIENCE.toMillis())
+            .withConnectionTimeout((int) TIMEOUT.toMillis())
+            .withRequestTimeout((int) TIMEOUT.toMillis())
             .withRequestRetryBackoffLimit(0)
             .withWatchReconnectLimit(0)
             .build();

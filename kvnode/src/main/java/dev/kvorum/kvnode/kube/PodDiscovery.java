@@ -129,8 +129,8 @@ public final class PodDiscovery implements AutoCloseable {
   }
 
   private Duration pause() {
-    boolean calm = watching.isPresent() && discoveredCluster.record().isPresent();
-    return calm ? POLL_INTERVAL : RETRY_INTERVAL;
+    boolean isSettled = watching.isPresent() && discoveredCluster.record().isPresent();
+    return isSettled ? POLL_INTERVAL : RETRY_INTERVAL;
   }
 
   void poll() {

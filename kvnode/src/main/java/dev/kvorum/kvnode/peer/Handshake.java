@@ -72,8 +72,8 @@ final class Handshake {
   }
 
   /** Waits for one frame, of at most {@code bytesMax}. */
-  static Frame frame(SocketChannel channel, Duration patience, int bytesMax) throws IOException {
-    channel.socket().setSoTimeout(Math.toIntExact(patience.toMillis()));
+  static Frame frame(SocketChannel channel, Duration timeout, int bytesMax) throws IOException {
+    channel.socket().setSoTimeout(Math.toIntExact(timeout.toMillis()));
     InputStream in = channel.socket().getInputStream();
     ByteBuffer header = buffer(Frame.HEADER_BYTES);
     read(in, header, Frame.HEADER_BYTES);

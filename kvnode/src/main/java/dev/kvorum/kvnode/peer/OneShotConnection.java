@@ -19,7 +19,7 @@ final class OneShotConnection {
   static final int QUESTION_BYTES_MAX = 16 << 10;
 
   /** The handler may need a round of meta's group, and first notice that a lane is dead. */
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /** Id of the only request on the connection. */
   private static final long ONLY = 1;
@@ -29,7 +29,7 @@ final class OneShotConnection {
   /** The asking side. */
   static byte[] ask(SocketChannel channel, byte[] question) throws IOException {
     send(channel, FrameType.REQUEST, Long.BYTES + question.length, out -> out.put(question));
-    Frame answer = Handshake.frame(channel, PATIENCE, Frame.BYTES_MAX);
+    Frame answer = Handshake.frame(channel, TIMEOUT, Frame.BYTES_MAX);
     ByteBuffer body = answer.body();
     if (answer.type() != FrameType.REPLY || body.remaining() < Long.BYTES + 1) {
       throw new ProtocolException(answer.type() + " instead of a reply");
@@ -84,7 +84,7 @@ final class OneShotConnection {
 
   private static byte[] await(CompletableFuture<byte[]> answer) throws IOException {
     try {
-      return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

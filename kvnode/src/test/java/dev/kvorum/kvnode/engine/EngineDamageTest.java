@@ -31,7 +31,7 @@ class EngineDamageTest {
   private static final int KEYS = 300;
   private static final int BATCHES = 120;
   private static final int BATCHES_PER_FLUSH = 25;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir private Path scratch;
 
@@ -59,7 +59,7 @@ class EngineDamageTest {
       Path copy = copy(intact, scratch.resolve("copy"));
       String what = damage(copy, random);
       // A library may loop for ever.
-      if (assertTimeoutPreemptively(PATIENCE, () -> isTold(kind, copy, what), what)) {
+      if (assertTimeoutPreemptively(TIMEOUT, () -> isTold(kind, copy, what), what)) {
         reported++;
       }
       Directories.delete(copy);

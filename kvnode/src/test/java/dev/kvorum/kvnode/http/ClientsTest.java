@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class ClientsTest {
 
-  private static final long PATIENCE_SECONDS = 300;
+  private static final long TIMEOUT_SECONDS = 300;
   private static final Path NOTHING = Path.of("/dev/null");
 
   private final TestServers servers = new TestServers();
@@ -182,7 +182,7 @@ class ClientsTest {
             .redirectOutput(output.toFile())
             .redirectErrorStream(true)
             .start();
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly().waitFor();
     }
     String told = Files.readString(output, StandardCharsets.ISO_8859_1);

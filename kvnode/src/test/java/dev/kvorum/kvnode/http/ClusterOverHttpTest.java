@@ -61,7 +61,7 @@ class ClusterOverHttpTest {
   @Test
   void theClusterHasTheGoldenForm() throws IOException {
     HttpGoldenFiles.check(
-        "cluster-unconducted.json", answered(200, servers.admin("GET /admin/cluster")));
+        "cluster-without-coordinator.json", answered(200, servers.admin("GET /admin/cluster")));
     setCoordinatorView();
     servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}");
     HttpGoldenFiles.check("cluster.json", answered(200, servers.admin("GET /admin/cluster")));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class CommandLinesTest {
 
-  private static final long PATIENCE_SECONDS = 300;
+  private static final long TIMEOUT_SECONDS = 300;
 
   private final TestServers servers = new TestServers();
 
@@ -74,7 +74,7 @@ class CommandLinesTest {
         .environment()
         .put("URL", "http://127.0.0.1:" + servers.servers.clientPort() + "/kv/default");
     Process process = builder.redirectErrorStream(true).redirectOutput(output).start();
-    assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), script);
+    assertTrue(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS), script);
     return Files.readString(output.toPath());
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** A proxy in front of a test server, with its configuration from docs/proxies.md. */
 final class ProxyProcess implements AutoCloseable {
 
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final String APACHE_MODULES = "/usr/lib/apache2/modules";
 
   /**
@@ -208,7 +208,7 @@ final class ProxyProcess implements AutoCloseable {
   }
 
   private void awaitReady(Path directory) throws IOException {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (!isReady()) {
       if (!process.isAlive() || System.nanoTime() - deadline > 0) {
         throw new AssertionError(

@@ -21,7 +21,7 @@ public final class FakeKubernetes implements AutoCloseable {
   public static final String NAMESPACE = "here";
   public static final String CLUSTER = "demo";
 
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private final KubernetesMockServer server;
   private final KubernetesClient admin;
@@ -49,8 +49,8 @@ public final class FakeKubernetes implements AutoCloseable {
   /** On a busy machine this server needs seconds for its first response. */
   private static Config patient(Config access) {
     return new ConfigBuilder(access)
-        .withConnectionTimeout(PATIENCE_MILLIS)
-        .withRequestTimeout(PATIENCE_MILLIS)
+        .withConnectionTimeout(TIMEOUT_MILLIS)
+        .withRequestTimeout(TIMEOUT_MILLIS)
         .build();
   }
 

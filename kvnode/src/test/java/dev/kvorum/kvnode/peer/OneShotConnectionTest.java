@@ -28,8 +28,8 @@ class OneShotConnectionTest {
   void aNodeWithoutAClusterMaySendAOneShotRequest() {
     var asMember = new AtomicInteger();
     try (var one = TestPeer.start(1, (_, _, _) -> asMember.incrementAndGet());
-        var guest = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO)) {
-      var answer = assertInstanceOf(PeerResponse.Replied.class, ask(guest, one.address()));
+        var stranger = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO)) {
+      var answer = assertInstanceOf(PeerResponse.Replied.class, ask(stranger, one.address()));
       assertArrayEquals(new byte[] {3, 2, 1}, answer.payload());
       assertEquals(0, asMember.get());
       assertEquals(List.of(), one.events(), "and it is no node that anybody knows");
@@ -60,14 +60,14 @@ class OneShotConnectionTest {
   void whoAsksItselfOrAnotherClusterOrNobodyIsToldSo() {
     var foreign = new PeerIdentity(3, Optional.of(new UUID(9, 9)), 1);
     try (var one = TestPeer.start(1);
-        var guest = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO);
+        var stranger = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO);
         var other = TestPeer.start(foreign, TestPeer.LIMITS, TestPeer.ECHO)) {
       assertSays("that is node 1 itself", ask(one, one.address()));
       assertInstanceOf(
-          PeerResponse.Replied.class, ask(guest, guest.address()), "to form a cluster");
-      assertSays("node 2 belongs to no cluster yet", ask(one, guest.address()));
+          PeerResponse.Replied.class, ask(stranger, stranger.address()), "to form a cluster");
+      assertSays("node 2 belongs to no cluster yet", ask(one, stranger.address()));
       assertSays("node 3 is of cluster", ask(other, one.address()));
-      assertInstanceOf(PeerResponse.NotTaken.class, ask(guest, new PeerAddress("127.0.0.1", 1)));
+      assertInstanceOf(PeerResponse.NotTaken.class, ask(stranger, new PeerAddress("127.0.0.1", 1)));
     }
   }
 
@@ -129,9 +129,9 @@ class OneShotConnectionTest {
     return peer.lane(node) instanceof LaneState.Open;
   }
 
-  private static PeerResponse ask(TestPeer guest, PeerAddress at) {
+  private static PeerResponse ask(TestPeer stranger, PeerAddress at) {
     var answer = new CompletableFuture<PeerResponse>();
-    guest.lanes().requestOnce(at, QUESTION, answer::complete);
+    stranger.lanes().requestOnce(at, QUESTION, answer::complete);
     return answer.join();
   }
 

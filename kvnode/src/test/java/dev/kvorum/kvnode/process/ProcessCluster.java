@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
 final class ProcessCluster implements AutoCloseable {
 
   /** Long enough for 252 splits while simulations run on the same machine. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private static final int ADMIN_TIMEOUT_MILLIS = 2_000;
 
@@ -258,8 +258,8 @@ final class ProcessCluster implements AutoCloseable {
   /** SIGTERM, and waits for the node to finish; returns its exit code. */
   int stop(int node) throws InterruptedException {
     processes[node].destroy();
-    if (!processes[node].waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-      throw new OutOfTime("node " + node + " did not stop within " + PATIENCE + "; see " + folder);
+    if (!processes[node].waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      throw new OutOfTime("node " + node + " did not stop within " + TIMEOUT + "; see " + folder);
     }
     return processes[node].exitValue();
   }
@@ -283,7 +283,7 @@ final class ProcessCluster implements AutoCloseable {
    */
   JsonNode admin(int node, String method, String path, String body) {
     String request = method + " " + path;
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try (RawHttp http = new RawHttp(ports[node][1], ADMIN_COMMAND_MILLIS)) {
         var answer = http.send(method, path, Map.of(), body);
@@ -363,10 +363,10 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier holds) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!holds.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
-        throw new OutOfTime("waited " + PATIENCE + " in vain: " + what);
+        throw new OutOfTime("waited " + TIMEOUT + " in vain: " + what);
       }
       LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
     }

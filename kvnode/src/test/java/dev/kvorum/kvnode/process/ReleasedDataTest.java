@@ -44,7 +44,7 @@ class ReleasedDataTest {
   private static final int NODES = 3;
 
   /** Much longer than needed: three nodes in one process replay a few hundred entries. */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir private Path folder;
 
@@ -89,7 +89,7 @@ class ReleasedDataTest {
   }
 
   private void awaitReady() {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!nodes.stream().allMatch(node -> node.control().status().phase() == Phase.READY)) {
       assertTrue(System.nanoTime() < deadline, () -> "not ready: " + details());
       LockSupport.parkNanos(20_000_000);

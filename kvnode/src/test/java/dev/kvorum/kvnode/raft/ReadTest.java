@@ -257,14 +257,14 @@ class ReadTest {
         new CoreDriver(1, RaftOptions.DEFAULT, InitialStates.founder(Membership.of(1L)));
 
     @Test
-    void knowsAllOnceItsOwnEntryIsApplied() {
+    void hasAllAppliedOnceItsOwnEntryIs() {
       assertFalse(coreDriver.core.isOnlyMemberWithAllApplied(), "it leads nobody yet");
       coreDriver.pass(10);
       assertTrue(coreDriver.core.isOnlyMemberWithAllApplied());
     }
 
     @Test
-    void knowsNotYetWhatTheLogBeforeItsTermHolds() {
+    void hasNotAllAppliedUntilTheLogBeforeItsTermIs() {
       var restoredState = CoreDriver.restored(Membership.of(1L), new HardState(1, 1), 1, 1);
       var restarted = new CoreDriver(1, RaftOptions.DEFAULT, restoredState);
       restarted.holdDisk();

@@ -38,7 +38,7 @@ public final class Planner {
           .orElseGet(
               () ->
                   new Step.Wait(
-                      Reason.NO_CONDUCTOR,
+                      Reason.NO_COORDINATOR,
                       "the nodes that answer don't reach the leader of shard 0"
                           + PodRepair.troubles(desiredState, seen)));
     }

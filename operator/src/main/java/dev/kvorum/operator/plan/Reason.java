@@ -31,7 +31,7 @@ public enum Reason {
   /** No node that belongs to the cluster answers. */
   UNREACHABLE("ClusterUnreachable"),
   /** The nodes that answer don't reach the coordinator, which is the leader of shard 0. */
-  NO_CONDUCTOR("NoConductor"),
+  NO_COORDINATOR("NoConductor"),
   /** Volumes are being deleted. */
   VOLUMES_TERMINATING("VolumesTerminating"),
   /** Nodes have data of a cluster whose bootstrap record is lost. */

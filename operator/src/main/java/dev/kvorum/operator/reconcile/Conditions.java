@@ -69,8 +69,8 @@ final class Conditions {
 
   /** How many of the desired nodes serve. A node that has to leave doesn't count. */
   static long serving(DesiredState desiredState, ObservedState seen) {
-    boolean conducted = seen.cluster().filter(Cluster::coordinatorHeard).isPresent();
-    return conducted
+    boolean coordinatorHeard = seen.cluster().filter(Cluster::coordinatorHeard).isPresent();
+    return coordinatorHeard
         ? seen.pods().headMap(desiredState.nodes()).values().stream()
             .filter(pod -> pod.running() && pod.ready() && !pod.terminating())
             .count()

@@ -33,7 +33,7 @@ final class Await {
    *     that doesn't answer counts as missing, too.
    * @return how long it took
    */
-  static Duration until(String what, Duration patience, Supplier<Optional<String>> lacking) {
+  static Duration until(String what, Duration timeout, Supplier<Optional<String>> lacking) {
     long begun = System.nanoTime();
     Deque<String> seen = new ArrayDeque<>();
     String last = "";
@@ -46,10 +46,10 @@ final class Await {
         }
         return taken;
       }
-      if (taken.compareTo(patience) > 0) {
+      if (taken.compareTo(timeout) > 0) {
         throw new OutOfTime(
             "not within %d s: %s. Last seen: %s. Before: %s"
-                .formatted(patience.toSeconds(), what, now.get(), seen));
+                .formatted(timeout.toSeconds(), what, now.get(), seen));
       }
       String state = now.get().substring(0, Math.min(STATE_CHARS_MAX, now.get().length()));
       if (!state.equals(last)) {

@@ -53,7 +53,7 @@ final class FakeNodes {
   private int shardsWanted;
   private int looks;
   private boolean holdsReplicas;
-  private boolean conducted = true;
+  private boolean coordinatorHeard = true;
 
   FakeNodes(Supplier<Optional<String>> record) {
     this.record = record;
@@ -67,7 +67,7 @@ final class FakeNodes {
 
   /** While true, no node reaches the coordinator. */
   synchronized void loseSight(boolean lost) {
-    conducted = !lost;
+    coordinatorHeard = !lost;
   }
 
   /** Requests with changes, as METHOD path, in order. */
@@ -171,7 +171,7 @@ final class FakeNodes {
     JsonNode record = formed.orElseThrow();
     ObjectNode json = JSON.createObjectNode();
     json.put("clusterId", record.path("clusterId").asText());
-    json.put("version", 1).put("conductorHeard", conducted);
+    json.put("version", 1).put("conductorHeard", coordinatorHeard);
     json.putArray("keyspaces")
         .addObject()
         .put("name", "default")

@@ -47,7 +47,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
   private static final String NAMESPACE = "live-";
 
   /** The deadline of a request, for a server that many tests use at the same time. */
-  private static final int PATIENCE_MILLIS = 120_000;
+  private static final int TIMEOUT_MILLIS = 120_000;
 
   private static final List<String> ROLES =
       List.of(
@@ -84,8 +84,8 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
       kubeconfig = container.map(K3sContainer::getKubeConfigYaml).orElseGet(K3s::given);
       access =
           new ConfigBuilder(Config.fromKubeconfig(kubeconfig))
-              .withConnectionTimeout(PATIENCE_MILLIS)
-              .withRequestTimeout(PATIENCE_MILLIS)
+              .withConnectionTimeout(TIMEOUT_MILLIS)
+              .withRequestTimeout(TIMEOUT_MILLIS)
               .build();
       client = new KubernetesClientBuilder().withConfig(access).build();
       refuseAnOperator();

@@ -57,7 +57,8 @@ class ClusterResponseTest {
   @Test
   void oldPictureSaysThatItIsOne() throws IOException {
     assertFalse(
-        ClusterResponse.cluster("demo", golden("cluster-unconducted.json")).coordinatorHeard());
+        ClusterResponse.cluster("demo", golden("cluster-without-coordinator.json"))
+            .coordinatorHeard());
   }
 
   @Test

@@ -133,7 +133,7 @@ class ConvergenceTest {
         }
       }
       case 6 -> loseDisk(operatorSimulation, random.nextInt(nodes));
-      case 7 -> operatorSimulation.conducted = random.nextBoolean();
+      case 7 -> operatorSimulation.coordinatorHeard = random.nextBoolean();
       case 8 ->
           operatorSimulation.desiredState =
               flags(
@@ -166,7 +166,7 @@ class ConvergenceTest {
 
   /** Ends all faults. */
   private static void end(OperatorSimulation operatorSimulation) {
-    operatorSimulation.conducted = true;
+    operatorSimulation.coordinatorHeard = true;
     operatorSimulation.desiredState = size(flags(operatorSimulation.desiredState, false, false), 1);
     if (operatorSimulation.desiredState.template().equals("broken")) {
       operatorSimulation.desiredState = template(operatorSimulation.desiredState, "mended");

@@ -35,7 +35,7 @@ class DataOwnerTest {
   @Test
   void nothingChangesWhileNobodySaysWhatTheClusterIs() {
     PlannerFixture plannerFixture = PlannerFixture.well(3);
-    plannerFixture.conducted = false;
+    plannerFixture.coordinatorHeard = false;
     assertEquals(DataOwner.UNKNOWN, DataOwner.of(DELETES, plannerFixture.observed()));
     plannerFixture.members.clear();
     assertEquals(DataOwner.UNKNOWN, DataOwner.of(DELETES, plannerFixture.observed()));

@@ -61,7 +61,7 @@ class EvictionsTest {
   void noneMayGoWhereNobodySaysHowTheClusterIs() {
     assertEquals(Optional.of(Reason.STARTING), blocked(empty(3)));
     PlannerFixture plannerFixture = well(3);
-    plannerFixture.conducted = false;
+    plannerFixture.coordinatorHeard = false;
     assertEquals(Optional.of(Reason.UNREACHABLE), blocked(plannerFixture));
   }
 

@@ -32,7 +32,7 @@ class GrowthCancellationTest {
   void volumeThatAsksForTheLeastMoreIsAsWanted() {
     Volume back = growing(10 * GIB, 10 * GIB + MIB, Optional.of("Resizing"));
     Volume grown = new Volume(10 * GIB + MIB, Claim.BOUND, Optional.empty());
-    assertInstanceOf(Step.Idle.class, scene(back, grown, has(10)).next(wish(10)));
+    assertInstanceOf(Step.Idle.class, scene(back, grown, has(10)).next(desired(10)));
   }
 
   @Test
@@ -41,7 +41,7 @@ class GrowthCancellationTest {
     assertEquals(Map.of(1, 10 * GIB + MIB, 2, 50 * GIB + MIB), cancelled(plannerFixture, 10));
     plannerFixture.volumes.put(1, growing(10 * GIB, 10 * GIB + MIB, Optional.empty()));
     plannerFixture.volumes.put(2, growing(50 * GIB, 50 * GIB + MIB, Optional.empty()));
-    Step step = plannerFixture.next(wish(10));
+    Step step = plannerFixture.next(desired(10));
     assertEquals(Reason.VOLUMES_LARGER, refuses(step));
     assertTrue(step.because().contains("ordinals [0, 2]"), step.because());
   }
@@ -57,7 +57,7 @@ class GrowthCancellationTest {
     PlannerFixture plannerFixture = scene(refused, growing(10, 100), has(10));
     assertEquals(Map.of(1, 10 * GIB + MIB), cancelled(plannerFixture, 10));
     plannerFixture.volumes.put(1, has(10));
-    Step step = plannerFixture.next(wish(10));
+    Step step = plannerFixture.next(desired(10));
     assertEquals(Reason.GROWTH_NOT_CANCELLED, refuses(step));
     assertTrue(step.because().contains("ordinals [0]"), step.because());
     assertTrue(step.because().contains("from Kubernetes 1.34 on: field can not be"));
@@ -75,7 +75,7 @@ class GrowthCancellationTest {
   }
 
   private static Map<Integer, Long> cancelled(PlannerFixture plannerFixture, long gib) {
-    return assertInstanceOf(Step.CancelGrowth.class, plannerFixture.next(wish(gib))).bytes();
+    return assertInstanceOf(Step.CancelGrowth.class, plannerFixture.next(desired(gib))).bytes();
   }
 
   private static PlannerFixture scene(Volume... volumes) {
@@ -99,7 +99,7 @@ class GrowthCancellationTest {
         asks, Claim.BOUND, Optional.empty(), Optional.of(new Shortfall(has, has + " bytes", why)));
   }
 
-  private static DesiredState wish(long gib) {
+  private static DesiredState desired(long gib) {
     return new DesiredState("kv", 3, 4, 3, "rocksdb", gib * GIB, false, false, false, false, "a");
   }
 }

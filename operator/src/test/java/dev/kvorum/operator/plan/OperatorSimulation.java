@@ -80,7 +80,7 @@ final class OperatorSimulation {
   int shards;
   int shardsWanted;
   int bootstraps;
-  boolean conducted = true;
+  boolean coordinatorHeard = true;
   private int nextId = 1;
   final List<String> story = new ArrayList<>();
 
@@ -140,7 +140,7 @@ final class OperatorSimulation {
             shardsWanted,
             desiredState.replicationFactor(),
             desiredState.engine(),
-            conducted,
+            coordinatorHeard,
             members.keySet().stream()
                 .allMatch(id -> holdsNothing(id) || serves(id) && caughtUp(id)),
             permit,

@@ -30,7 +30,7 @@ final class PlannerFixture {
   final SortedMap<Integer, String> unmade = new TreeMap<>();
   final List<Member> members = new ArrayList<>();
   int shards = 4;
-  boolean conducted = true;
+  boolean coordinatorHeard = true;
   boolean whole = true;
   boolean resharding;
   String engine = "rocksdb";
@@ -170,7 +170,7 @@ final class PlannerFixture {
                     shards,
                     3,
                     engine,
-                    conducted,
+                    coordinatorHeard,
                     whole,
                     permit,
                     running,

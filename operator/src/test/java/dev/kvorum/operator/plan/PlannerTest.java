@@ -312,9 +312,9 @@ class PlannerTest {
     @Test
     void nothingIsDoneByAnOldPicture() {
       PlannerFixture plannerFixture = well(5);
-      plannerFixture.conducted = false;
+      plannerFixture.coordinatorHeard = false;
       assertEquals(
-          Reason.NO_CONDUCTOR, waits(plannerFixture.next(OperatorSimulation.desired(3, 8, "b"))));
+          Reason.NO_COORDINATOR, waits(plannerFixture.next(OperatorSimulation.desired(3, 8, "b"))));
     }
 
     @Test

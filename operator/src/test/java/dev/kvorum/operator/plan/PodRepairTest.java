@@ -18,12 +18,12 @@ class PodRepairTest {
   @Test
   void nodeThatCrashesIsNotMadeAnewForASpecThatNoPodCanRunBy() {
     PlannerFixture plannerFixture = well(3);
-    plannerFixture.conducted = false;
+    plannerFixture.coordinatorHeard = false;
     plannerFixture.pods.put(1, down("a", "CrashLoopBackOff"));
     plannerFixture.pods.put(2, down("b", "Unschedulable"));
-    assertEquals(Reason.NO_CONDUCTOR, waits(plannerFixture.next(desired(3, 4, "b"))));
+    assertEquals(Reason.NO_COORDINATOR, waits(plannerFixture.next(desired(3, 4, "b"))));
     plannerFixture.pods.remove(2); // couldn't be created, as with a full quota
-    assertEquals(Reason.NO_CONDUCTOR, waits(plannerFixture.next(desired(3, 4, "b"))));
+    assertEquals(Reason.NO_COORDINATOR, waits(plannerFixture.next(desired(3, 4, "b"))));
     plannerFixture.pods.put(2, pod("b", "n2"));
     assertEquals(1, ((Step.Replace) plannerFixture.next(desired(3, 4, "b"))).ordinal());
   }
@@ -68,9 +68,9 @@ class PodRepairTest {
   @Test
   void lostMajorityIsNamedAlthoughTheLastNodeStillAnswers() {
     PlannerFixture plannerFixture = well(3);
-    plannerFixture.conducted = false;
+    plannerFixture.coordinatorHeard = false;
     plannerFixture.pods.put(1, waiting("a", "new1"));
-    assertEquals(Reason.NO_CONDUCTOR, waits(plannerFixture.next(desired(3, 4, "a"))));
+    assertEquals(Reason.NO_COORDINATOR, waits(plannerFixture.next(desired(3, 4, "a"))));
     plannerFixture.pods.put(2, waiting("a", "new2"));
     Step.Refuse refuse =
         assertInstanceOf(Step.Refuse.class, plannerFixture.next(desired(3, 4, "a")));
@@ -80,9 +80,9 @@ class PodRepairTest {
   @Test
   void newNodesThatWaitToJoinAreNotTakenForLostOnes() {
     PlannerFixture plannerFixture = well(7);
-    plannerFixture.conducted = false;
+    plannerFixture.coordinatorHeard = false;
     plannerFixture.members.removeIf(member -> member.ordinal() > 2);
     plannerFixture.pods.tailMap(3).replaceAll((ordinal, _) -> waiting("a", "new" + ordinal));
-    assertEquals(Reason.NO_CONDUCTOR, waits(plannerFixture.next(desired(7, 4, "a"))));
+    assertEquals(Reason.NO_COORDINATOR, waits(plannerFixture.next(desired(7, 4, "a"))));
   }
 }

@@ -43,7 +43,7 @@ class ConditionsTest {
   }
 
   @Test
-  void nothingServesWhileNobodyConducts() {
+  void nothingServesWithoutACoordinator() {
     assertEquals(0, Conditions.serving(DESIRED, seen(3, false)));
   }
 
@@ -139,7 +139,7 @@ class ConditionsTest {
     return new Conditions(DESIRED, seen, stepOutcome, new ConditionMetadata(7, before, now)).all();
   }
 
-  private static ObservedState seen(int serving, boolean conducted) {
+  private static ObservedState seen(int serving, boolean coordinatorHeard) {
     var pods = new TreeMap<Integer, ObservedState.Pod>();
     for (int ordinal = 0; ordinal < 3; ordinal++) {
       boolean serves = ordinal < serving;
@@ -160,7 +160,7 @@ class ConditionsTest {
             4,
             3,
             "rocksdb",
-            conducted,
+            coordinatorHeard,
             true,
             Optional.empty(),
             List.of(),

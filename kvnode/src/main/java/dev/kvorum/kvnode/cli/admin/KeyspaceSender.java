@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment) {
   private static final Set<String> UNDER_WAY = Set.of("creating", "changing", "closing");
   private static final Duration LOOK = Duration.ofMillis(300);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns the answer; one of a resharding has the operation that was begun. */
   JsonNode put(String name, String condition, JsonNode body) {
@@ -46,7 +46,7 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
   /** Waits while a keyspace is made, changed or closed. */
   JsonNode settled(JsonNode answer) {
     JsonNode now = answer;
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     String phase = "";
     while (isUnderWay(now)) {
       if (!now.path("phase").asText().equals(phase)) {

@@ -15,7 +15,7 @@ final class OperationWaiter {
   private static final Duration LOOK = Duration.ofMillis(300);
 
   /** Nodes may restart meanwhile, and a restarted one may not know the operation yet. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final AdminClient client;
   private final CommandEnvironment commandEnvironment;
@@ -49,7 +49,7 @@ final class OperationWaiter {
   }
 
   private JsonNode look(String operation) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Optional<CommandFailedException> last = Optional.empty();
     while (last.isEmpty() || System.nanoTime() - deadline < 0) {
       try {

@@ -35,9 +35,9 @@ final class LocalSession {
   }
 
   /** Returns when the nodes are ready; they keep running. */
-  ExitCode detached(Duration patience) throws IOException {
+  ExitCode detached(Duration timeout) throws IOException {
     try (StopAtExit stop = new StopAtExit(cluster, commandEnvironment)) {
-      ReadinessWaiter.End end = start(stop, patience);
+      ReadinessWaiter.End end = start(stop, timeout);
       if (end == ReadinessWaiter.End.READY) {
         say(
             "\nThe nodes run in the background; "
@@ -49,9 +49,9 @@ final class LocalSession {
   }
 
   /** Returns when no node is left; Ctrl-C stops them all. */
-  ExitCode attached(Duration patience) throws IOException {
+  ExitCode attached(Duration timeout) throws IOException {
     try (StopAtExit stop = new StopAtExit(cluster, commandEnvironment)) {
-      if (start(stop, patience) == ReadinessWaiter.End.READY) {
+      if (start(stop, timeout) == ReadinessWaiter.End.READY) {
         say("\nCtrl-C stops the nodes and keeps their data.");
       }
       ExitCode code =
@@ -63,7 +63,7 @@ final class LocalSession {
     }
   }
 
-  private ReadinessWaiter.End start(StopAtExit stop, Duration patience) throws IOException {
+  private ReadinessWaiter.End start(StopAtExit stop, Duration timeout) throws IOException {
     long begin = System.nanoTime();
     commandEnvironment
         .err()
@@ -74,7 +74,7 @@ final class LocalSession {
       stop.unlessStopping(() -> children.put(one, starts.start(one)));
     }
     var readinessWaiter = new ReadinessWaiter(cluster, children, crashReport, commandEnvironment);
-    ReadinessWaiter.End end = readinessWaiter.await(patience);
+    ReadinessWaiter.End end = readinessWaiter.await(timeout);
     switch (end) {
       case READY -> printReady(readinessWaiter.answers(), (System.nanoTime() - begin) / 1e9);
       case ALL_DIED -> commandEnvironment.err().println("no node could be started");
@@ -83,7 +83,7 @@ final class LocalSession {
               .err()
               .println(
                   "not ready after "
-                      + patience.toSeconds()
+                      + timeout.toSeconds()
                       + " s; the nodes keep running. Their logs are "
                       + cluster.folder().data()
                       + "/nodeN/log/node.log");

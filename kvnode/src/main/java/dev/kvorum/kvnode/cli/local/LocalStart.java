@@ -24,7 +24,7 @@ final class LocalStart implements Callable<Integer> {
    * A node cannot serve without a majority. A user who starts the nodes one by one should not wait
    * for that.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final DataOption data;
   private final NodeProgram program;
@@ -68,7 +68,7 @@ final class LocalStart implements Callable<Integer> {
     CrashReport crashReport = new CrashReport(cluster.folder(), commandEnvironment);
     return switch (new ReadinessWaiter(
             cluster, Map.of(number, process), crashReport, commandEnvironment)
-        .await(PATIENCE)) {
+        .await(TIMEOUT)) {
       case READY -> say("node " + number + " is up");
       case ALL_DIED -> ExitCode.FAILED;
       case TOO_LATE ->

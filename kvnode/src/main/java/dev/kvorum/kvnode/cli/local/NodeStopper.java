@@ -17,7 +17,7 @@ final class NodeStopper {
    * A node hands over its leaderships and answers the requests in flight. Both take about a second,
    * and it allows itself 17 at most.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final ClusterFolder clusterFolder;
   private final CommandEnvironment commandEnvironment;
@@ -37,7 +37,7 @@ final class NodeStopper {
         asked.add(number);
       }
     }
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (int number : asked) {
       awaitEnd(number, deadline);
     }
@@ -87,7 +87,7 @@ final class NodeStopper {
                 ? "node "
                     + number
                     + " did not stop within "
-                    + PATIENCE.toSeconds()
+                    + TIMEOUT.toSeconds()
                     + " s and was killed"
                 : "node " + number + " has stopped");
   }

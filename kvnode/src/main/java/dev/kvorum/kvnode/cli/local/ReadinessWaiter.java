@@ -53,17 +53,17 @@ final class ReadinessWaiter {
   /**
    * Waits until each node is ready, or waits to join a cluster whose other nodes may not run yet.
    */
-  End await(Duration patience) {
-    return await(patience, Set.of(Phase.READY, Phase.WAITING_TO_JOIN));
+  End await(Duration timeout) {
+    return await(timeout, Set.of(Phase.READY, Phase.WAITING_TO_JOIN));
   }
 
   /** Waits until all nodes serve as members of the cluster. */
-  End awaitMembers(Duration patience) {
-    return await(patience, Set.of(Phase.READY));
+  End awaitMembers(Duration timeout) {
+    return await(timeout, Set.of(Phase.READY));
   }
 
-  private End await(Duration patience, Set<Phase> enough) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  private End await(Duration timeout, Set<Phase> enough) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (System.nanoTime() - deadline < 0) {
       reportDead();
       if (dead.size() == started.size()) {

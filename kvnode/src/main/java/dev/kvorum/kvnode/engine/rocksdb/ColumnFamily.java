@@ -31,7 +31,7 @@ final class ColumnFamily {
    * Limit for {@link #fill} to wait for flushes. If they fail permanently, the next write reports
    * it.
    */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
   /** How often a compaction looks whether it is cancelled. */
   private static final long LOOK_MILLIS = 100;
@@ -151,7 +151,7 @@ final class ColumnFamily {
   void fill(Batch part) {
     try (WriteBatch writes = new WriteBatch()) {
       long begun = System.nanoTime();
-      while (isBehind() && System.nanoTime() - begun < PATIENCE_NANOS) {
+      while (isBehind() && System.nanoTime() - begun < TIMEOUT_NANOS) {
         LockSupport.parkNanos(this, PAUSE_NANOS);
       }
       add(part, writes);

@@ -74,7 +74,9 @@ final class RaftInvariants {
     return rests;
   }
 
-  /** How often {@link RaftCore#knowsAll} held on a replica while others existed. */
+  /**
+   * How often {@link RaftCore#isOnlyMemberWithAllApplied} held on a replica while others existed.
+   */
   long timesAlone() {
     return timesAlone;
   }

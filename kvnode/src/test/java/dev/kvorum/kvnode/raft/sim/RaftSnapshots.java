@@ -19,7 +19,7 @@ final class RaftSnapshots {
 
   private static final int CHUNK_BYTES = 10;
   private static final long TOTAL_BYTES = 30;
-  private static final long PATIENCE = 300 * MILLI;
+  private static final long TIMEOUT = 300 * MILLI;
 
   private record Outgoing(SnapshotId id, SnapshotMark mark, long term) {}
 
@@ -54,7 +54,7 @@ final class RaftSnapshots {
     outgoing.put(peer, begun);
     sendChunk(peer, begun, 0);
     node.later(
-        PATIENCE,
+        TIMEOUT,
         () -> {
           if (outgoing.remove(peer, begun)) {
             node.call(core -> core.snapshotEnded(peer));

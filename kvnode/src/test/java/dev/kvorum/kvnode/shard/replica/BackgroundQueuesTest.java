@@ -16,25 +16,25 @@ class BackgroundQueuesTest {
   private final List<String> done = new ArrayList<>();
 
   @Test
-  void errandsDontWaitForCopies() {
+  void tasksDontWaitForCopies() {
     backgroundQueues.copy(() -> done.add("copy"));
-    backgroundQueues.execute(() -> done.add("errand"));
+    backgroundQueues.execute(() -> done.add("task"));
     runAll(tasks);
-    assertEquals(List.of("errand"), done);
+    assertEquals(List.of("task"), done);
   }
 
   /** Otherwise the engine of a removed replica is closed while it is flushed or restored. */
   @Test
-  void theLastErrandComesAfterAllThatEitherQueueHas() {
+  void theLastTaskComesAfterAllThatEitherQueueHas() {
     backgroundQueues.copy(() -> done.add("copy"));
     backgroundQueues.executeLast(() -> done.add("last"));
-    backgroundQueues.execute(() -> done.add("errand"));
+    backgroundQueues.execute(() -> done.add("task"));
     runAll(tasks);
-    assertEquals(List.of("errand"), done);
+    assertEquals(List.of("task"), done);
     backgroundQueues.execute(() -> done.add("another"));
     runAll(copies);
     runAll(tasks);
-    assertEquals(List.of("errand", "copy", "another", "last"), done);
+    assertEquals(List.of("task", "copy", "another", "last"), done);
   }
 
   @Test

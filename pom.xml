@@ -325,7 +325,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What .ci/run judges a change by: the tests of "mvn verify", and those with this tag, some of them in the place of short ones. -->
+      <!-- The tests that .ci/run judges a change by: those of "mvn verify", and those with this tag, some of them in the place of short ones. -->
       <id>gate</id>
       <properties>
         <test.groups>!e2e &amp; (gate | !(slow | soak | short))</test.groups>

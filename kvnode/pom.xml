@@ -239,7 +239,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- What only the build of the image runs. -->
+            <!-- The tools that only the build of the image runs. -->
             <id>image-tools</id>
             <phase>package</phase>
             <goals>
@@ -300,7 +300,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For the image and the archive, of jars that have something for every platform, what is for Linux and macOS on x86-64 and
+            <!-- For the image and the archive, from jars that have something for every platform, the parts for Linux and macOS on x86-64 and
                  arm64. RocksDB's fifteen libraries are 90 MB: those that are needed lie beside the jars. Of autoscaling the Kubernetes
                  client loads one class; of Guava LevelDB reaches nine packages, as jdeps says, and their annotations. -->
             <id>needed-parts</id>

@@ -35,7 +35,7 @@ spec:
       openAPIV3Schema:
         properties:
           spec:
-            description: "What the keyspace is to be."
+            description: "The desired state of the keyspace."
             properties:
               cluster:
                 description: "The KVCluster in the same namespace."
@@ -113,7 +113,7 @@ spec:
             - message: "quota must be a quantity, as 10Gi, or 0 for none"
               rule: "!has(self.quota) || isQuantity(self.quota)"
           status:
-            description: "What the operator last saw."
+            description: "The state that the operator last observed."
             properties:
               bytes:
                 description: "Size of all replicas in bytes."

@@ -137,7 +137,7 @@ func dial(target, query string, connections int) ([]client, error) {
 	return clients, nil
 }
 
-// What one connection has measured.
+// The measurements of one connection.
 type tally struct {
 	ended     time.Time
 	latencies []time.Duration

@@ -43,10 +43,11 @@ spec:
       openAPIV3Schema:
         properties:
           spec:
-            description: "What the cluster is to be."
+            description: "The desired state of the cluster."
             properties:
               admin:
-                description: "Who may reach the nodes' admin port, by the NetworkPolicy."
+                description: "The clients that the NetworkPolicy lets reach the nodes'\
+                  \ admin port."
                 properties:
                   namespaces:
                     description: "The namespaces whose pods with the label kvorum.dev/admin:\
@@ -165,7 +166,7 @@ spec:
                   rule: "!has(self.host) || self.host == '' || (self.host.matches('^([*][.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')\
                     \ && !self.host.matches('^[0-9.]+$'))"
               metrics:
-                description: "What collects metrics."
+                description: "The collection of metrics."
                 properties:
                   interval:
                     default: "30s"
@@ -191,7 +192,7 @@ spec:
                 description: "The operator takes no step while this is true."
                 type: "boolean"
               pod:
-                description: "What the nodes' pods have besides."
+                description: "Additions to the nodes' pods."
                 properties:
                   affinity:
                     properties:
@@ -718,7 +719,8 @@ spec:
                 \ origin.matches('^ *([*]|https?://([A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?|[[][0-9A-Fa-f:.]+[]])(:[0-9]{1,5})?)\
                 \ *$'))"
           status:
-            description: "What the operator last saw, and what it does or waits for."
+            description: "The last observed state, and the operator's current step\
+              \ or wait."
             properties:
               clusterId:
                 type: "string"
@@ -770,8 +772,8 @@ spec:
                     state:
                       type: "string"
                     trouble:
-                      description: "What keeps its pod from running, as Kubernetes\
-                        \ says it."
+                      description: "The reason why its pod doesn't run, as Kubernetes\
+                        \ reports it."
                       type: "string"
                     version:
                       type: "string"
@@ -784,7 +786,7 @@ spec:
                 format: "int64"
                 type: "integer"
               operation:
-                description: "What is under way, or what was last."
+                description: "The current or the last operation."
                 properties:
                   because:
                     type: "string"

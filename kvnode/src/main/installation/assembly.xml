@@ -33,7 +33,7 @@
         <include>lib/**</include>
       </includes>
       <excludes>
-        <!-- What needed-parts.jar has of them is enough. -->
+        <!-- needed-parts.jar has all their parts that are needed. -->
         <exclude>lib/rocksdbjni-*.jar</exclude>
         <exclude>lib/native-*.jar</exclude>
         <exclude>lib/jffi-*.jar</exclude>

@@ -1,19 +1,19 @@
 /*
  * Preloaded into a process, keeps a journal from which the disk can be put into the state that a
- * power cut would have left: what is below POWERLOSS_DIR loses everything that was not synced.
+ * power cut would have left: the files below POWERLOSS_DIR lose everything that was not synced.
  *
- * Before a sector is overwritten, its old content goes to the journal; before a name is made, changed
- * or removed, how to take that back. A finished fsync or fdatasync of a file says that what came
- * before it needs no undoing any more, one of a directory the same for the names in it. A file that
- * loses its name keeps another one outside, "grave", so that it can come back. The journal is read
- * and carried out by the Java class Outage, once the process is dead.
+ * Before a sector is overwritten, its old content goes to the journal; before a name is made,
+ * changed or removed, how to take that back. A finished fsync or fdatasync of a file says that what
+ * came before it needs no undoing any more, one of a directory the same for the names in it. A file
+ * that loses its name keeps another one outside, "grave", so that it can come back. The journal is
+ * read and carried out by the Java class Outage, once the process is dead.
  *
  * The order within a call bears a SIGKILL at any point: first the journal, then the deed. All calls
- * that change something are serialized by one lock, but a sync is not made under it: what is
+ * that change something are serialized by one lock, but a sync is not made under it: data that is
  * written while it runs is journaled anew.
  *
- * System calls are made directly, so nothing here calls itself. What can't be followed ends the
- * process loudly: a test must not pass because a write went past it. Reads are nobody's business.
+ * System calls are made directly, so nothing here calls itself. A call that can't be tracked ends
+ * the process loudly: a test must not pass because a write went past it. Reads aren't intercepted.
  *
  * POWERLOSS_DIR      the directory, absolute and without links
  * POWERLOSS_JOURNAL  a directory elsewhere on the same file system, with a directory "graves" in it
@@ -227,7 +227,7 @@ static void keep_range(struct file *file, int fd, uint64_t from, uint64_t to) {
     uint64_t length = to - from < 256 * PAGE ? to - from : 256 * PAGE;
     static uint8_t old[256 * PAGE];
     ssize_t had = syscall(SYS_pread64, fd, old, length, from);
-    if (had < 0) fail("what is overwritten", "can't be read");
+    if (had < 0) fail("the overwritten data", "can't be read");
     while (had > 0 && !old[had - 1]) had--; /* what is not kept comes back as zeros */
     append((struct record){RANGE, {had, 0, 0}, file->inode, from, length, 0}, old, "", "");
     from += length;
@@ -346,7 +346,7 @@ ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) {
   return pwritev(fd, parts, count, at);
 }
 
-/* Calls that copy inside the kernel are refused: who makes them falls back to writing. */
+/* Calls that copy inside the kernel are refused: the caller falls back to writing. */
 #define REFUSE(fd, code, call)                     \
   do {                                             \
     struct stat stat;                              \
@@ -417,7 +417,7 @@ int posix_fallocate64(int fd, off64_t offset, off64_t length) {
 
 /* ---- shared memory ---- */
 
-/* What the process stores from now on is not seen: so what is there is kept beforehand. */
+/* Later stores of the process are not seen, so the current content is kept beforehand. */
 static void keep_maps(struct file *file, uint64_t offset, uint64_t length) {
   for (struct map *map = maps; map; map = map->next) {
     if (map->file != file) continue;

@@ -1,5 +1,5 @@
-# What Kubernetes of others may have: the kinds of the Gateway API (v1.3) and of the Prometheus operator (v0.83) that the operator
-# writes, with the fields that it sets and most of what the published CRDs demand of these. What they have besides is left out.
+# Kinds that a user's Kubernetes may have: those of the Gateway API (v1.3) and of the Prometheus operator (v0.83) that the operator
+# writes, with the fields that it sets and most of what the published CRDs demand of these. Their other fields are left out.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

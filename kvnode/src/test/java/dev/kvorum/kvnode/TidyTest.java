@@ -61,7 +61,7 @@ class TidyTest {
           "io.fabric8", List.of("kube"),
           "com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log"));
 
-  /** What packages without I/O must not use: clocks, threads, files, randomness. */
+  /** The APIs that packages without I/O must not use: clocks, threads, files, randomness. */
   private static final Pattern IMPURE =
       Pattern.compile(
           "import"
@@ -235,7 +235,7 @@ class TidyTest {
     return 0;
   }
 
-  /** The package part of a name: what comes before the first capital. */
+  /** The package part of a name: the text before the first capital. */
   private static String packageOf(String name) {
     var found = Pattern.compile("^((?:[a-z]\\w*\\.)*)").matcher(name);
     return found.find() ? found.group(1).replaceAll("\\.$", "") : "";

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * The parts of {@code /admin/cluster} that a run needs.
  *
  * @param leaders by shard, the id of the node that leads it
- * @param activities what is under way, in the API's own words
+ * @param activities the current activities, in the API's own words
  */
 public record ClusterResponse(SortedMap<Long, String> leaders, Set<String> activities) {
 

@@ -14,8 +14,8 @@ import java.util.Optional;
  *       an order has it later, it may come now: nothing still to be placed returned before it was
  *       invoked, and the rest is not affected.
  *   <li><b>Of required calls that do the same, the one that returns first comes first.</b> An order
- *       that takes another one may exchange the two: what stands between them could wait for the
- *       one, so it can for the other.
+ *       that takes another one may exchange the two: the calls between them could wait for the one,
+ *       so they can for the other.
  *   <li><b>An optional call stands directly before a call that couldn't do without it.</b> If
  *       leaving out the end of a chain leads to a state that covers the one with it, the same order
  *       without it works and has fewer optional calls. So a lost write that no answer depends on is

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 
 /**
  * A write without an answer whose value was read: so it did happen, with the version that the
- * reader saw and before the reader returned. It is no longer optional, and optional writes are what
- * makes a search expensive.
+ * reader saw and before the reader returned. It is no longer optional, and optional writes make a
+ * search expensive.
  *
  * <p>This is exact, because it is true in every order: the version that was read is not one that an
  * answered put made, so one of the writes without an answer made it; and only one of those that had

@@ -57,8 +57,8 @@ final class PlacedCalls {
   }
 
   /**
-   * The first return among the required calls that are still to be placed: what was invoked after
-   * it can't come next.
+   * The first return among the required calls that are still to be placed: a call that was invoked
+   * after it can't come next.
    */
   long firstReturn() {
     long first = Call.NEVER;

@@ -28,8 +28,8 @@ record Problem(List<Call> required, List<Call> optional) {
 
   /**
    * The same, with {@code immaterial} operations of which only the times are believed: whatever
-   * they answered, they may have written then or not. What can't be ordered even so doesn't fail
-   * because of them.
+   * they answered, they may have written then or not. A history that can't be ordered even so
+   * doesn't fail because of them.
    */
   static Problem of(List<Operation> operations, List<Operation> immaterial) {
     return new Translation(operations, immaterial).problem();

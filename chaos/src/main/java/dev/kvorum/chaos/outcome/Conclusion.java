@@ -4,7 +4,7 @@ import dev.kvorum.chaos.checker.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a run proves: an exit code and a sentence. */
+/** The result of a run: an exit code and a sentence. */
 public record Conclusion(Exit exit, String why) {
 
   /**

@@ -32,7 +32,8 @@ public final class TextReport {
               operation.input().text() + " -> " + operation.output().text()));
     }
     text.append(
-        "\nTimes are nanoseconds. What never returned may take effect at any later time.\n");
+        "\nTimes are nanoseconds. An operation that never returned may take effect at any later"
+              + " time.\n");
     text.append(
         "The key's other operations were left out: the answer fits nowhere among them either.\n");
     return text.toString();

@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 /**
  * Where each operation goes in the drawing: a lane per client from left to right, time downwards.
  *
- * <p>Every different time gets one row, however far it is from the next: what matters is which
- * intervals overlap, and a pause of seconds between operations of microseconds would leave nothing
+ * <p>Every different time gets one row, however far it is from the next: only the overlap of
+ * intervals matters, and a pause of seconds between operations of microseconds would leave nothing
  * to see.
  *
  * @param times the time of each row

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
       "  kv watch --prefix user/      changes as they happen",
       "  kv lock backup -- ./run.sh   run a command that nobody else runs at the same time",
       "  kv import users.csv          write the keys and values of a file",
-      "  kv status                    nodes, shards and their leaders, and what is under way",
+      "  kv status                    nodes, shards and their leaders, and current activity",
       "  kv shards set 16             change the number of shards",
       "  kv VERB --help               more on a verb",
       "",

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
       "  kv scan --start a --end n --reverse",
       "  kv scan --prefix users/ --json | jq -r .key",
       "",
-      "Text is one row a line: key, tab, value; what isn't printable is written \\t, \\n or \\xNN.",
+      "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
       "Each page is read as --consistency says; all pages together are no snapshot."
     })
 final class Scan implements Callable<Integer> {

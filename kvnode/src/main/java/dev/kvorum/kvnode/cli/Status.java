@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 /** {@code kv status}: shows nodes, shards and their leaders. */
 @Command(
     name = "status",
-    description = "Show nodes, shards, their leaders, how far replicas lag, and what is under way.",
+    description = "Show nodes, shards, their leaders, how far replicas lag, and current activity.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv status",

@@ -70,7 +70,7 @@ final class Watch implements Callable<Integer> {
 
   private volatile Optional<String> cursor = Optional.empty();
 
-  /** What it waits for, as it was printed last. */
+  /** The reason for waiting, as it was printed last. */
   private String said = "";
 
   Watch(CommandEnvironment commandEnvironment) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** What all writes of a key have. */
+/** The options that all writes of a key have. */
 final class WriteOptions {
 
   @Option(

@@ -126,7 +126,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private void raise(ClusterState state) {
     try {
       if (prepare(state).isEmpty()) {
-        // Whatever comes of it, the next check sees whether it has to be repeated.
+        // The outcome is ignored: the next check sees whether the command has to be repeated.
         tools.meta().commit(command(state), node.clock().nanos() + TIMEOUT_NANOS);
       }
     } finally {

@@ -32,7 +32,7 @@ public final class KeyspaceRequests {
     this.control = control;
   }
 
-  /** What a new keyspace is to be. */
+  /** The settings of a new keyspace. */
   public record Plan(
       EngineKind engine,
       int replicationFactor,

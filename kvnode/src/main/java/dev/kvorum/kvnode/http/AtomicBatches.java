@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class AtomicBatches {
 
-  /** What the answer to a line takes without a value. */
+  /** The size of the answer to a line, without a value. */
   private static final int ANSWER_BYTES = 300;
 
   private final KeyValueStore store;

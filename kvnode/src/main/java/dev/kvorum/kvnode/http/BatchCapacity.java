@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.http;
 import java.util.concurrent.Semaphore;
 
 /**
- * What all batches of a port may have under way together, so that other clients keep their share of
- * the node. A line that finds no room is carried out when its answer is due: then its batch takes
- * no more than a client that sends single requests. Any thread.
+ * Limits the work that all batches of a port have in flight together, so that other clients keep
+ * their share of the node. A line that finds no room is carried out when its answer is due: then
+ * its batch takes no more than a client that sends single requests. Any thread.
  */
 final class BatchCapacity {
 

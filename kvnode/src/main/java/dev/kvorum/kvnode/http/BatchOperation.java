@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a line of a batch does, and which members it may have. */
+/** The operation of a line of a batch, and the members that the line may have. */
 enum BatchOperation {
   PUT(BatchField.VALUE, BatchField.VALUE64, BatchField.ETAG, BatchField.TTL, BatchField.TTL_MS),
   GET,

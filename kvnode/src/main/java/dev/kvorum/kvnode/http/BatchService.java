@@ -27,7 +27,7 @@ final class BatchService {
 
   private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "timeout");
 
-  /** What a parsed line takes beside its key and value. */
+  /** The memory that a parsed line takes beside its key and value. */
   private static final int LINE_BYTES = 200;
 
   private final KeyValueStore store;

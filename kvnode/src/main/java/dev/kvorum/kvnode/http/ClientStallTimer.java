@@ -30,7 +30,7 @@ final class ClientStallTimer {
   /** Whether the last wait was for a request; written before {@link #deadline}. */
   private boolean idle;
 
-  /** What remains of the limit, and the bytes since it started; for the connection's thread. */
+  /** The remainder of the limit, and the bytes since it started; for the connection's thread. */
   private long left;
 
   private long passedBytes;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a request wants a keyspace to be. Members that it leaves out are empty.
+ * The settings that a request asks for a keyspace. Members that it leaves out are empty.
  *
  * <pre>{@code
  * {"shards":4,"defaultTtl":"1h","history":"1d","quotaBytes":1000000000,"engine":"rocksdb","replicationFactor":3}

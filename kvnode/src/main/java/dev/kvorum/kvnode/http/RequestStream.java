@@ -28,7 +28,7 @@ final class RequestStream {
   private static final byte[] NOTHING = {};
   private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** What Helidon reads next. */
+  /** The part of the request that Helidon reads next. */
   private enum Part {
     REQUEST_LINE,
     HEADERS,

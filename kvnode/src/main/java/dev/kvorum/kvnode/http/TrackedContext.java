@@ -62,7 +62,7 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
 
   private record Writer(HelidonSocket socket, ClientStallTimer client) implements DataWriter {
 
-    /** What the socket writes at once: a client that takes so many bytes is alive. */
+    /** The size of one write to the socket: a client that takes so many bytes is alive. */
     private static final int PIECE_BYTES = 8 << 10;
 
     @Override

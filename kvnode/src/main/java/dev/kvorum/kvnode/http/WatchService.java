@@ -115,8 +115,8 @@ final class WatchService implements Service {
   }
 
   /**
-   * What passes, as a browser needs it: an {@code EventSource} gives up for good after any status
-   * but 200, so it gets a stream that ends at once.
+   * Adapts a refusal that a client can recover from (503, 410) to browsers: an {@code EventSource}
+   * gives up for good after any status but 200, so it gets a stream that ends at once.
    */
   private static HttpResponse refusal(HttpResponse.Whole problem, ServerRequest request) {
     boolean isBrowser =

@@ -4,7 +4,7 @@ package dev.kvorum.kvnode.meta;
  * Up to where the deletions of a leaderless shard are settled, in one epoch. They can only be
  * forgotten when no older value can come back.
  *
- * @param closed new writes are above this version: what is below it can't change any more
+ * @param closed new writes are above this version: the data below it can't change any more
  * @param forgotten deletions up to this version are forgotten: every replica has seen them (rule
  *     L9)
  */

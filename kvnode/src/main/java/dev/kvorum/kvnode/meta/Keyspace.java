@@ -32,7 +32,7 @@ public record Keyspace(
   /** The id of the keyspace that the cluster was formed with. It can't be dropped. */
   public static final long FIRST = 0;
 
-  /** What a name has to be like. */
+  /** The form that a name must have. */
   public static final String NAME_FORM =
       "has up to 63 characters of a-z, 0-9 and -, and begins with a letter.";
 

@@ -89,7 +89,9 @@ final class ClusterBootstrap {
     formation.ifPresent(begun -> begun.tick(now));
   }
 
-  /** What the node waits for, as text; empty if it does nothing to get into a cluster. */
+  /**
+   * The condition that the node waits for, as text; empty if it does nothing to get into a cluster.
+   */
   Optional<String> detail() {
     return kubernetes
         .map(KubernetesBootstrap::detail)

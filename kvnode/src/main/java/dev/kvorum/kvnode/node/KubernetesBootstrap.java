@@ -52,7 +52,7 @@ final class KubernetesBootstrap {
     joinClient.ifPresent(asking -> asking.tick(now));
   }
 
-  /** What it waits for, as text. Any thread. */
+  /** The condition that it waits for, as text. Any thread. */
   String detail() {
     String what =
         joinClient

@@ -15,7 +15,10 @@ import dev.kvorum.kvnode.shard.route.ReadLimit;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 
-/** What a node runs on: threads, disk and network in production, events in the simulation. */
+/**
+ * The platform that a node runs on: threads, disk and network in production, events in the
+ * simulation.
+ */
 public interface NodePlatform {
 
   Clock clock();

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
- * This node's connections to the others, and what decides whether they and it let each other in:
+ * This node's connections to the others, and the admission checks in both directions:
  * TCP in production, a simulated network in the simulation.
  */
 public interface PeerNetwork extends Peers, AddressBook, JoinTransport {

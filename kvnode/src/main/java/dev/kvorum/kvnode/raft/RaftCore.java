@@ -309,7 +309,7 @@ public final class RaftCore {
     Invariant.check(upTo <= applied, "only applied entries are compacted", upTo, applied);
     Invariant.check(upTo <= replicaState.log.persisted(), "only persisted entries are compacted");
     Invariant.check(
-        upTo >= replicaState.log.base().index(), "what is forgotten is not compacted again");
+        upTo >= replicaState.log.base().index(), "compacted entries are not compacted again");
     LogPosition logPosition = replicaState.log.position(upTo);
     replicaState.log.compactTo(logPosition);
     replicaState.memberships.compactTo(upTo);
@@ -369,7 +369,7 @@ public final class RaftCore {
     return applied;
   }
 
-  /** Where the state machine stands, and the members as of there: what a snapshot of it is of. */
+  /** The applied position and the members as of there, which identify a snapshot taken now. */
   public SnapshotMark appliedMark() {
     return new SnapshotMark(
         replicaState.log.position(applied), replicaState.memberships.asOf(applied));

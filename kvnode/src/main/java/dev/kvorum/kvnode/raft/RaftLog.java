@@ -88,7 +88,7 @@ final class RaftLog {
 
   /** Removes all entries from an index on, which another leader replaces. */
   void truncateFrom(long index) {
-    Invariant.check(index > base.index(), "what a base covers is committed", index, base.index());
+    Invariant.check(index > base.index(), "compacted entries are committed", index, base.index());
     terms.truncateFrom(index);
     cache.truncateFrom(index);
     last = index - 1;

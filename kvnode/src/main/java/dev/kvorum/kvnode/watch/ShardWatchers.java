@@ -50,7 +50,7 @@ final class ShardWatchers {
     this.memory = memory;
   }
 
-  /** What a shard has answered. Its thread waits until it is told how to go on. */
+  /** The answer of a shard. Its thread waits until it is told how to go on. */
   final class Answer {
     private final HashRange range;
     private final ChangesResult result;

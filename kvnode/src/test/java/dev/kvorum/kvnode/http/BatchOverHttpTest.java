@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What lines a batch takes, and how they are answered. */
+/** The lines that a batch takes, and their answers. */
 class BatchOverHttpTest {
 
   private static final TestServers SERVERS = new TestServers();

@@ -21,8 +21,8 @@ final class ProxyProcess implements AutoCloseable {
   private static final String APACHE_MODULES = "/usr/lib/apache2/modules";
 
   /**
-   * How each proxy is started in a folder, and what its configuration needs beside the one on the
-   * page.
+   * The command that starts each proxy in a folder, and the configuration that it needs beside the
+   * one on the page.
    */
   enum Kind {
     NGINX("nginx", "nginx", "apt-get install nginx-light") {

@@ -88,7 +88,7 @@ class LargeAppendTest {
       assertEquals(SIX.get(i).position(), found.get(i).position());
       assertArrayEquals(SIX.get(i).data(), found.get(i).data());
     }
-    assertTrue(!acknowledged || last == SIX.size(), "what was acknowledged is there");
+    assertTrue(!acknowledged || last == SIX.size(), "acknowledged entries are there");
     return last;
   }
 

@@ -162,7 +162,7 @@ class ElectionTest {
               coreDriver.from(3), 3, 0)); // a later term goes to the disk, without a reply
       coreDriver.receive(new Vote(coreDriver.from(2), 3, new LogPosition(1, 1), Campaign.TIMEOUT));
       coreDriver.syncOnce();
-      assertTrue(coreDriver.sent(VoteReply.class).isEmpty(), "what was synced had no vote in it");
+      assertTrue(coreDriver.sent(VoteReply.class).isEmpty(), "the synced state had no vote in it");
       coreDriver.releaseDisk();
       assertEquals(1, coreDriver.sent(VoteReply.class).size());
     }

@@ -67,7 +67,7 @@ class FollowerTest {
   void theCommitIndexReachesNoFurtherThanTheAppendMatched() {
     var coreDriver = CoreDriver.withLog(5, 1, 1, 4, 4);
     coreDriver.append(5, new LogPosition(2, 1), 9);
-    assertEquals(2, coreDriver.core.status().commit(), "what follows may be another's");
+    assertEquals(2, coreDriver.core.status().commit(), "later entries may be foreign");
   }
 
   @Test

@@ -98,7 +98,7 @@ class LeaderMembershipTest {
     coreDriver.acknowledge(4);
     assertTrue(coreDriver.core.isCaughtUp(4));
     coreDriver.propose(1);
-    assertTrue(coreDriver.core.isCaughtUp(4), "what is on its way doesn't count against it");
+    assertTrue(coreDriver.core.isCaughtUp(4), "entries in flight don't count against it");
   }
 
   @Test

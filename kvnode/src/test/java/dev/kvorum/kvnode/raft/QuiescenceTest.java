@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** When a group becomes quiescent, and what wakes it (safety rule 6). */
+/** The conditions for a group's quiescence, and the events that wake it (safety rule 6). */
 class QuiescenceTest {
 
   private static final long LONG = 2_000;

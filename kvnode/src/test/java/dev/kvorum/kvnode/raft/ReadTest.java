@@ -308,7 +308,7 @@ class ReadTest {
       coreDriver.act();
       assertFalse(
           coreDriver.core.isOnlyMemberWithAllApplied(),
-          "what it had with the other may not be applied yet");
+          "entries shared with the other may not be applied yet");
       coreDriver.releaseDisk();
       assertTrue(coreDriver.core.isOnlyMemberWithAllApplied());
     }

@@ -66,13 +66,13 @@ public final class KVCluster extends CustomResource<KVClusterSpec, KVClusterStat
   public static final String GROUP = "kvorum.dev";
 
   @Override
-  @JsonPropertyDescription("What the cluster is to be.")
+  @JsonPropertyDescription("The desired state of the cluster.")
   public KVClusterSpec getSpec() {
     return super.getSpec();
   }
 
   @Override
-  @JsonPropertyDescription("What the operator last saw, and what it does or waits for.")
+  @JsonPropertyDescription("The last observed state, and the operator's current step or wait.")
   public KVClusterStatus getStatus() {
     return super.getStatus();
   }

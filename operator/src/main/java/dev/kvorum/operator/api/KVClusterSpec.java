@@ -119,8 +119,8 @@ public record KVClusterSpec(
         TopologySpread topologySpread,
     @JsonPropertyDescription("An Ingress to the clients' Service.") IngressAccess ingress,
     @JsonPropertyDescription("An HTTPRoute to the clients' Service.") RouteAccess httpRoute,
-    @JsonPropertyDescription("What collects metrics.") Metrics metrics,
-    @JsonPropertyDescription("Who may reach the nodes' admin port, by the NetworkPolicy.")
+    @JsonPropertyDescription("The collection of metrics.") Metrics metrics,
+    @JsonPropertyDescription("The clients that the NetworkPolicy lets reach the nodes' admin port.")
         AdminAccess admin,
     @JsonPropertyDescription("The operator takes no step while this is true.") @Default("false")
         Boolean pause,
@@ -134,7 +134,7 @@ public record KVClusterSpec(
         Boolean allowInterruption,
     @JsonPropertyDescription("Settings of kvorum.yaml by their names there.") @Size(max = 16)
         Map<String, @Size(max = 512) String> config,
-    @JsonPropertyDescription("What the nodes' pods have besides.") PodOverrides pod) {
+    @JsonPropertyDescription("Additions to the nodes' pods.") PodOverrides pod) {
 
   /** The format of an origin, as a node parses it. */
   static final String ORIGIN =

@@ -35,7 +35,7 @@ public record KVClusterStatus(
         String minStorageSize,
     List<NodeView> nodes,
     List<ShardView> shards,
-    @JsonPropertyDescription("What is under way, or what was last.") OperationView operation) {
+    @JsonPropertyDescription("The current or the last operation.") OperationView operation) {
 
   /** This status for an older CRD, which lacks the field. */
   public KVClusterStatus withoutMinStorageSize() {
@@ -71,7 +71,7 @@ public record KVClusterStatus(
       Integer replicas,
       Integer leaders,
       String version,
-      @JsonPropertyDescription("What keeps its pod from running, as Kubernetes says it.")
+      @JsonPropertyDescription("The reason why its pod doesn't run, as Kubernetes reports it.")
           String trouble) {}
 
   /** A shard; leader and replicas are pods' names. */

@@ -44,13 +44,13 @@ public final class KVKeyspace extends CustomResource<KVKeyspaceSpec, KVKeyspaceS
   }
 
   @Override
-  @JsonPropertyDescription("What the keyspace is to be.")
+  @JsonPropertyDescription("The desired state of the keyspace.")
   public KVKeyspaceSpec getSpec() {
     return super.getSpec();
   }
 
   @Override
-  @JsonPropertyDescription("What the operator last saw.")
+  @JsonPropertyDescription("The state that the operator last observed.")
   public KVKeyspaceStatus getStatus() {
     return super.getStatus();
   }

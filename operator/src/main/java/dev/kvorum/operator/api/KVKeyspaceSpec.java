@@ -70,7 +70,7 @@ public record KVKeyspaceSpec(
     deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;
   }
 
-  /** What happens to the keyspace when its resource is deleted. */
+  /** The policy for the keyspace when its resource is deleted. */
   public enum DeletionPolicy {
     @JsonProperty("Retain")
     RETAIN,

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import java.util.List;
 import java.util.Map;
 
-/** What is added to the nodes' pods. */
+/** Additions to the nodes' pods. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record PodOverrides(
     Map<String, String> labels,

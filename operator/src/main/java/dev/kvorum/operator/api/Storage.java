@@ -37,7 +37,7 @@ public record Storage(
     chown = chown != null && chown;
   }
 
-  /** What happens to the volume of a node that has left or of a deleted cluster. */
+  /** The policy for the volume of a node that has left or of a deleted cluster. */
   public enum Retention {
     @JsonProperty("Retain")
     RETAIN,

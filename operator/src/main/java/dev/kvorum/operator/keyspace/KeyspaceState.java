@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was found out about a keyspace.
+ * The observed state of a keyspace.
  *
  * @param isAccepted whether the spec can be carried out
  * @param isReady whether the keyspace serves with these settings

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** Names, labels and annotations of a cluster's objects. */
 public final class ObjectNames {
 
-  /** Who manages objects and their fields. */
+  /** The name of the manager of objects and their fields. */
   public static final String OPERATOR = "kvorum-operator";
 
   public static final String CLUSTER_LABEL = "kvorum.dev/cluster";

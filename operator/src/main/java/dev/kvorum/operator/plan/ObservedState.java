@@ -40,7 +40,7 @@ public record ObservedState(
     this(journal, statefulSetReplicas, volumes, pods, Collections.emptySortedMap(), cluster);
   }
 
-  /** What keeps a pod from running or from being created. */
+  /** The reason why a pod doesn't run or can't be created. */
   public Optional<String> trouble(int ordinal) {
     return pods.containsKey(ordinal)
         ? pods.get(ordinal).trouble()

@@ -145,7 +145,7 @@ final class PodRepair {
     return seen.cluster().filter(cluster -> cluster.membersAt(ordinal).isEmpty()).isPresent();
   }
 
-  /** What keeps pods from running, as the end of a sentence. */
+  /** The reasons why pods don't run, as the end of a sentence. */
   static String troubles(DesiredState desiredState, ObservedState seen) {
     List<String> troubles = new ArrayList<>();
     for (int ordinal = 0; ordinal < seen.statefulSetReplicas().orElse(0); ordinal++) {

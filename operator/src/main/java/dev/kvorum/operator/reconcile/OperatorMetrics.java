@@ -18,11 +18,11 @@ public final class OperatorMetrics {
 
   private final CollectorRegistry registry = new CollectorRegistry();
   private final Counter steps =
-      Counter.build("kvorum_operator_steps_total", "What became of looks at clusters")
+      Counter.build("kvorum_operator_steps_total", "Outcomes of reconciliations of clusters")
           .labelNames("phase", "reason")
           .register(registry);
   private final Histogram duration =
-      Histogram.build("kvorum_operator_reconcile_duration_seconds", "A look and its step")
+      Histogram.build("kvorum_operator_reconcile_duration_seconds", "Time of a reconciliation")
           .register(registry);
 
   public OperatorMetrics() {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Show how far an upgrade to a new version is, and finish it.",
       "",
-      "What is new in a version works once all nodes run it and the upgrade is finished. That"
+      "New features of a version work once all nodes run it and the upgrade is finished. That"
           + " happens by itself after a day (finish-upgrade-after); until then the nodes can go"
           + " back to the old version."
     },

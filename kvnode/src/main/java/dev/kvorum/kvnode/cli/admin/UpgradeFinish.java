@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "finish",
     description = {
-      "Let the cluster use what is new in this version.",
+      "Let the cluster use the new features of this version.",
       "",
       "All nodes have to run it. No node can go back to an older version afterwards."
     },

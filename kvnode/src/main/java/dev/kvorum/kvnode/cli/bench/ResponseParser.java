@@ -74,7 +74,7 @@ final class ResponseParser {
     inBody = false;
   }
 
-  /** Parses a head; what follows it stays in the buffer. */
+  /** Parses a head; the bytes after it stay in the buffer. */
   private boolean parseHead() throws IOException {
     for (int end = endOfHead(); end >= 0; end = endOfHead()) {
       ResponseHead head = new ResponseHead(buffer.array(), end - END_OF_HEAD.length / 2);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the batches of one connection, one after the other, on a thread of its own. While one is
- * under way, another one may wait; whoever reads the file waits beyond that.
+ * under way, another one may wait; beyond that, the thread that reads the file blocks.
  */
 final class BatchSender implements Runnable {
 

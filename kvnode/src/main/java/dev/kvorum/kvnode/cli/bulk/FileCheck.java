@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What all rows of a file are, before anything is written.
+ * The result of checking all rows of a file, before anything is written.
  *
  * @param pairs how many can be written
  * @param malformed how many can't

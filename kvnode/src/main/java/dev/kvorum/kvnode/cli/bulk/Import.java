@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "  kv import users.csv --rejects left.ndjson     write the others, and import that file later",
       "",
       "A file is checked to its end before the first line is written; standard input isn't. Lines of",
-      "one key are written in order. What isn't text is base64 in columns or members key64 and",
+      "one key are written in order. Binary data is base64 in columns or members key64 and",
       "value64. An import that ends early says with which --from-line it goes on.",
       "Returns 0 when each line is written."
     })

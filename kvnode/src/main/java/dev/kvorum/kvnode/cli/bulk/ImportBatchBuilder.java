@@ -63,7 +63,7 @@ final class ImportBatchBuilder {
     return numbers.size();
   }
 
-  /** What has been collected since the last batch, if anything. */
+  /** The lines collected since the last batch, if any. */
   Optional<ImportBatch> take() {
     if (numbers.isEmpty()) {
       return Optional.empty();

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** What the threads of an import share: how far it is, and whether it ends early. */
+/** The state that the threads of an import share: its progress, and whether it ends early. */
 final class ImportState {
 
   private final ImportCheckpoint checkpoint;

@@ -26,7 +26,7 @@ final class ReadParameters {
   @Option(
       names = "--separator",
       paramLabel = "CHAR",
-      description = "What stands between cells; 'tab' for a tab. Else found among , ; | and tab.")
+      description = "Delimiter between columns; 'tab' for a tab. Else found among , ; | and tab.")
   private Optional<String> separator = Optional.empty();
 
   @Option(

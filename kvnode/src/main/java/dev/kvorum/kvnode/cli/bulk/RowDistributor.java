@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Reads rows on the calling thread, and sends them over several connections. What is in memory is a
- * few requests for each connection, whatever the size of the file.
+ * Reads rows on the calling thread, and sends them over several connections. It keeps only a few
+ * requests in memory for each connection, whatever the size of the file.
  */
 final class RowDistributor {
 

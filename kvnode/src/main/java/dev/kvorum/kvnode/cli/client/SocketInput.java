@@ -20,7 +20,7 @@ final class SocketInput {
     this.socket = socket;
   }
 
-  /** Blocks until the head is complete; what follows it is read through {@link #read}. */
+  /** Blocks until the head is complete; the bytes after it are read through {@link #read}. */
   ResponseHead readHead() throws IOException {
     compact();
     int searched = 0;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.client;
 
-/** What a node's answer says about a write. */
+/** The outcome of a write, according to a node's answer. */
 public enum WriteOutcome {
   WRITTEN,
   /** Refused for good: sent again, it would be refused again. */

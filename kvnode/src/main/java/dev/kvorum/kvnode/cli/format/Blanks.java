@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.format;
 
-/** What becomes of blanks around the cells of a table. */
+/** The treatment of blanks around the cells of a table. */
 enum Blanks {
   /** They belong to the cells. */
   KEPT,

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * A key or a value. What isn't text has a name of its own in files and in the HTTP API: {@code
+ * A key or a value. Binary content has a field name of its own in files and in the HTTP API: {@code
  * key64} or {@code value64}, with its base64url.
  */
 public sealed interface Content {
@@ -69,7 +69,7 @@ public sealed interface Content {
       try {
         return new Binary(Base64.getUrlDecoder().decode(url));
       } catch (IllegalArgumentException wrong) {
-        throw new IllegalArgumentException("what should be base64 isn't", wrong);
+        throw new IllegalArgumentException("the text isn't valid base64", wrong);
       }
     }
 

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.format;
 
-/** What the user says about the line with the names of the columns. */
+/** The user's choice of the line with the names of the columns. */
 public sealed interface HeaderChoice {
 
   /** Nothing: look for it. */

@@ -63,7 +63,7 @@ public final class InputFile {
     return size;
   }
 
-  /** What was found, for people. */
+  /** The detected encoding and layout, as text for the user. */
   public String description() {
     return encoding.charset().name() + ", " + layout.description();
   }

@@ -4,7 +4,7 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 
 /**
- * What the user says about a file. Everything else is found from its content.
+ * The options that the user gives for a file. Everything else is found from its content.
  *
  * @param keyColumn a name in the header or in JSON, or a number from 1
  */

@@ -40,7 +40,7 @@ record Sample(byte[] bytes, boolean whole, TextEncoding encoding) {
       if (rows.isEmpty()) {
         throw wrong;
       }
-      // With another separator, or further on, where whoever reads all of it will name it.
+      // The separator is another one, or the error is further on and the full read reports it.
     }
     return rows;
   }

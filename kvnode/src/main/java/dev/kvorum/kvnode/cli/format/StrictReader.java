@@ -13,8 +13,8 @@ import java.nio.charset.CodingErrorAction;
 
 /**
  * Decodes a stream, and fails at the first bytes that are no character. All characters before them
- * are read first, so that whoever counts lines can name theirs; the JDK's own reader fails up to a
- * buffer earlier.
+ * are read first, so that a caller that counts lines can name the line of the error; the JDK's own
+ * reader fails up to a buffer earlier.
  */
 final class StrictReader extends Reader {
 

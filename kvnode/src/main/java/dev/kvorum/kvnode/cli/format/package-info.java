@@ -3,9 +3,9 @@
  *
  * <p>{@link dev.kvorum.kvnode.cli.format.InputFile} finds encoding, separator and header from the
  * content, and opens a {@link dev.kvorum.kvnode.cli.format.RowReader}. {@link
- * dev.kvorum.kvnode.cli.format.RowWriter} writes what that reads. What can be understood in more
- * than one way is refused with an {@link dev.kvorum.kvnode.cli.format.UnreadableFileException} that
- * names the line and the option that decides.
+ * dev.kvorum.kvnode.cli.format.RowWriter} writes the same formats. A file that can be understood in
+ * more than one way is refused with an {@link dev.kvorum.kvnode.cli.format.UnreadableFileException}
+ * that names the line and the option that decides.
  *
  * <p>Rows are read and written one by one, on the thread of the caller; the longest is a few
  * megabytes.

@@ -72,7 +72,7 @@ final class HttpLockClient {
     return response.version();
   }
 
-  /** Who holds the lock; empty if it is free or nobody says. */
+  /** The holder of the lock; empty if it is free or no node answers. */
   Optional<String> holder() {
     try {
       BufferedResponse response = send(Request.get(target));

@@ -50,7 +50,7 @@ final class Lease {
     return timer.isOver();
   }
 
-  /** What kept it from being renewed. */
+  /** The reason why it wasn't renewed. */
   String problem() {
     return problem;
   }

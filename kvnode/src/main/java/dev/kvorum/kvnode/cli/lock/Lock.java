@@ -50,7 +50,7 @@ public final class Lock implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "What to run, after --.")
+      description = "The command to run, after --.")
   private List<String> command = List.of();
 
   @Option(

@@ -64,8 +64,8 @@ final class LockedCommand {
   }
 
   /**
-   * Ends it with SIGTERM, or keeps it from being started. What it starts from now on, to clean up,
-   * may run to its end.
+   * Ends it with SIGTERM, or keeps it from being started. A process that it starts from now on, to
+   * clean up, may run to its end.
    */
   synchronized void stop() {
     isStopped = true;

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The desired and the observed state, with the lookups that the concerns need. It also collects
- * what is blocked.
+ * The desired and the observed state, with the lookups that the concerns need. It also collects the
+ * blocked steps.
  */
 final class BalancerContext {
 

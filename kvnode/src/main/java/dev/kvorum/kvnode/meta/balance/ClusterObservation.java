@@ -105,7 +105,7 @@ public record ClusterObservation(
   }
 
   /**
-   * What a leaderless replica knows of the others.
+   * A leaderless replica's report on its comparisons with the others.
    *
    * @param comparedEpoch the last epoch in which it has compared its keys with a majority of the
    *     shard's replicas

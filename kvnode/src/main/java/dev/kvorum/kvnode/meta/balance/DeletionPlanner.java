@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets leaderless shards forget their deletions after a while, in two steps. The first closes what
- * is old for new writes. When every replica on the map has compared its keys with all others since,
- * none has an older value left, and the second step lets them forget (rule L9). A replica that is
- * away holds that up: otherwise it comes back after a month with the value that was deleted. The
- * times are those of the versions, which may be ahead of the date.
+ * Lets leaderless shards forget their deletions after a while, in two steps. The first closes old
+ * versions for new writes. When every replica on the map has compared its keys with all others
+ * since, none has an older value left, and the second step lets them forget (rule L9). A replica
+ * that is away holds that up: otherwise it comes back after a month with the value that was
+ * deleted. The times are those of the versions, which may be ahead of the date.
  */
 final class DeletionPlanner {
 

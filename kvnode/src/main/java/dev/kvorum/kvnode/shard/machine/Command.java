@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a client wants to be applied to a shard. */
+/** A client's command to a shard. */
 public sealed interface Command permits Command.Write, Transaction, WriteGroup {
 
   /** The key that decides which shard applies it. */

@@ -60,7 +60,7 @@ public record DedupeRecord(
     return 1 + (int) own / OUTCOMES_PER_KEY;
   }
 
-  /** What is remembered of an outcome: not the values that a transaction has read. */
+  /** The outcome as it is stored: without the values that a transaction has read. */
   static Outcome.OfWrite withoutReads(Outcome.OfWrite outcome) {
     return outcome instanceof Outcome.OfTransaction judged
         ? judged.with(judged.operations().stream().map(DedupeRecord::withoutRead).toList())

@@ -9,7 +9,7 @@ package dev.kvorum.kvnode.shard.machine;
  */
 public record KeyChange(Type type, byte[] key, byte[] value, long version) {
 
-  /** What happened to the key; the ordinal is stored. */
+  /** The kind of the change; the ordinal is stored. */
   public enum Type {
     PUT,
     DELETE,

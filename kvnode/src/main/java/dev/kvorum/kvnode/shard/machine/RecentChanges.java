@@ -38,7 +38,7 @@ final class RecentChanges {
     }
   }
 
-  /** What follows may have other versions, or belong to another state. */
+  /** Drops all rows, because later changes may have other versions or belong to another state. */
   synchronized void clear() {
     rows.clear();
     keyBytes = 0;

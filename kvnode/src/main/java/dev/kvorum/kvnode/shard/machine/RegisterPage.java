@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a leaderless replica has of some neighbouring keys, deleted ones included.
+ * A leaderless replica's records of some neighbouring keys, deleted ones included.
  *
  * @param covered the keys that it is complete for
  * @param rows in the order in which they were read

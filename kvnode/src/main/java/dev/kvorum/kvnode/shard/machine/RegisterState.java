@@ -4,8 +4,8 @@ import dev.kvorum.kvnode.meta.DeletionBounds;
 import java.nio.ByteBuffer;
 
 /**
- * What a leaderless replica has noted beside its keys. As bytes, little-endian: u8 format, u64
- * each.
+ * The metadata that a leaderless replica stores beside its keys. As bytes, little-endian: u8
+ * format, u64 each.
  *
  * @param comparedEpoch the last epoch in which it has compared all its keys with a majority of the
  *     shard's voters, itself counted; 0 if never

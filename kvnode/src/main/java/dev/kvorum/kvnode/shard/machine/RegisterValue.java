@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What a leaderless replica has of a key. In the engine a value is a {@link StoredValue}; a
+ * A leaderless replica's record of a key. In the engine a value is a {@link StoredValue}; a
  * deletion leaves its version, little-endian: u8 format, u64 version. Otherwise a replica that has
  * missed it would bring the value back.
  *

@@ -92,7 +92,8 @@ final class TransactionProcessor {
   }
 
   /**
-   * What a key has. Of an expired value, which takes no {@link Room}, only the deadline is kept.
+   * The stored value of a key. Of an expired value, which takes no {@link Room}, only the deadline
+   * is kept.
    */
   private Optional<byte[]> find(byte[] key, long nowMillis) {
     return values
@@ -150,7 +151,7 @@ final class TransactionProcessor {
         || outcome instanceof Outcome.ValuesTooLarge;
   }
 
-  /** What is left of {@link #VALUE_BYTES_MAX}. */
+  /** The remainder of {@link #VALUE_BYTES_MAX}. */
   private static final class Room {
 
     private int bytes = VALUE_BYTES_MAX;

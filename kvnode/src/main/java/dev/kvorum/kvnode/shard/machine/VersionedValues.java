@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Each key with a deadline has a row in the expiry index at that time or before. So a key whose
  * life is prolonged again and again needs one row, which {@link ExpiryIndex} moves when it is due.
- * Whatever decides about rows is read by all replicas, not only by the leader.
+ * All replicas, not only the leader, read the data that the rows depend on.
  */
 final class VersionedValues {
 
@@ -22,7 +22,7 @@ final class VersionedValues {
   private final ChangeIndex changes;
   private final LongSupplier nextVersion;
 
-  /** What the current batch has written, encoded; empty for a deleted key. */
+  /** The values that the current batch has written, encoded; empty for a deleted key. */
   private final Map<ByteBuffer, Optional<byte[]>> inBatch = new HashMap<>();
 
   private long earliestRowMillis = StoredValue.NEVER;

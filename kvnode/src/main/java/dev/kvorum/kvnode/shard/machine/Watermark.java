@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.shard.machine;
 import java.nio.ByteBuffer;
 
 /**
- * What the change index still has of some hashes. As bytes, little-endian: the three numbers, u64
- * each.
+ * The extent of the history that the change index still has for some hashes. As bytes,
+ * little-endian: the three numbers, u64 each.
  *
  * @param version changes up to it may be missing
  * @param gapFrom after this version and up to {@code gapTo} these hashes have no changes: the

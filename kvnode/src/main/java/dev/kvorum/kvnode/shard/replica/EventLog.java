@@ -22,7 +22,7 @@ public final class EventLog {
 
   private static final System.Logger LOG = System.getLogger(EventLog.class.getName());
 
-  /** What a replica waits for when the disk is slow. */
+  /** The operation that a replica waits for when the disk is slow. */
   enum DiskOperation {
     /** The log is written and synced. */
     LOG_WRITE,

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
 
-/** What other threads may know of a replica. Written on the replica thread. */
+/** The state of a replica that other threads may read. Written on the replica thread. */
 final class PublishedState {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -18,7 +18,7 @@ final class PublishedState {
   private volatile StampTime stampTime = new StampTime(0, 0);
   private long appliedStampMillis;
 
-  /** What the shard's time was at a time of this node. */
+  /** The shard's time at a given time of this node. */
   private record StampTime(long stampMillis, long atNanos) {}
 
   PublishedState(RaftStatus status) {
@@ -51,7 +51,7 @@ final class PublishedState {
     return isOnlyMemberWithAllApplied;
   }
 
-  /** What reading threads may rely on from now on. */
+  /** Publishes the guarantees that reading threads may rely on from now on. */
   void readGuarantees(RaftCore core) {
     leaseTerm = core.leaseTerm();
     isOnlyMemberWithAllApplied = core.isOnlyMemberWithAllApplied();

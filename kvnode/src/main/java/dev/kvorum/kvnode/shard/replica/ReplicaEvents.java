@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 final class ReplicaEvents {
 
   /**
-   * After a longer time without a tick, the process was stopped or the replica was quiescent. What
-   * it waited for meanwhile says nothing about the disk.
+   * After a longer time without a tick, the process was stopped or the replica was quiescent. A
+   * wait during that time says nothing about the disk.
    */
   private static final long TICK_NANOS_MAX = 200_000_000;
 

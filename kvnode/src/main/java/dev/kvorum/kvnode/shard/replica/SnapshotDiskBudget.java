@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The disk space that snapshots from node to node and compactions may use. It leaves what the log
- * and the engines need, and what is reserved for other replicas. Otherwise:
+ * The disk space that snapshots from node to node and compactions may use. It leaves the space that
+ * the log and the engines need, and the space reserved for other replicas. Otherwise:
  *
  * <ol>
  *   <li>A large snapshot has arrived, and its engine begins to restore it.

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 
-/** What this node knows about meta's log. Any thread. */
+/** This node's view of meta's log. Any thread. */
 public record LocalMeta(ClusterMap map, LocalShards local) {
 
   /**

@@ -36,7 +36,7 @@ public final class LocalShard implements Shard {
   /** Enough for a round of heartbeats to all members, whose answers are counted a tick later. */
   private static final long FULL_ROUND_NANOS = Duration.ofMillis(200).toNanos();
 
-  /** What is left of the time to prove that there were no changes. */
+  /** The time before the deadline that is reserved to prove that there were no changes. */
   private static final long CONFIRM_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final RaftReplica replica;

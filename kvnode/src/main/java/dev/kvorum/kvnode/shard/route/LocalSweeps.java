@@ -25,7 +25,7 @@ public final class LocalSweeps {
   /**
    * The sweeps of a leaderless replica.
    *
-   * @param nodes that it was compared with in the epoch: what it has taken over once stays
+   * @param nodes that it was compared with in the epoch: keys that it has taken over once stay
    * @param wholeNanos when it was last compared with all others, in any epoch
    */
   private record Sweeps(long epoch, Set<Long> nodes, OptionalLong wholeNanos) {

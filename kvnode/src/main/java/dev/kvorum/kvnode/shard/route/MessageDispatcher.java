@@ -75,8 +75,8 @@ public final class MessageDispatcher implements PeerEvents {
   }
 
   /**
-   * The node's replicas have lost their leaderships and what was in flight, even if no connection
-   * was seen to break (safety rule 6). The node itself registers its start in meta.
+   * The node's replicas have lost their leaderships and their messages in flight, even if no
+   * connection was seen to break (safety rule 6). The node itself registers its start in meta.
    */
   @Override
   public void booted(long node, long boot) {

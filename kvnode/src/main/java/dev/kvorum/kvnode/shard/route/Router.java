@@ -197,7 +197,7 @@ public final class Router implements KeyValueStore {
     return map.isUsed(featureLevel) ? new Outcome.Busy() : new Outcome.FeatureNotEnabled();
   }
 
-  /** What requests of clients share, whatever replicas they go to. */
+  /** The retry state that all requests of clients share, whichever replicas they go to. */
   public RequestRetry.Shared retries() {
     return shared;
   }

@@ -87,7 +87,7 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
         new ChangesResult.Refused(new Outcome.NotAMember()));
   }
 
-  /** For requests that change nothing: what they found doesn't count after a refusal. */
+  /** For requests that change nothing: their result doesn't count after a refusal. */
   private <T> T unlessSuspended(Supplier<T> request, T refused) {
     if (suspended.getAsBoolean()) {
       return refused;

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is written is read again, byte for byte. */
+/** Written rows are read back, byte for byte. */
 class RoundTripTest {
 
   private static final String[] PIECES = {

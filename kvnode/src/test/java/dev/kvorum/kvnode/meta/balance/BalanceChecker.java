@@ -56,7 +56,7 @@ final class BalanceChecker {
             .filter(shard -> !shard.isMeta())
             .flatMap(shard -> shard.replicas().stream())
             .anyMatch(place -> usable.stream().noneMatch(node -> node.id() == place.node()));
-    assertTrue(!misplaced || !cluster.plan().waiting().isEmpty(), "what can't be done is said");
+    assertTrue(!misplaced || !cluster.plan().waiting().isEmpty(), "a blocked step is reported");
   }
 
   private void checkWhole(Keyspace keyspace) {

@@ -63,7 +63,7 @@ final class BalancerFixture {
 
   final Map<Long, Long> leaders = new HashMap<>();
 
-  /** What leaderless replicas report. */
+  /** The reports of leaderless replicas. */
   final Map<Long, LeaderlessReport> leaderless = new HashMap<>();
 
   BalancerFixture(int nodes, int replicationFactor, int shards) {

@@ -128,7 +128,7 @@ class LeaderlessBalanceTest {
     assertTrue(RequestValidation.removeLost(cluster.state, LOST).isPresent());
   }
 
-  /** What the node had of the shard is replaced, but it may have writes that nobody else has. */
+  /** The node's replica of the shard is replaced, but it may have writes that nobody else has. */
   private void loseTheNode() {
     cluster.silent.add(LOST);
     assertEquals(Optional.empty(), next());

@@ -126,7 +126,7 @@ final class StateRules {
   private static void checkEnded(ClusterState state) {
     assertTrue(state.finished().size() <= 2 * ClusterState.FINISHED_MAX);
     for (Operation operation : state.operations()) {
-      assertTrue(state.finished(operation.id()).isEmpty(), "what has ended doesn't run");
+      assertTrue(state.finished(operation.id()).isEmpty(), "an ended operation doesn't run");
     }
   }
 }

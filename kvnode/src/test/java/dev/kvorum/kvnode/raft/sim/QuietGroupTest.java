@@ -55,7 +55,7 @@ class QuietGroupTest {
     away.start();
     awaitQuiet(cluster);
     assertEquals(leader.status().last(), away.status().commit());
-    assertEquals(1, leader.status().term(), "who came back has disturbed nobody");
+    assertEquals(1, leader.status().term(), "the returned replica caused no election");
   }
 
   @Test

@@ -291,7 +291,7 @@ final class RaftNode {
     if (entries.isEmpty()) {
       entries = disk.read(range.first(), range.last(), cluster.options.appendBytesMax());
     }
-    cluster.invariants.check(!entries.isEmpty(), "what is to be applied is in memory or on disk");
+    cluster.invariants.check(!entries.isEmpty(), "entries to apply are in memory or on disk");
     for (Entry entry : entries) {
       cluster.invariants.check(entry.index() == applied + 1, "entries are applied in order");
       cluster.invariants.applies(this, entry);

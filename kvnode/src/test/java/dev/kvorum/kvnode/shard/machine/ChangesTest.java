@@ -243,7 +243,7 @@ class ChangesTest {
     log.expire(500);
     var first = page(1);
     assertEquals(List.of("PUT a= 2"), text(first));
-    assertEquals(2, first.version(), "what follows is after the gap");
+    assertEquals(2, first.version(), "the next change is after the gap");
     assertEquals(List.of("PUT b= " + (far + 1)), text(page(2)));
     assertEquals(List.of("PUT b= " + (far + 1)), text(page(far)));
   }

@@ -162,7 +162,7 @@ class EngineReaderTest {
             .sorted()
             .toList(),
         half.rows().stream().map(row -> new String(row.key(), StandardCharsets.UTF_8)).toList());
-    assertEquals(ShardScan.Rest.NOTHING, scan(20).rest(), "what was split off isn't more");
+    assertEquals(ShardScan.Rest.NOTHING, scan(20).rest(), "split-off keys aren't a rest");
     assertEquals(ShardScan.Rest.MORE, scan(19).rest());
   }
 

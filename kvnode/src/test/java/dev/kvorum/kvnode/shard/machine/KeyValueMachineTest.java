@@ -67,7 +67,7 @@ class KeyValueMachineTest {
     scriptedLog.applyAll(
         delete("k"), put("l", "d", new Condition.Absent()), named("n", put("m", "e")));
     unasked.apply(scriptedLog.entries().subList(3, 6), new Unasked());
-    assertEquals(3, looks.get(), "what depends on what was there is looked up");
+    assertEquals(3, looks.get(), "a write that needs the old value reads it");
     assertEquals(OpenEngines.content(machine.engine()), OpenEngines.content(hooked));
   }
 

@@ -188,7 +188,7 @@ public class SplitAndMergeTest {
     Entry nobody = scriptedLog.append(new ShardCommand.Absorb(3, 99, UPPER, 2));
     assertEquals(0, parent.ready(List.of(nobody)), "it isn't here");
     Entry late = scriptedLog.append(new ShardCommand.Absorb(2, 99, UPPER, 2));
-    assertEquals(1, parent.ready(List.of(late)), "what changes nothing waits for nothing");
+    assertEquals(1, parent.ready(List.of(late)), "a no-op waits for nothing");
   }
 
   @Test

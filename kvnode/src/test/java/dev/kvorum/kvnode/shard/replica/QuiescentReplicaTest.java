@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which ticks a quiescent replica needs, and what wakes it. */
+/** The ticks that a quiescent replica needs, and the events that wake it. */
 class QuiescentReplicaTest {
 
   @TempDir Path folder;

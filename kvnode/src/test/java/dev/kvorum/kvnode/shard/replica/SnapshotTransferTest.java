@@ -51,11 +51,11 @@ class SnapshotTransferTest {
     assertEquals(
         kind == EngineUnderTest.MEMORY ? 1 : 0,
         leader.snapshots().size(),
-        "what was sent is cleaned away");
+        "the sent snapshot is removed");
     assertEquals(
         kind == EngineUnderTest.MEMORY ? 1 : 0,
         behind.snapshots().size(),
-        "what was received goes when the engine has it, however few writes come");
+        "the received snapshot goes when the engine has it, however few writes come");
   }
 
   @Test

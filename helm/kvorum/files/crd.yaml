@@ -110,8 +110,8 @@ spec:
                     type: "array"
                   path:
                     default: "/"
-                    description: "A prefix; it is passed on to the nodes, which serve\
-                      \ /kv."
+                    description: "A prefix, passed on to the nodes. They serve /kv\
+                      \ and /watch, so /kv cuts off watches."
                     type: "string"
                   sectionName:
                     description: "One listener of the Gateway; without: all that fit."
@@ -150,8 +150,8 @@ spec:
                     type: "string"
                   path:
                     default: "/"
-                    description: "A prefix; it is passed on to the nodes, which serve\
-                      \ /kv."
+                    description: "A prefix, passed on to the nodes. They serve /kv\
+                      \ and /watch, so /kv cuts off watches."
                     type: "string"
                   tlsSecretName:
                     description: "The Secret with certificate and key for host."

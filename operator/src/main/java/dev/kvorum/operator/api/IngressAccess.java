@@ -24,7 +24,8 @@ public record IngressAccess(
     @Default("false") Boolean enabled,
     @JsonPropertyDescription("Without: any host.") @Size(max = 253) String host,
     @JsonPropertyDescription("IngressClass; without: the default one.") String className,
-    @JsonPropertyDescription("A prefix; it is passed on to the nodes, which serve /kv.")
+    @JsonPropertyDescription(
+        "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
         @Default("/")
         String path,
     @JsonPropertyDescription("The Secret with certificate and key for host.") String tlsSecretName,

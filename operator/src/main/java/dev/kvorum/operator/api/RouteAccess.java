@@ -32,7 +32,8 @@ public record RouteAccess(
         String sectionName,
     @JsonPropertyDescription("Without: any host.") @Size(max = 16)
         List<@Size(max = 253) String> hostnames,
-    @JsonPropertyDescription("A prefix; it is passed on to the nodes, which serve /kv.")
+    @JsonPropertyDescription(
+        "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
         @Default("/")
         String path) {
 

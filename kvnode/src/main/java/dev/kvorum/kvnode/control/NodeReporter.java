@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
@@ -10,7 +11,6 @@ import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.List;
@@ -144,12 +144,15 @@ public final class NodeReporter {
         Math.max(status.committedEpoch(), state.map(ShardState::epoch).orElse(0L)),
         members,
         frozenIndex(state),
-        knowDetails.getAsBoolean() ? List.of(clock(replica)) : List.of());
+        clock(replica));
   }
 
-  private static ShardClock clock(RaftReplica replica) {
-    boolean hasDeadlines = replica.machine().nextExpiryMillis() != StoredValue.NEVER;
-    return new ShardClock(replica.stampMillis(), hasDeadlines);
+  /** A shard has deadlines only at a level that has clocks, even if the map here is older. */
+  private List<ShardClock> clock(RaftReplica replica) {
+    StateMachine machine = replica.machine();
+    return knowDetails.getAsBoolean() || machine.hasDeadlines()
+        ? List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), machine.hasDeadlines()))
+        : List.of();
   }
 
   private static long frozenIndex(Optional<ShardState> state) {

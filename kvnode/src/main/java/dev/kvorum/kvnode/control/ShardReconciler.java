@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.OperationPhase;
+import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardChange;
@@ -26,17 +30,22 @@ final class ShardReconciler {
   /** A step that was proposed may be lost with its leader. */
   private static final long AGAIN_NANOS = Duration.ofMillis(200).toNanos();
 
+  private static final long LOG_TIME_NANOS = Duration.ofMillis(50).toNanos();
+
   private final ClusterMap map;
   private final LocalShards local;
   private final Map<Long, Proposed> proposed = new HashMap<>();
   private long version = -1;
   private List<ShardDescriptor> asked = List.of();
+  private List<Long> receivers = List.of();
+  private long timeLoggedNanos;
 
   private record Proposed(long epoch, long atNanos) {}
 
   ShardReconciler(NodeContext nodeContext) {
     map = nodeContext.map();
     local = nodeContext.local();
+    timeLoggedNanos = nodeContext.clock().nanos();
   }
 
   /** On the replica thread, at every tick. */
@@ -48,12 +57,22 @@ final class ShardReconciler {
           .filter(RaftReplica::leads)
           .ifPresent(replica -> ask(replica, shard, now));
     }
+    if (!receivers.isEmpty() && now - timeLoggedNanos >= LOG_TIME_NANOS) {
+      timeLoggedNanos = now;
+      receivers.forEach(shard -> logTime(shard, now));
+    }
   }
 
   private void follow(ClusterState state) {
     if (state.version() != version) {
       version = state.version();
       asked = state.shards().stream().filter(shard -> !shard.isSettled()).toList();
+      receivers =
+          state
+              .merges()
+              .filter(merge -> merge.phase() == OperationPhase.FREEZING && state.level() >= FeatureLevel.TTL)
+              .map(Operation.Merge::receiver)
+              .toList();
       proposed.keySet().removeIf(shard -> asked.stream().noneMatch(each -> each.id() == shard));
     }
   }
@@ -84,6 +103,13 @@ final class ShardReconciler {
       case ShardChange.Configure _ ->
           propose(replica, shard, new ShardCommand.Configure(shard.epoch(), shard.settings()), now);
     }
+  }
+
+  /** Meta decides a merge only when the receiver's log has the time of the frozen donor. */
+  private void logTime(long shard, long now) {
+    var write = new PendingWrite(
+              CommandCodec.expire(0), PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {});
+    local.replicaOfShard(shard).filter(RaftReplica::leads).ifPresent(leader -> leader.offer(write));
   }
 
   private static ShardCommand split(long epoch, ShardDescriptor child) {

@@ -133,6 +133,11 @@ record CheckedStateMachine(
   }
 
   @Override
+  public boolean hasDeadlines() {
+    return machine.hasDeadlines();
+  }
+
+  @Override
   public long nextExpiryMillis() {
     return machine.nextExpiryMillis();
   }

@@ -66,12 +66,13 @@ public record ClusterObservation(
    * The time by which a shard's keys expire.
    *
    * @param millis since the epoch of Unix
+   * @param loggedMillis the stamp of the last entry, behind which no later leader goes back
    * @param hasDeadlines whether any key has a TTL
    */
-  public record ShardClock(long millis, boolean hasDeadlines) {
+  public record ShardClock(long millis, long loggedMillis, boolean hasDeadlines) {
 
     public ShardClock after(long passedMillis) {
-      return new ShardClock(millis + passedMillis, hasDeadlines);
+      return new ShardClock(millis + passedMillis, loggedMillis, hasDeadlines);
     }
   }
 

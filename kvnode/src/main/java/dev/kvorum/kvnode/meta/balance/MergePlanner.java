@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.RangeCommand.BeginMerge;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.meta.balance.ShardBoundaries.Pair;
 import java.util.Comparator;
@@ -21,8 +20,6 @@ import java.util.Set;
  * their merge.
  */
 final class MergePlanner {
-
-  private static final long TIME_LOST_MAX_MILLIS = 200;
 
   private MergePlanner() {}
 
@@ -104,7 +101,7 @@ final class MergePlanner {
         return false;
       }
     }
-    if (!haveSameTime(balancerContext, pair.receiver(), pair.donor())) {
+    if (!MergeClocks.agree(balancerContext, pair.receiver(), pair.donor())) {
       balancerContext.addBlocked(
           "to be merged, its time has to come close to its neighbour's: keys with a TTL would"
               + " expire too early",
@@ -112,23 +109,6 @@ final class MergePlanner {
       return false;
     }
     return !wasGivenUpLately(balancerContext, pair);
-  }
-
-  /**
-   * A merged shard goes on with the later time of the two. The difference is taken from the lives
-   * of the other one's keys.
-   */
-  static boolean haveSameTime(
-      BalancerContext balancerContext, ShardDescriptor receiver, ShardDescriptor donor) {
-    Optional<ShardClock> here = balancerContext.seenOf(receiver).flatMap(ShardSeen::clock);
-    Optional<ShardClock> there = balancerContext.seenOf(donor).flatMap(ShardSeen::clock);
-    return here.isEmpty()
-        || there.isEmpty()
-        || !losesTime(here.get(), there.get()) && !losesTime(there.get(), here.get());
-  }
-
-  private static boolean losesTime(ShardClock shard, ShardClock other) {
-    return shard.hasDeadlines() && other.millis() - shard.millis() > TIME_LOST_MAX_MILLIS;
   }
 
   private static boolean wasGivenUpLately(BalancerContext balancerContext, Pair pair) {

@@ -50,16 +50,18 @@ final class MergeProgress {
         && donor.replicas().stream()
             .allMatch(place -> has(balancerContext, donor, place, frozen.getAsLong()))
         && balancerContext.hasCaughtUpMajority(receiver)) {
-      if (!MergePlanner.haveSameTime(balancerContext, receiver, donor)) {
+      if (!MergeClocks.agree(balancerContext, receiver, donor)) {
         return unfreeze(
             balancerContext,
             merge,
             "the time of shard %d is no longer that of shard %d"
                 .formatted(donor.id(), receiver.id()));
       }
+      if (MergeClocks.isLogged(balancerContext, receiver, donor)) {
       return balancerContext.commit(
           new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
           "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
+      }
     }
     return balancerContext.since(merge.course().enteredAtMillis())
             >= balancerContext.limits().freezeMillis()

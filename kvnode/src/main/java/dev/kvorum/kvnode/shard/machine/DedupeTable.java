@@ -106,7 +106,7 @@ final class DedupeTable {
    * records of the one behind expire at once.
    *
    * @param ownMillis how far this shard's time is moved forward now
-   * @param donorMillis how far the neighbour's time is moved forward
+   * @param donorMillis how far the neighbour's time is moved forward; negative if back
    */
   void absorb(DedupeTable donor, long ownMillis, long donorMillis, Batch batch) {
     List<Known> theirs = later(donor.oldestFirst, donorMillis);

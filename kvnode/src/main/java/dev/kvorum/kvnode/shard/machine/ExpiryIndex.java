@@ -102,11 +102,20 @@ final class ExpiryIndex {
 
   /** The stamp at which the first row of an own key is due, or an earlier one. */
   long nextMillis(HashRange own) {
+    return nextMillis(own, SKIPPED_MAX);
+  }
+
+  /** Whether any own key has a row. All replicas give the same answer. */
+  boolean hasRows(HashRange own) {
+    return nextMillis(own, Long.MAX_VALUE) != StoredValue.NEVER;
+  }
+
+  private long nextMillis(HashRange own, long skippedMax) {
     try (View view = engine.view();
         Cursor rows = view.scan(rowsUpTo(EngineKeys.ALL_EXPIRY), Direction.FORWARD)) {
-      for (int skipped = 0; rows.hasNext(); skipped++) {
+      for (long skipped = 0; rows.hasNext(); skipped++) {
         byte[] row = rows.next().key();
-        if (skipped == SKIPPED_MAX
+        if (skipped == skippedMax
             || own.contains(PartitionKey.hash(EngineKeys.userKeyOfExpiry(row)))) {
           return EngineKeys.deadlineOfExpiry(row);
         }

@@ -53,6 +53,7 @@ public final class KeyValueMachine implements StateMachine {
   private volatile long publishedVersion;
 
   private volatile long nextExpiryMillis = StoredValue.NEVER;
+  private volatile boolean hasFrozenDeadlines;
 
   /**
    * @param engine holds the shard's state; until it does, the shard owns no hashes
@@ -89,6 +90,11 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public long nextExpiryMillis() {
     return nextExpiryMillis;
+  }
+
+  @Override
+  public boolean hasDeadlines() {
+    return hasFrozenDeadlines || nextExpiryMillis != StoredValue.NEVER;
   }
 
   @Override
@@ -325,9 +331,14 @@ public final class KeyValueMachine implements StateMachine {
   private void findNextRemoval() {
     Optional<HashRange> own = state.filter(ShardState::isServing).map(ShardState::range);
     nextExpiryMillis = own.map(expiryIndex::nextMillis).orElse(StoredValue.NEVER);
+    hasFrozenDeadlines = state.flatMap(ShardState::frozen).isPresent() && hasExpiryRows();
     own.ifPresentOrElse(
         range -> changeIndex.findDue(range, counters.version(), counters.stampMillis()),
         changeIndex::pause);
+  }
+
+  private boolean hasExpiryRows() {
+    return expiryIndex.hasRows(state.orElseThrow().range());
   }
 
   /**
@@ -393,10 +404,14 @@ public final class KeyValueMachine implements StateMachine {
   /**
    * Takes over everything but the values. All replicas read the same from their donors, as a frozen
    * shard's state doesn't change.
+   *
+   * <p>Meta compares the times of both shards only if the donor has deadlines. Otherwise this one
+   * keeps its time if it has some, however late they were written (safety rule A9).
    */
   private void takeOver(KeyValueMachine donor, Batch batch) {
     Counters before = counters;
-    counters = counters.absorbing(donor.counters);
+    boolean keepsItsTime = !donor.hasFrozenDeadlines && hasExpiryRows();
+    counters = counters.absorbing(keepsItsTime ? new Counters(donor.counters.version(), 0) : donor.counters);
     batch.put(EngineKeys.COUNTERS, counters.encode());
     long merged = counters.version();
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);

@@ -61,6 +61,11 @@ public interface StateMachine {
    */
   long nextExpiryMillis();
 
+  /** Whether keys may have a TTL, also in a frozen shard, where none expires. Thread-safe. */
+  default boolean hasDeadlines() {
+    return false;
+  }
+
   /**
    * The same for expired keys and for changes that are no longer to be kept: the leader proposes to
    * remove both at once. Thread-safe.

@@ -7,9 +7,8 @@ import java.util.OptionalLong;
 
 /**
  * When a leader proposes to remove expired keys and old changes: as soon as the first are due, one
- * command at a time, with a rest after each that is as long. Also once an hour while there are any:
- * only an entry tells the other replicas the time. Otherwise restarts could keep the keys of a
- * shard without writes alive for ever.
+ * command at a time, with a rest after each that is as long. Also now and then before: only an entry
+ * keeps the shard's time, which goes back to the last one when its replicas restart.
  */
 final class ExpirySchedule {
 
@@ -22,7 +21,12 @@ final class ExpirySchedule {
   private static final long LATE_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
+  private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+
+  /** A restart prolongs a life by this part of its rest at most, within 10 s and an hour. */
+  private static final int UNLOGGED_PART = 10;
+
+  private static final long UNLOGGED_MILLIS_MIN = Duration.ofSeconds(10).toMillis();
 
   /** A command may have waited for a majority. */
   private static final long REST_NANOS_MAX = Duration.ofMillis(500).toNanos();
@@ -70,12 +74,13 @@ final class ExpirySchedule {
   }
 
   private long dueNanos(long stampMillis, long nowNanos) {
-    long hourly = begunNanos + HOUR_NANOS;
-    long untilHourly = Math.max(0, hourly - nowNanos);
+    long unloggedMillis =
+        Math.clamp(
+            (machine.nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART, UNLOGGED_MILLIS_MIN, HOUR_MILLIS);
+    long untilLogged = Math.max(0, begunNanos + unloggedMillis * NANOS_PER_MILLI - nowNanos);
     long untilExpiry =
-        Math.clamp(machine.nextRemovalMillis() - stampMillis, 0, HOUR_NANOS / NANOS_PER_MILLI)
-            * NANOS_PER_MILLI;
+        Math.clamp(machine.nextRemovalMillis() - stampMillis, 0, HOUR_MILLIS) * NANOS_PER_MILLI;
     long untilRested = Math.max(0, restUntilNanos - nowNanos);
-    return nowNanos + Math.max(untilRested, Math.min(untilHourly, untilExpiry));
+    return nowNanos + Math.max(untilRested, Math.min(untilLogged, untilExpiry));
   }
 }

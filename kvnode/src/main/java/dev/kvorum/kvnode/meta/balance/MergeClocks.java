@@ -1,0 +1,56 @@
+package dev.kvorum.kvnode.meta.balance;
+
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * Compares the times of two shards that are to merge (safety rule A9). If the donor has keys with a
+ * TTL, the merged shard goes on with the later time, and the keys of the other shard lose the
+ * difference. It doesn't matter whether the receiver has such keys: it may get one at any moment.
+ */
+final class MergeClocks {
+
+  private static final long TIME_LOST_MAX_MILLIS = 200;
+
+  private MergeClocks() {}
+
+  static boolean agree(BalancerContext context, ShardDescriptor receiver, ShardDescriptor donor) {
+    return holds(
+        context,
+        receiver,
+        donor,
+        (own, other) -> Math.abs(own.millis() - other.millis()) <= TIME_LOST_MAX_MILLIS);
+  }
+
+  /**
+   * Whether the receiver's log has come close to the time of a frozen donor. Otherwise the
+   * receiver's nodes restart, its time goes back to its last write, and a new key loses all since.
+   */
+  static boolean isLogged(
+      BalancerContext context, ShardDescriptor receiver, ShardDescriptor donor) {
+    return holds(
+        context,
+        receiver,
+        donor,
+        (own, other) -> other.loggedMillis() - own.loggedMillis() <= TIME_LOST_MAX_MILLIS);
+  }
+
+  private static boolean holds(
+      BalancerContext context,
+      ShardDescriptor receiver,
+      ShardDescriptor donor,
+      BiPredicate<ShardClock, ShardClock> ofReceiverAndDonor) {
+    Optional<ShardClock> other = clock(context, donor).filter(ShardClock::hasDeadlines);
+    return other.isEmpty()
+        || clock(context, receiver)
+            .filter(own -> ofReceiverAndDonor.test(own, other.get()))
+            .isPresent();
+  }
+
+  private static Optional<ShardClock> clock(BalancerContext context, ShardDescriptor shard) {
+    return context.seenOf(shard).flatMap(ShardSeen::clock);
+  }
+}

@@ -1,0 +1,140 @@
+package dev.kvorum.kvnode.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.SyncPolicy;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.OperationPhase;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Keys with a TTL through merges and restarts of idle shards. */
+class ShardTimeRulesTest {
+  private static final long TTL_MILLIS = 60_000;
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  private DirectedCluster cluster;
+  private long receiver;
+  private long donor;
+
+  @BeforeEach
+  void begin() {
+    cluster =
+        DirectedCluster.of(
+            new Scenario.Shape(3, 2, 3, EngineKind.MEMORY),
+            DirectedCluster.ROOMY,
+            DirectedCluster.wal(SyncPolicy.ALWAYS));
+    cluster.raiseLevel();
+    receiver = cluster.shards().getFirst().id();
+    donor = cluster.shards().getLast().id();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void ruleA9_aReceiverKeepsItsTimeForAKeyThatComesAfterTheMergeHasBegun() {
+    putAnHourAhead(donor);
+    put(receiver, OptionalLong.empty());
+    cluster.reshard(1);
+    untilMerge(OperationPhase.FREEZING);
+    byte[] key = put(receiver, OptionalLong.of(TTL_MILLIS));
+    untilMerged();
+    assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
+  }
+
+  @Test
+  void ruleA9_aFrozenDonorThatHasJustGotAKeyIsNotMergedWithAShardAhead() {
+    putAnHourAhead(receiver);
+    put(donor, OptionalLong.empty());
+    SimNode leader = cluster.leaderOf(donor);
+    cluster.reshard(1);
+    untilMerge(OperationPhase.FREEZING);
+    cluster.offer(leader, donor, command(donor, OptionalLong.of(TTL_MILLIS)));
+    cluster.pass(5_000);
+    assertEquals(2, cluster.shards().size());
+    assertRemaining(keyOf(donor), TTL_MILLIS / 2, TTL_MILLIS);
+  }
+
+  @Test
+  void ruleA9_anIdleReceiverLogsItsTimeBeforeTheMergeIsDecided() {
+    put(receiver, OptionalLong.empty());
+    cluster.pass(5_000);
+    byte[] key = put(donor, OptionalLong.of(TTL_MILLIS));
+    cluster.reshard(1);
+    untilMerge(OperationPhase.ABSORBING);
+    assertTrue(loggedMillis(donor) - loggedMillis(receiver) <= 200);
+    untilMerged();
+    assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
+  }
+
+  @Test
+  void aRestartOfAllNodesGivesAKeyLittleOfItsTimeBack() {
+    byte[] key = put(donor, OptionalLong.of(TTL_MILLIS));
+    cluster.pass(45_000);
+    cluster.nodes().forEach(cluster::kill);
+    cluster.nodes().forEach(cluster::boot);
+    assertRemaining(key, 5_000, 30_000);
+  }
+
+  /** The first write of a shard gives it the date of its leader. */
+  private void putAnHourAhead(long shard) {
+    cluster.nodes().forEach(node -> node.clock().jump(HOUR_MILLIS));
+    put(shard, OptionalLong.empty());
+    cluster.nodes().forEach(node -> node.clock().set());
+  }
+
+  private byte[] put(long shard, OptionalLong ttlMillis) {
+    Command.Put put = command(shard, ttlMillis);
+    Outcome.OfWrite outcome = cluster.write(cluster.leaderOf(shard), put);
+    assertTrue(outcome instanceof Outcome.Created || outcome instanceof Outcome.Replaced, outcome::toString);
+    return put.key();
+  }
+
+  private Command.Put command(long shard, OptionalLong ttlMillis) {
+    return new Command.Put(keyOf(shard), new byte[1], ttlMillis, Condition.ALWAYS, Optional.empty());
+  }
+
+  private byte[] keyOf(long shard) {
+    return IntStream.range(0, 100)
+        .mapToObj(number -> SimClient.bytes("k" + number))
+        .filter(key -> cluster.owner(key) == shard)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private long loggedMillis(long shard) {
+    return cluster.leaderOf(shard).replica(shard).orElseThrow().machine().stampMillis();
+  }
+
+  private void untilMerge(OperationPhase phase) {
+    cluster.until("a merge is " + phase, () -> cluster.map().merges().anyMatch(merge -> merge.phase() == phase));
+  }
+
+  private void untilMerged() {
+    cluster.until("one shard is left", () -> cluster.map().operations().isEmpty());
+    assertEquals(1, cluster.shards().size());
+  }
+
+  private void assertRemaining(byte[] key, long leastMillis, long mostMillis) {
+    Outcome.OfRead outcome =
+        cluster.ask(
+            cluster.leaderOf(cluster.owner(key)),
+            (store, until) -> store.read(ClusterState.DEFAULT_KEYSPACE, key, Consistency.LINEARIZABLE, until));
+    long remaining = assertInstanceOf(Outcome.Found.class, outcome).ttlMillis().orElseThrow();
+    assertTrue(remaining >= leastMillis && remaining <= mostMillis, remaining + " ms are left");
+  }
+}

@@ -79,7 +79,7 @@ final class BatchParser {
       BatchField member = BatchField.named(json.currentName());
       JsonToken value = json.nextToken();
       if (value != member.type()) {
-        throw new BadLine(member.slug() + " is " + member.form() + ".");
+        throw new BadLine(member.slug() + " must be " + member.form() + ".");
       }
       if (members.put(member, json.getText()) != null) {
         throw new BadLine(member.slug() + " is given twice: give it once.");

@@ -54,10 +54,7 @@ final class MalformedRequests implements DirectHandler {
 
   private Problem problem(TransportRequest request, Status status, String message) {
     return switch (status.code()) {
-      case 413 ->
-          Problem.of(
-              ProblemType.BODY_TOO_LARGE,
-              "The body may have at most " + bodyBytesMax(request) + " bytes.");
+      case 413 -> Problem.of(ProblemType.BODY_TOO_LARGE, bodyLimit(request));
       case 414 ->
           Problem.of(
               ProblemType.REQUEST_LINE_TOO_LONG,
@@ -68,8 +65,15 @@ final class MalformedRequests implements DirectHandler {
     };
   }
 
-  private int bodyBytesMax(TransportRequest request) {
-    return request.method().equals("POST") ? HttpLimits.BATCH_BYTES_MAX : limits.valueBytesMax();
+  /** The method is unknown where chunks are too large. */
+  private String bodyLimit(TransportRequest request) {
+    return switch (request.method()) {
+      case "POST" -> "The body may have at most %d bytes.".formatted(HttpLimits.BATCH_BYTES_MAX);
+      case "" ->
+          "A value may have at most %d bytes, and a batch %d."
+              .formatted(limits.valueBytesMax(), HttpLimits.BATCH_BYTES_MAX);
+      default -> "The body may have at most %d bytes.".formatted(limits.valueBytesMax());
+    };
   }
 
   /**

@@ -142,9 +142,9 @@ class BatchOverHttpTest {
         "{'key':'b','value':'x','key':'c'}                 | key is given twice",
         "{'key':'b','key64':'Yg','value':'x'}              | give one of them",
         "{'key':'b','value':'x','ifMatch':'*','ifNoneMatch':'*'} | give one of them",
-        "{'key':'b','value':5}                             | value is a string",
-        "{'key':'b','value':null}                          | value is a string",
-        "{'key':'b','value':{'c':1}}                       | value is a string",
+        "{'key':'b','value':5}                             | value must be a string",
+        "{'key':'b','value':null}                          | value must be a string",
+        "{'key':'b','value':{'c':1}}                       | value must be a string",
         "{'key':'b','value':'x','ifMatch':'7'}             | in their quotes",
         "{'key':'b','value64':'*'}                         | takes base64url",
         "{'key':'b','value':'~ud800'}                      | half a surrogate pair",
@@ -254,6 +254,19 @@ class BatchOverHttpTest {
     Response refused = RawConnection.once(SERVERS.servers.clientPort(), head);
     assertEquals(413, refused.status());
     assertTrue(refused.text().contains("at most 8388608 bytes"), refused::text);
+  }
+
+  @Test
+  void aBatchInChunksIsToldItsOwnLimit() throws IOException {
+    try (var connection = SERVERS.connect()) {
+      connection.send(
+          RawConnection.latin1(
+              "POST /kv/default HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n"
+                  .formatted(HttpLimits.BATCH_BYTES_MAX + 1)));
+      Response refused = connection.read();
+      assertEquals(413, refused.status());
+      assertTrue(refused.text().contains("a batch 8388608"), refused::text);
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.cli.format.Columns.Column;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -109,7 +110,7 @@ final class HeaderFinder {
         first.cells().stream()
             .limit(first.width())
             .allMatch(cell -> MAY_BE_NAME.matcher(cell.strip()).matches());
-    if (first != rows.getFirst() || onlyNames && first.width() > 1) {
+    if (first != rows.getFirst() || (onlyNames || hasTheOnlyName(rows)) && first.width() > 1) {
       throw new UnreadableFileException(
           first.line(),
           "it may be a header or data: " + quoted(first),
@@ -120,6 +121,14 @@ final class HeaderFinder {
               + "'. For data: --header none.");
     }
     return data(separator, first);
+  }
+
+  /** Whether the first column has a name, and below it only something else, such as numbers. */
+  private static boolean hasTheOnlyName(List<Cells> rows) {
+    Predicate<Cells> hasName = row -> MAY_BE_NAME.matcher(row.cell(0).strip()).matches();
+    return rows.size() > 1
+        && hasName.test(rows.getFirst())
+        && rows.stream().skip(1).noneMatch(hasName);
   }
 
   private Layout.Table data(char separator, Cells first) throws UnreadableFileException {

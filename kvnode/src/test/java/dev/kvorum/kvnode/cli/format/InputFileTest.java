@@ -159,6 +159,13 @@ class InputFileTest {
   }
 
   @Test
+  void aNameAboveOtherKeysMayBeAHeader() throws IOException {
+    for (String text : List.of("user_id,e-mail (work)\nu1,a@x.org\n", "sku,2024\n4711,12\n")) {
+      assertTrue(refusal(text).contains("line 1: it may be a header or data"), text);
+    }
+  }
+
+  @Test
   void columnsAreNamedOrNumbered() throws IOException {
     byte[] text = "id,age,name\nu/1,7,Ada Größe\nu/2,8,Bob\n".getBytes(StandardCharsets.UTF_8);
     assertEquals(ADA_AND_BOB, rows(text, columns("ID", "name")));

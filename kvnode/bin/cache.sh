@@ -51,7 +51,7 @@ make_cache() {
     fi
     printf 'kv: preparing quick starts ...' >&2
     drop_orphans
-    scratch=$(mktemp -d "$folder/rehearsal.XXXXXX") || exit 1
+    scratch=$(mktemp -d "$folder/training.XXXXXX") || exit 1
     trap 'rm -rf "$scratch"' EXIT
     trap 'exit 130' INT
     printf '%s\n' "$java/bin/java" "$jar" >"$scratch/tried" # a build that comes meanwhile is newer than this

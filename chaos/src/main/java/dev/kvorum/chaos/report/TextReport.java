@@ -33,7 +33,7 @@ public final class TextReport {
     }
     text.append(
         "\nTimes are nanoseconds. An operation that never returned may take effect at any later"
-              + " time.\n");
+            + " time.\n");
     text.append(
         "The key's other operations were left out: the answer fits nowhere among them either.\n");
     return text.toString();

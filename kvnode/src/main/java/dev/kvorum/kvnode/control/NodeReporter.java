@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
@@ -11,6 +10,7 @@ import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.List;
@@ -151,7 +151,8 @@ public final class NodeReporter {
   private List<ShardClock> clock(RaftReplica replica) {
     StateMachine machine = replica.machine();
     return knowDetails.getAsBoolean() || machine.hasDeadlines()
-        ? List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), machine.hasDeadlines()))
+        ? List.of(
+            new ShardClock(replica.stampMillis(), machine.stampMillis(), machine.hasDeadlines()))
         : List.of();
   }
 

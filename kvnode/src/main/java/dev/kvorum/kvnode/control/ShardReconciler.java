@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.OperationPhase;
-import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Operation;
+import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -70,7 +70,9 @@ final class ShardReconciler {
       receivers =
           state
               .merges()
-              .filter(merge -> merge.phase() == OperationPhase.FREEZING && state.level() >= FeatureLevel.TTL)
+              .filter(
+                  merge ->
+                      merge.phase() == OperationPhase.FREEZING && state.level() >= FeatureLevel.TTL)
               .map(Operation.Merge::receiver)
               .toList();
       proposed.keySet().removeIf(shard -> asked.stream().noneMatch(each -> each.id() == shard));
@@ -107,8 +109,9 @@ final class ShardReconciler {
 
   /** Meta decides a merge only when the receiver's log has the time of the frozen donor. */
   private void logTime(long shard, long now) {
-    var write = new PendingWrite(
-              CommandCodec.expire(0), PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {});
+    var write =
+        new PendingWrite(
+            CommandCodec.expire(0), PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {});
     local.replicaOfShard(shard).filter(RaftReplica::leads).ifPresent(leader -> leader.offer(write));
   }
 

@@ -5,8 +5,8 @@ import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
- * This node's connections to the others, and the admission checks in both directions:
- * TCP in production, a simulated network in the simulation.
+ * This node's connections to the others, and the admission checks in both directions: TCP in
+ * production, a simulated network in the simulation.
  */
 public interface PeerNetwork extends Peers, AddressBook, JoinTransport {
 

@@ -28,7 +28,7 @@ final class BatchClient {
   private static final int GROUPS = 2;
   private static final int KEYS = 4;
 
-  /** What all clients know of the counters. */
+  /** The clients' common knowledge of the counters. */
   static final class Counters {
 
     /** By group: the highest number whose batch was acknowledged. */
@@ -38,7 +38,7 @@ final class BatchClient {
   }
 
   /**
-   * What a batch has read.
+   * The reads of a batch.
    *
    * @param versions of the keys, 0 for missing ones
    */

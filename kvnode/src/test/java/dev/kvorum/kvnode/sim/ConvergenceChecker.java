@@ -103,8 +103,8 @@ final class ConvergenceChecker {
   }
 
   /**
-   * What a cluster with all its nodes still has to do. Operations may wait for ever if so many
-   * nodes are drained that the others can't take a shard's replicas.
+   * The open work of a cluster with all its nodes. Operations may wait for ever if so many nodes
+   * are drained that the others can't take a shard's replicas.
    */
   static Optional<String> unfinished(ClusterState map) {
     return map.shards().stream()

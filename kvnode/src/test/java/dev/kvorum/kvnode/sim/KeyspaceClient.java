@@ -241,8 +241,8 @@ final class KeyspaceClient {
   }
 
   /**
-   * What tells the keyspace that the name leads to from all others, and from itself before it was
-   * dropped and restored; empty while it serves nothing.
+   * The mark that tells the keyspace that the name leads to from all others, and from itself before
+   * it was dropped and restored; empty while it serves nothing.
    */
   private Optional<Long> incarnation() {
     return ConvergenceChecker.newest(nodes)

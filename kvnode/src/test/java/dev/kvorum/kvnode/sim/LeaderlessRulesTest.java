@@ -73,7 +73,7 @@ class LeaderlessRulesTest {
     return text(read(at, key, Consistency.LINEARIZABLE));
   }
 
-  /** What the replica on this node has. */
+  /** The value at the replica on this node. */
   private String readHere(SimNode at, String key) {
     return text(read(at, key, new Consistency.Stale(Optional.empty())));
   }

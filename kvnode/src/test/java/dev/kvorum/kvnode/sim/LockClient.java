@@ -41,7 +41,7 @@ final class LockClient {
 
   private static final long RENEWAL_NANOS = 400 * MILLI;
 
-  /** What all clients know of the locks. */
+  /** The clients' common knowledge of the locks. */
   static final class Locks {
 
     /** By key: until when its last holder certainly has it. */

@@ -42,7 +42,7 @@ record Scenario(
     long faultEveryNanos,
     SimFaults.Honesty disks) {
 
-  /** What happens to the cluster besides faults. */
+  /** The events of a run besides faults. */
   enum Kind {
     /** Nodes and shards stay as they are, unless nodes are lost. */
     STEADY,

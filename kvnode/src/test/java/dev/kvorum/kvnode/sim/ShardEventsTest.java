@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.shard.replica.LoggedEvents;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a cluster's nodes log of a split and a merge. */
+/** The log lines of a split and a merge. */
 class ShardEventsTest {
 
   @Test

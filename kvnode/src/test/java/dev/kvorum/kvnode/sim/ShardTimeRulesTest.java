@@ -100,12 +100,15 @@ class ShardTimeRulesTest {
   private byte[] put(long shard, OptionalLong ttlMillis) {
     Command.Put put = command(shard, ttlMillis);
     Outcome.OfWrite outcome = cluster.write(cluster.leaderOf(shard), put);
-    assertTrue(outcome instanceof Outcome.Created || outcome instanceof Outcome.Replaced, outcome::toString);
+    assertTrue(
+        outcome instanceof Outcome.Created || outcome instanceof Outcome.Replaced,
+        outcome::toString);
     return put.key();
   }
 
   private Command.Put command(long shard, OptionalLong ttlMillis) {
-    return new Command.Put(keyOf(shard), new byte[1], ttlMillis, Condition.ALWAYS, Optional.empty());
+    return new Command.Put(
+        keyOf(shard), new byte[1], ttlMillis, Condition.ALWAYS, Optional.empty());
   }
 
   private byte[] keyOf(long shard) {
@@ -121,7 +124,9 @@ class ShardTimeRulesTest {
   }
 
   private void untilMerge(OperationPhase phase) {
-    cluster.until("a merge is " + phase, () -> cluster.map().merges().anyMatch(merge -> merge.phase() == phase));
+    cluster.until(
+        "a merge is " + phase,
+        () -> cluster.map().merges().anyMatch(merge -> merge.phase() == phase));
   }
 
   private void untilMerged() {
@@ -133,7 +138,8 @@ class ShardTimeRulesTest {
     Outcome.OfRead outcome =
         cluster.ask(
             cluster.leaderOf(cluster.owner(key)),
-            (store, until) -> store.read(ClusterState.DEFAULT_KEYSPACE, key, Consistency.LINEARIZABLE, until));
+            (store, until) ->
+                store.read(ClusterState.DEFAULT_KEYSPACE, key, Consistency.LINEARIZABLE, until));
     long remaining = assertInstanceOf(Outcome.Found.class, outcome).ttlMillis().orElseThrow();
     assertTrue(remaining >= leastMillis && remaining <= mostMillis, remaining + " ms are left");
   }

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What single replicas of a leaderless keyspace have acknowledged. */
+/** The writes that single replicas of a leaderless keyspace have acknowledged. */
 final class SingleReplicaHistory {
 
   private final RunTotals totals;

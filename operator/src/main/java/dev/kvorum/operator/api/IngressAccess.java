@@ -25,7 +25,7 @@ public record IngressAccess(
     @JsonPropertyDescription("Without: any host.") @Size(max = 253) String host,
     @JsonPropertyDescription("IngressClass; without: the default one.") String className,
     @JsonPropertyDescription(
-        "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
+            "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
         @Default("/")
         String path,
     @JsonPropertyDescription("The Secret with certificate and key for host.") String tlsSecretName,

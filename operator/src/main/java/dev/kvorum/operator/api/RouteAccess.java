@@ -33,7 +33,7 @@ public record RouteAccess(
     @JsonPropertyDescription("Without: any host.") @Size(max = 16)
         List<@Size(max = 253) String> hostnames,
     @JsonPropertyDescription(
-        "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
+            "A prefix, passed on to the nodes. They serve /kv and /watch, so /kv cuts off watches.")
         @Default("/")
         String path) {
 

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.RangeCommand.BeginMerge;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.meta.balance.ShardBoundaries.Pair;
 import java.util.Comparator;
 import java.util.HashSet;

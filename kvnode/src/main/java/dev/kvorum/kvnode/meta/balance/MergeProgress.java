@@ -58,9 +58,9 @@ final class MergeProgress {
                 .formatted(donor.id(), receiver.id()));
       }
       if (MergeClocks.isLogged(balancerContext, receiver, donor)) {
-      return balancerContext.commit(
-          new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
-          "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
+        return balancerContext.commit(
+            new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
+            "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
       }
     }
     return balancerContext.since(merge.course().enteredAtMillis())

@@ -411,7 +411,9 @@ public final class KeyValueMachine implements StateMachine {
   private void takeOver(KeyValueMachine donor, Batch batch) {
     Counters before = counters;
     boolean keepsItsTime = !donor.hasFrozenDeadlines && hasExpiryRows();
-    counters = counters.absorbing(keepsItsTime ? new Counters(donor.counters.version(), 0) : donor.counters);
+    counters =
+        counters.absorbing(
+            keepsItsTime ? new Counters(donor.counters.version(), 0) : donor.counters);
     batch.put(EngineKeys.COUNTERS, counters.encode());
     long merged = counters.version();
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** What all requests that this node coordinates share. */
+/** The state that all requests share which this node coordinates. */
 public record Coordination(NodeContext node, ReplicaCalls calls, VersionClock versions) {
 
   public Coordination(

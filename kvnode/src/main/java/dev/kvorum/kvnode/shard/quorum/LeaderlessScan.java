@@ -217,7 +217,7 @@ record LeaderlessScan(
       return values;
     }
 
-    /** What the first page has of a key, if all others have the same version. */
+    /** A key's row in the first page, if all others have the same version. */
     private static Optional<RegisterValue> same(
         byte[] key, List<Map<byte[], RegisterValue>> pages) {
       RegisterValue first = pages.getFirst().getOrDefault(key, RegisterValue.NOTHING);

@@ -34,7 +34,7 @@ public final class ReplicaService implements RequestHandler {
   private static final long READ_NANOS = 2_000 * NANOS_PER_MILLI;
 
   /**
-   * What it uses of the node.
+   * The parts of the node that it uses.
    *
    * @param hasRoom whether the disk takes more than deletions
    * @param threads runs each task on a virtual thread of its own

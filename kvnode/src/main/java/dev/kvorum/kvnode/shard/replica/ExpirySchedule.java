@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 
 /**
  * When a leader proposes to remove expired keys and old changes: as soon as the first are due, one
- * command at a time, with a rest after each that is as long. Also now and then before: only an entry
- * keeps the shard's time, which goes back to the last one when its replicas restart.
+ * command at a time, with a rest after each that is as long. Also now and then before: only an
+ * entry keeps the shard's time, which goes back to the last one when its replicas restart.
  */
 final class ExpirySchedule {
 
@@ -76,7 +76,9 @@ final class ExpirySchedule {
   private long dueNanos(long stampMillis, long nowNanos) {
     long unloggedMillis =
         Math.clamp(
-            (machine.nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART, UNLOGGED_MILLIS_MIN, HOUR_MILLIS);
+            (machine.nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART,
+            UNLOGGED_MILLIS_MIN,
+            HOUR_MILLIS);
     long untilLogged = Math.max(0, begunNanos + unloggedMillis * NANOS_PER_MILLI - nowNanos);
     long untilExpiry =
         Math.clamp(machine.nextRemovalMillis() - stampMillis, 0, HOUR_MILLIS) * NANOS_PER_MILLI;

@@ -254,7 +254,11 @@ func fill(clients []client, keys, batch int, value string, expireAt int64) error
 				if ours, ok := c.(*kvorum); ok && expireAt > 0 {
 					ours.members = fmt.Sprintf(",\"ttl\":\"%dms\"", time.Until(time.Unix(expireAt, 0)).Milliseconds())
 				}
-				failures[i] = c.txn(names, value)
+				if batch == 1 { // Kvorum 0.1.0 has no batches
+					failures[i] = c.put(names[0], value)
+				} else {
+					failures[i] = c.txn(names, value)
+				}
 			}
 		})
 	}

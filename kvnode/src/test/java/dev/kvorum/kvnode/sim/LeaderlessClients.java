@@ -148,7 +148,8 @@ final class LeaderlessClients {
 
   /** Reads all keys of a healed cluster, and checks what clients have seen. */
   void check(boolean hasLostNoNode) {
-    List<SimNode> serving = nodes.stream().filter(node -> node.map().isPresent()).toList();
+    List<SimNode> serving =
+        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
     for (String key : keys.withMajorities()) {
       for (SimNode node : serving) {
         Recorder.Call call = recorder.invoke(0, key, Input.get());

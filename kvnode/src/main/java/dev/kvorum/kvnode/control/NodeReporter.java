@@ -147,7 +147,9 @@ public final class NodeReporter {
         clock(replica));
   }
 
-  /** A shard has deadlines only at a level that has clocks, even if the map here is older. */
+  /**
+   * Deadlines need feature level 2, so all nodes can read the clock even if the map here is old.
+   */
   private List<ShardClock> clock(RaftReplica replica) {
     StateMachine machine = replica.machine();
     return knowDetails.getAsBoolean() || machine.hasDeadlines()

@@ -1,15 +1,15 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.Operation;
+import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -37,7 +37,7 @@ final class ShardReconciler {
   private final Map<Long, Proposed> proposed = new HashMap<>();
   private long version = -1;
   private List<ShardDescriptor> asked = List.of();
-  private List<Long> receivers = List.of();
+  private List<Merge> undecided = List.of();
   private long timeLoggedNanos;
 
   private record Proposed(long epoch, long atNanos) {}
@@ -57,9 +57,9 @@ final class ShardReconciler {
           .filter(RaftReplica::leads)
           .ifPresent(replica -> ask(replica, shard, now));
     }
-    if (!receivers.isEmpty() && now - timeLoggedNanos >= LOG_TIME_NANOS) {
+    if (!undecided.isEmpty() && now - timeLoggedNanos >= LOG_TIME_NANOS) {
       timeLoggedNanos = now;
-      receivers.forEach(shard -> logTime(shard, now));
+      undecided.forEach(merge -> logTime(merge, now));
     }
   }
 
@@ -67,14 +67,7 @@ final class ShardReconciler {
     if (state.version() != version) {
       version = state.version();
       asked = state.shards().stream().filter(shard -> !shard.isSettled()).toList();
-      receivers =
-          state
-              .merges()
-              .filter(
-                  merge ->
-                      merge.phase() == OperationPhase.FREEZING && state.level() >= FeatureLevel.TTL)
-              .map(Operation.Merge::receiver)
-              .toList();
+      undecided = state.merges().filter(merge -> merge.phase() == OperationPhase.FREEZING).toList();
       proposed.keySet().removeIf(shard -> asked.stream().noneMatch(each -> each.id() == shard));
     }
   }
@@ -107,12 +100,22 @@ final class ShardReconciler {
     }
   }
 
-  /** Meta decides a merge only when the receiver's log has the time of the frozen donor. */
-  private void logTime(long shard, long now) {
-    var write =
-        new PendingWrite(
-            CommandCodec.expire(0), PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {});
-    local.replicaOfShard(shard).filter(RaftReplica::leads).ifPresent(leader -> leader.offer(write));
+  /** Meta merges a donor with deadlines only when the receiver's log has the donor's time. */
+  private void logTime(Merge merge, long now) {
+    Optional<RaftReplica> receiver =
+        local.replicaOfShard(merge.receiver()).filter(RaftReplica::leads);
+    Optional<StateMachine> donor =
+        local
+            .replicaOfShard(merge.donor())
+            .map(RaftReplica::machine)
+            .filter(StateMachine::hasDeadlines);
+    if (receiver.isPresent() && donor.isPresent()) {
+      byte[] command = CommandCodec.catchUp(donor.get().stampMillis());
+      receiver
+          .get()
+          .offer(
+              new PendingWrite(command, PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {}));
+    }
   }
 
   private static ShardCommand split(long epoch, ShardDescriptor child) {

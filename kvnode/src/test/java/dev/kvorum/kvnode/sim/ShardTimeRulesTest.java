@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -79,6 +80,30 @@ class ShardTimeRulesTest {
     assertTrue(loggedMillis(donor) - loggedMillis(receiver) <= 200);
     untilMerged();
     assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
+  }
+
+  @Test
+  void aReceiverWithoutDeadlinesThatIsFarBehindMergesAtOnceAndKeepsItsIdempotencyKeys() {
+    Command once = named("once", command(receiver, OptionalLong.empty()));
+    Outcome.OfWrite first = assertInstanceOf(Outcome.Created.class, cluster.write(once));
+    putAnHourAhead(donor);
+    byte[] key = put(donor, OptionalLong.of(TTL_MILLIS));
+    cluster.reshard(1);
+    untilMerged();
+    assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
+    assertEquals(first, cluster.write(once));
+  }
+
+  @Test
+  void aReceiverWithDeadlinesThatIsFarBehindKeepsTheIdempotencyKeysOfItsDonor() {
+    putAnHourAhead(donor);
+    Command once = named("once", command(donor, OptionalLong.empty()));
+    Outcome.OfWrite first = assertInstanceOf(Outcome.Replaced.class, cluster.write(once));
+    byte[] key = put(receiver, OptionalLong.of(TTL_MILLIS));
+    cluster.reshard(1);
+    untilMerged();
+    assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
+    assertEquals(first, cluster.write(once));
   }
 
   @Test

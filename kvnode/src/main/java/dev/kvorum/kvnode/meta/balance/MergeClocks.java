@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 /**
  * Compares the times of two shards that are to merge (safety rule A9). If the donor has keys with a
  * TTL, the merged shard goes on with the later time, and the keys of the other shard lose the
- * difference. It doesn't matter whether the receiver has such keys: it may get one at any moment.
+ * difference.
  */
 final class MergeClocks {
 
@@ -17,17 +17,19 @@ final class MergeClocks {
 
   private MergeClocks() {}
 
+  /** A receiver without deadlines may be behind: it jumps to the donor's time. */
   static boolean agree(BalancerContext context, ShardDescriptor receiver, ShardDescriptor donor) {
     return holds(
-        context,
-        receiver,
-        donor,
-        (own, other) -> Math.abs(own.millis() - other.millis()) <= TIME_LOST_MAX_MILLIS);
+        context, receiver, donor, (own, other) -> !losesTime(own, other) && !losesTime(other, own));
+  }
+
+  private static boolean losesTime(ShardClock shard, ShardClock other) {
+    return shard.hasDeadlines() && other.millis() - shard.millis() > TIME_LOST_MAX_MILLIS;
   }
 
   /**
-   * Whether the receiver's log has come close to the time of a frozen donor. Otherwise the
-   * receiver's nodes restart, its time goes back to its last write, and a new key loses all since.
+   * Whether the receiver's log has come close to the time of a frozen donor. Otherwise the receiver
+   * gets its first key with a TTL after the decision, or its nodes restart and its time goes back.
    */
   static boolean isLogged(
       BalancerContext context, ShardDescriptor receiver, ShardDescriptor donor) {

@@ -57,19 +57,26 @@ final class MergeProgress {
             "the time of shard %d is no longer that of shard %d"
                 .formatted(donor.id(), receiver.id()));
       }
-      if (MergeClocks.isLogged(balancerContext, receiver, donor)) {
-        return balancerContext.commit(
-            new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
-            "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
+      if (!MergeClocks.isLogged(balancerContext, receiver, donor)) {
+        return unfreezeIfLate(
+            balancerContext, merge, "shard %d has not logged its time".formatted(receiver.id()));
       }
+      return balancerContext.commit(
+          new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
+          "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
     }
-    return balancerContext.since(merge.course().enteredAtMillis())
-            >= balancerContext.limits().freezeMillis()
+    return unfreezeIfLate(balancerContext, merge, "not all of its replicas say that they have it");
+  }
+
+  private static Optional<BalancerStep> unfreezeIfLate(
+      BalancerContext balancerContext, Merge merge, String missing) {
+    long millis = balancerContext.limits().freezeMillis();
+    return balancerContext.since(merge.course().enteredAtMillis()) >= millis
         ? unfreeze(
             balancerContext,
             merge,
-            "shard %d is frozen for %d ms or more, and not all of its replicas say that they have it"
-                .formatted(donor.id(), balancerContext.limits().freezeMillis()))
+            "shard %d is frozen for %d ms or more, and %s"
+                .formatted(merge.donor(), millis, missing))
         : Optional.empty();
   }
 

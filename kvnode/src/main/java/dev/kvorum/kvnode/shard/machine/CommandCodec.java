@@ -81,6 +81,16 @@ public final class CommandCodec {
         .array();
   }
 
+  /** A command that only logs the shard's time. A shard without deadlines jumps to a later one. */
+  public static byte[] catchUp(long millis) {
+    byte[] expiresNothing = expire(0);
+    return ByteBuffer.allocate(expiresNothing.length + Long.BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(expiresNothing)
+        .putLong(millis)
+        .array();
+  }
+
   /** Whether a command is made by {@link #expire}. */
   public static boolean isExpire(byte[] encoded) {
     return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == EXPIRE;
@@ -93,6 +103,12 @@ public final class CommandCodec {
   static boolean usesStoredValues(byte[] encoded) {
     return encoded.length > OPERATION_AT
         && (encoded[OPERATION_AT] == TOUCH || encoded[OPERATION_AT] == TRANSACTION);
+  }
+
+  /** The time of {@link #catchUp}; 0 for any other command that expires keys. */
+  static long catchUpMillis(byte[] encoded) {
+    int at = FIXED_BYTES + Integer.BYTES;
+    return encoded.length > at ? littleEndian(encoded).getLong(at) : 0;
   }
 
   /** How many rows an {@link #expire} command looks at. */

@@ -23,6 +23,11 @@ public record Counters(long version, long stampMillis) {
         Math.max(version, donor.version) + 1, Math.max(stampMillis, donor.stampMillis));
   }
 
+  /** The same at another time. */
+  Counters at(long millis) {
+    return new Counters(version, millis);
+  }
+
   /** The same with a version that is not below another one. */
   Counters atLeast(long other) {
     return new Counters(Math.max(version, other), stampMillis);

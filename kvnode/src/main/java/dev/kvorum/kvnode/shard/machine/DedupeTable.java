@@ -120,6 +120,11 @@ final class DedupeTable {
     rebuild(all);
   }
 
+  /** The shard's time jumps forward; all records keep their age. */
+  void shift(long millis, Batch batch) {
+    absorb(new DedupeTable(), millis, 0, batch);
+  }
+
   private static List<Known> later(Collection<Known> records, long millis) {
     return records.stream()
         .map(known -> new Known(known.name(), known.record().later(millis)))

@@ -303,6 +303,7 @@ public final class KeyValueMachine implements StateMachine {
       return new WriteResult.KeyNotInShard();
     }
     advanceStamp(entry);
+    catchUp(CommandCodec.catchUpMillis(entry.data()), batch);
     int rowsMax = CommandCodec.expireRowsMax(entry.data());
     expiryIndex.expire(own.get(), counters.stampMillis(), rowsMax, batch);
     changeIndex.trim(
@@ -312,6 +313,14 @@ public final class KeyValueMachine implements StateMachine {
     findNextRemoval();
     publish();
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
+  }
+
+  /** Jumps to a later time if that shortens no life. Idempotency keys keep their age. */
+  private void catchUp(long millis, Batch batch) {
+    if (millis > counters.stampMillis() && !hasExpiryRows()) {
+      dedupeTable.shift(millis - counters.stampMillis(), batch);
+      counters = counters.at(millis);
+    }
   }
 
   private void publishCounters() {
@@ -413,7 +422,7 @@ public final class KeyValueMachine implements StateMachine {
     boolean keepsItsTime = !donor.hasFrozenDeadlines && hasExpiryRows();
     counters =
         counters.absorbing(
-            keepsItsTime ? new Counters(donor.counters.version(), 0) : donor.counters);
+            keepsItsTime ? donor.counters.at(counters.stampMillis()) : donor.counters);
     batch.put(EngineKeys.COUNTERS, counters.encode());
     long merged = counters.version();
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);
@@ -469,7 +478,7 @@ public final class KeyValueMachine implements StateMachine {
 
   private void advanceStamp(Entry entry) {
     long stamp = StampClock.after(counters.stampMillis(), CommandCodec.stampOf(entry.data()));
-    counters = new Counters(counters.version(), stamp);
+    counters = counters.at(stamp);
   }
 
   /**

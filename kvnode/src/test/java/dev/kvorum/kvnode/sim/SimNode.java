@@ -146,6 +146,11 @@ final class SimNode {
     return boots;
   }
 
+  /** Differs for each of its processes; boot numbers begin anew with a new disk. */
+  long life() {
+    return life;
+  }
+
   /** When its last process began. */
   long startedAt() {
     return startedAt;

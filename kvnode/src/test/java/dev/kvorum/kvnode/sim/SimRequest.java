@@ -8,13 +8,13 @@ final class SimRequest {
 
   private final SimNode from;
   private final PeerResponseHandler handler;
-  private final long boot;
+  private final long life;
   private boolean answered;
 
   SimRequest(SimNode from, PeerResponseHandler handler) {
     this.from = from;
     this.handler = handler;
-    boot = from.boots();
+    life = from.life();
   }
 
   void replied(byte[] payload) {
@@ -30,7 +30,7 @@ final class SimRequest {
   }
 
   private void answer(PeerResponse peerResponse) {
-    if (!answered && from.runs() && from.boots() == boot) {
+    if (!answered && from.runs() && from.life() == life) {
       answered = true;
       handler.answered(peerResponse);
     }

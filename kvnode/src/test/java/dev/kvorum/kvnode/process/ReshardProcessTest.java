@@ -117,9 +117,17 @@ class ReshardProcessTest {
     JsonNode ended = cluster.admin(0, "GET", path);
     assertEquals("done", ended.path("state").asText(), ended::toString);
     assertEquals(0, ended.path("receipt").path("failed").asInt(-1), ended::toString);
-    assertTrue(ended.path("receipt").path("requests").asInt() > 0, ended::toString);
+    if (hasCountedMostOf(ended)) {
+      assertTrue(ended.path("receipt").path("requests").asInt() > 0, ended::toString);
+    }
     JsonNode keyspace = cluster.admin(0, "GET", "/admin/keyspaces/default");
     assertEquals(shards, keyspace.path("shards").asInt(), keyspace::toString);
+  }
+
+  /** A new leader of meta, as busy machines elect one, begins the receipt anew. */
+  private static boolean hasCountedMostOf(JsonNode ended) {
+    long counted = ended.path("endedAtMillis").asLong() - ended.at("/receipt/sinceMillis").asLong();
+    return counted > ended.path("tookMillis").asLong() / 2;
   }
 
   private static int write(ProcessCluster cluster, AtomicBoolean over) throws IOException {

@@ -1,5 +1,6 @@
 package dev.kvorum.chaos;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.chaos.kube.KubeCluster;
 import dev.kvorum.chaos.run.Load;
 import dev.kvorum.chaos.run.Processes;
@@ -42,6 +43,9 @@ import picocli.CommandLine.Option;
       "",
       "Each setting may be given in the environment instead: --min-successes as"
           + " KVORUM_CHAOS_MIN_SUCCESSES.",
+      "",
+      "For a closed cluster: KVORUM_TOKEN_FILE, KVORUM_CA and KVORUM_TLS_NAME, as for kv. With a CA,"
+          + " --cluster means the ports 8443 and 9443.",
       "",
       "Exit: 0 linearizable; 1 violated, with the smallest bad history in the report; 2 undecided;",
       "3 nothing proved: nothing was killed, too little answered, or the cluster did not come"
@@ -235,7 +239,10 @@ final class ChaosOptions {
       description = "this page")
   private boolean help;
 
+  private Map<String, String> environment = Map.of();
+
   static CommandLine commandLine(ChaosOptions options, Map<String, String> environment) {
+    options.environment = environment;
     var line = new CommandLine(options);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpWidth(110);
@@ -276,7 +283,7 @@ final class ChaosOptions {
 
   Target target() {
     return cluster != null
-        ? KubeCluster.open(namespace, cluster)
+        ? KubeCluster.open(namespace, cluster, credentials())
         : new Processes(
             new TreeMap<>(nodes),
             new Processes.Commands(
@@ -296,14 +303,37 @@ final class ChaosOptions {
       if (cluster == null) {
         throw new IllegalArgumentException("--node needs an --endpoint, too, for the clients");
       }
-      ways = List.of(URI.create("http://%s.%s.svc:8080".formatted(cluster, namespace)));
+      ways =
+          List.of(
+              URI.create(
+                  credentials().ca().isPresent()
+                      ? "https://%s.%s.svc:8443".formatted(cluster, namespace)
+                      : "http://%s.%s.svc:8080".formatted(cluster, namespace)));
     }
     for (URI way : ways) {
       if (way.getHost() == null || !List.of("http", "https").contains(way.getScheme())) {
         throw new IllegalArgumentException("'" + way + "' is no URL such as http://127.0.0.1:8081");
       }
     }
-    return new Load(ways, clients, keys, rate, timeout, naming, prefix, Optional.empty(), keyspace);
+    return new Load(
+        ways,
+        clients,
+        keys,
+        rate,
+        timeout,
+        naming,
+        prefix,
+        Optional.empty(),
+        keyspace,
+        credentials());
+  }
+
+  /** Pods are dialed by their addresses, which no certificate has. */
+  private ClusterCredentials credentials() {
+    ClusterCredentials given = ClusterCredentials.of(environment);
+    return cluster != null && given.ca().isPresent()
+        ? given.orName("%s-peers.%s.svc".formatted(cluster, namespace))
+        : given;
   }
 
   private static String variable(ArgSpec argument) {

@@ -11,9 +11,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 
 /** The admin requests that a run needs; each is sent to one node. */
 public final class AdminApi implements AutoCloseable {
@@ -24,8 +27,15 @@ public final class AdminApi implements AutoCloseable {
   /** A node checks for up to two seconds whether it may stop. */
   private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final ObjectMapper json = new ObjectMapper();
+  private final ClusterCredentials credentials;
+
+  /** It is made anew after a failed handshake, with the CAs of that time. */
+  private Optional<HttpClient> http = Optional.empty();
+
+  public AdminApi(ClusterCredentials credentials) {
+    this.credentials = credentials;
+  }
 
   /** The id of the node itself: {@code curl http://HOST:9080/admin/status}. */
   public String nodeId(URI admin) throws IOException {
@@ -59,16 +69,20 @@ public final class AdminApi implements AutoCloseable {
 
   private HttpResponse<String> send(String method, URI admin, String path, Duration timeout)
       throws IOException {
-    HttpRequest request =
-        HttpRequest.newBuilder(admin.resolve(path)).method(method, BodyPublishers.noBody()).build();
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(admin.resolve(path)).method(method, BodyPublishers.noBody());
+    credentials.headers().forEach(request::header);
     // This timeout covers the whole response; the request's own timeout ends when a response
     // begins.
-    var answer = http.sendAsync(request, BodyHandlers.ofString());
+    var answer = client().sendAsync(request.build(), BodyHandlers.ofString());
     try {
       return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new IOException("%s has not answered within %s".formatted(admin, timeout), e);
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof SSLException) {
+        close();
+      }
       throw new IOException(String.valueOf(e.getCause()), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -78,9 +92,23 @@ public final class AdminApi implements AutoCloseable {
     }
   }
 
+  private synchronized HttpClient client() throws IOException {
+    if (http.isEmpty()) {
+      http =
+          Optional.of(
+              HttpClient.newBuilder()
+                  .connectTimeout(TIMEOUT)
+                  .sslContext(credentials.sslContext())
+                  .sslParameters(credentials.checkingName(new SSLParameters()))
+                  .build());
+    }
+    return http.get();
+  }
+
   @Override
-  public void close() {
-    http.shutdownNow();
-    http.close();
+  public synchronized void close() {
+    http.ifPresent(HttpClient::shutdownNow);
+    http.ifPresent(HttpClient::close);
+    http = Optional.empty();
   }
 }

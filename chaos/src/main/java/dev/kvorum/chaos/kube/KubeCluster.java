@@ -1,5 +1,6 @@
 package dev.kvorum.chaos.kube;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.chaos.outcome.Conclusion;
 import dev.kvorum.chaos.run.Target;
 import dev.kvorum.chaos.schedule.GracePeriod;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 public final class KubeCluster implements Target {
 
   private static final int ADMIN_PORT = 9080;
+  private static final int ADMIN_TLS_PORT = 9443;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -52,16 +54,23 @@ public final class KubeCluster implements Target {
   private final KubernetesClient client;
   private final String namespace;
   private final String name;
+  private final boolean hasTls;
 
   KubeCluster(KubernetesClient client, String namespace, String name) {
+    this(client, namespace, name, ClusterCredentials.NONE);
+  }
+
+  private KubeCluster(
+      KubernetesClient client, String namespace, String name, ClusterCredentials credentials) {
+    hasTls = credentials.ca().isPresent();
     this.client = client;
     this.namespace = namespace;
     this.name = name;
   }
 
   /** As the pod that this process runs in, or as the user's kubeconfig says elsewhere. */
-  public static KubeCluster open(String namespace, String name) {
-    return new KubeCluster(client(Config.autoConfigure(null)), namespace, name);
+  public static KubeCluster open(String namespace, String name, ClusterCredentials credentials) {
+    return new KubeCluster(client(Config.autoConfigure(null)), namespace, name, credentials);
   }
 
   /**
@@ -99,7 +108,7 @@ public final class KubeCluster implements Target {
                 .getItems()
                 .stream()
                 .filter(KubeCluster::runs)
-                .map(KubeCluster::node)
+                .map(this::node)
                 .sorted(Comparator.comparing(Node::name))
                 .toList());
   }
@@ -169,10 +178,12 @@ public final class KubeCluster implements Target {
         && pod.getStatus().getPodIP() != null;
   }
 
-  private static Node node(Pod pod) {
+  private Node node(Pod pod) {
     String ip = pod.getStatus().getPodIP();
     String host = ip.contains(":") ? "[" + ip + "]" : ip;
-    return new Node(pod.getMetadata().getName(), URI.create("http://" + host + ":" + ADMIN_PORT));
+    String admin =
+        hasTls ? "https://" + host + ":" + ADMIN_TLS_PORT : "http://" + host + ":" + ADMIN_PORT;
+    return new Node(pod.getMetadata().getName(), URI.create(admin));
   }
 
   private interface Question<T> {

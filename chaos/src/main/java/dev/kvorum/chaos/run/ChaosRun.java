@@ -92,7 +92,7 @@ public final class ChaosRun {
 
   private List<StrikeResult> carryOutStrikes(Schedule schedule, long begun)
       throws InterruptedException {
-    try (var admin = new AdminApi()) {
+    try (var admin = new AdminApi(settings.load().credentials())) {
       var nemesis =
           new Nemesis(
               target,

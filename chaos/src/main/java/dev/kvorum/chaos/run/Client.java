@@ -157,7 +157,9 @@ public final class Client implements Runnable {
       URI endpoint = load.endpoints().get(random.nextInt(load.endpoints().size()));
       String host = load.host().orElse(endpoint.getAuthority());
       connection =
-          Optional.of(new Connection(endpoint, host, load.timeout().plus(Duration.ofSeconds(1))));
+          Optional.of(
+              new Connection(
+                  endpoint, host, load.timeout().plus(Duration.ofSeconds(1)), load.credentials()));
       requests = random.nextInt(REQUESTS_MAX / 2); // clients don't reconnect all at once
     }
     requests++;

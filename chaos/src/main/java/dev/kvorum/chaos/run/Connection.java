@@ -1,5 +1,6 @@
 package dev.kvorum.chaos.run;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -13,11 +14,11 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * One HTTP/1.1 connection that sends a request and reads its response. It never repeats anything by
@@ -52,26 +53,27 @@ final class Connection implements Closeable {
   private final Socket socket;
   private final InputStream in;
   private final String host;
+  private final Map<String, String> authorization;
   private boolean open = true;
 
   /**
    * @param host the {@code Host} header
    */
-  Connection(URI endpoint, String host, Duration timeout) throws NotConnected {
+  Connection(URI endpoint, String host, Duration timeout, ClusterCredentials credentials)
+      throws NotConnected {
     boolean secure = "https".equals(endpoint.getScheme());
     int port = endpoint.getPort() > 0 ? endpoint.getPort() : secure ? 443 : 80;
     this.host = host;
     try {
-      socket = secure ? SSLSocketFactory.getDefault().createSocket() : new Socket();
+      authorization = credentials.headers();
+      socket = secure ? credentials.sslContext().getSocketFactory().createSocket() : new Socket();
       try {
         socket.setTcpNoDelay(true);
         socket.connect(
             new InetSocketAddress(endpoint.getHost(), port), (int) CONNECT_TIMEOUT.toMillis());
         socket.setSoTimeout((int) timeout.toMillis());
         if (socket instanceof SSLSocket tls) {
-          var parameters = tls.getSSLParameters();
-          parameters.setEndpointIdentificationAlgorithm("HTTPS");
-          tls.setSSLParameters(parameters);
+          tls.setSSLParameters(credentials.checkingName(tls.getSSLParameters()));
           tls.startHandshake();
         }
         in = new BufferedInputStream(socket.getInputStream());
@@ -114,7 +116,9 @@ final class Connection implements Closeable {
     byte[] content = body.getBytes(StandardCharsets.UTF_8);
     var head = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\n");
     head.append("Content-Length: ").append(content.length).append("\r\n");
-    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+    for (Map<String, String> some : List.of(authorization, headers)) {
+      some.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+    }
     var request = new ByteArrayOutputStream();
     request.write(head.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII));
     request.write(content);

@@ -1,5 +1,6 @@
 package dev.kvorum.chaos.run;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
  *     that were never written
  * @param host the {@code Host} header, for proxies that route by it; empty: the endpoint's own
  * @param keyspace that has the keys
+ * @param credentials for the endpoints and the admin ports
  */
 public record Load(
     List<URI> endpoints,
@@ -26,7 +28,8 @@ public record Load(
     Naming named,
     String prefix,
     Optional<String> host,
-    String keyspace) {
+    String keyspace,
+    ClusterCredentials credentials) {
 
   public static final String DEFAULT_KEYSPACE = "default";
 
@@ -45,6 +48,30 @@ public record Load(
     if (endpoints.isEmpty() || clients < 1 || keys < 1 || perSecond < 1) {
       throw new IllegalArgumentException("at least one endpoint, client, key and operation");
     }
+  }
+
+  /** For an open cluster. */
+  public Load(
+      List<URI> endpoints,
+      int clients,
+      int keys,
+      int perSecond,
+      Duration timeout,
+      Naming named,
+      String prefix,
+      Optional<String> host,
+      String keyspace) {
+    this(
+        endpoints,
+        clients,
+        keys,
+        perSecond,
+        timeout,
+        named,
+        prefix,
+        host,
+        keyspace,
+        ClusterCredentials.NONE);
   }
 
   String key(int number) {

@@ -28,7 +28,7 @@ class AdminApiTest {
           exchange.getResponseBody().flush();
         });
     node.start();
-    try (var api = new AdminApi()) {
+    try (var api = new AdminApi(ClusterCredentials.NONE)) {
       URI admin = URI.create("http://127.0.0.1:" + node.getAddress().getPort());
       assertThrows(IOException.class, () -> api.nodeId(admin));
     } finally {

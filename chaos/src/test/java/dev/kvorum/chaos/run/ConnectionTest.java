@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -33,7 +34,10 @@ class ConnectionTest {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var connection =
             new Connection(
-                URI.create("http://127.0.0.1:" + server.getLocalPort()), "kv.test", TIMEOUT);
+                URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                "kv.test",
+                TIMEOUT,
+                ClusterCredentials.NONE);
         Socket peer = server.accept()) {
       use.of(connection, peer);
     }
@@ -117,6 +121,11 @@ class ConnectionTest {
     }
     assertThrows(
         Connection.NotConnected.class,
-        () -> new Connection(URI.create("http://127.0.0.1:" + port), "kv.test", TIMEOUT));
+        () ->
+            new Connection(
+                URI.create("http://127.0.0.1:" + port),
+                "kv.test",
+                TIMEOUT,
+                ClusterCredentials.NONE));
   }
 }

@@ -174,6 +174,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Issues the expired, foreign and otherwise bad certificates of tests. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.82</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>chaos</artifactId>
       <version>${project.version}</version>

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli;
 
+import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.PrintableText;
@@ -61,7 +62,7 @@ final class ErrorPrinter {
 
   private void printError(CommandLine command, String what) {
     String words = PrintableText.of(what, MESSAGE_CHARS_MAX); // it may come from a server
-    err.println(command.getCommandSpec().qualifiedName() + ": " + words);
+    err.println(command.getCommandSpec().qualifiedName() + ": " + Token.redact(words));
   }
 
   private static String where(Exception thrown) {

@@ -4,7 +4,9 @@ import dev.kvorum.kvnode.cli.admin.Keyspaces;
 import dev.kvorum.kvnode.cli.admin.Nodes;
 import dev.kvorum.kvnode.cli.admin.Operations;
 import dev.kvorum.kvnode.cli.admin.Shards;
+import dev.kvorum.kvnode.cli.admin.Tokens;
 import dev.kvorum.kvnode.cli.admin.Upgrade;
+import dev.kvorum.kvnode.cli.admin.Users;
 import dev.kvorum.kvnode.cli.bench.Bench;
 import dev.kvorum.kvnode.cli.bulk.Export;
 import dev.kvorum.kvnode.cli.bulk.Import;
@@ -48,9 +50,14 @@ import picocli.CommandLine.Spec;
       "  kv shards set 16             change the number of shards",
       "  kv VERB --help               more on a verb",
       "",
+      "For a closed cluster: https:// in KVORUM_ENDPOINTS and KVORUM_ADMIN, the CA's file in",
+      "KVORUM_CA, and a token's file in KVORUM_TOKEN_FILE or the nodes' own certificate in",
+      "KVORUM_CERT and KVORUM_KEY. KVORUM_TLS_NAME is checked in place of the URL's host.",
+      "",
       "Exit codes: 0 done, 1 not found or condition not met, 2 wrong usage,",
       "            3 refused or unreachable, 4 a write's outcome is unknown,",
-      "            5 done, but the output could not be written, 6 a lock was lost."
+      "            5 done, but the output could not be written, 6 a lock was lost,",
+      "            7 a user or a token was changed, but not all nodes have confirmed it."
     })
 public final class Kv implements Runnable {
 
@@ -105,6 +112,8 @@ public final class Kv implements Runnable {
     verbs.put("nodes", () -> Nodes.commandLine(commandEnvironment));
     verbs.put("shards", () -> Shards.commandLine(commandEnvironment));
     verbs.put("keyspaces", () -> Keyspaces.commandLine(commandEnvironment));
+    verbs.put("users", () -> Users.commandLine(commandEnvironment));
+    verbs.put("tokens", () -> Tokens.commandLine(commandEnvironment));
     verbs.put("operations", () -> new Operations(commandEnvironment));
     verbs.put("upgrade", () -> Upgrade.commandLine(commandEnvironment));
     verbs.put("bench", () -> new Bench(commandEnvironment));

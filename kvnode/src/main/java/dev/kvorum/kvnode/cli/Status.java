@@ -67,7 +67,7 @@ final class Status implements Callable<Integer> {
     List<Endpoint> endpoints = AdminTarget.endpoints(admin, commandEnvironment);
     AdminPorts ports = new AdminPorts(endpoints, TIMEOUT);
     AdminClient client = new AdminClient(endpoints, TIMEOUT);
-    print(answers(ports), client.newest());
+    print(answers(ports, client), client.newest());
     while (watch && !commandEnvironment.out().checkError()) {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       // An unreachable cluster doesn't end the watch: its return is what the user waits for.
@@ -81,14 +81,18 @@ final class Status implements Callable<Integer> {
     return ExitCode.OK.number();
   }
 
-  private List<AdminResponse> answers(AdminPorts ports) {
+  private List<AdminResponse> answers(AdminPorts ports, AdminClient client) {
     List<AdminResponse> answers = ports.ask();
     if (answers.stream().noneMatch(AdminResponse.Success.class::isInstance)) {
-      throw new CommandFailedException(
-          ExitCode.FAILED,
-          "no node answers (" + silences(answers) + ")",
-          "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say where"
-              + " another one's admin ports are.");
+      throw client
+          .refusal()
+          .orElseGet(
+              () ->
+                  new CommandFailedException(
+                      ExitCode.FAILED,
+                      "no node answers (" + silences(answers) + ")",
+                      "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say where"
+                          + " another one's admin ports are."));
     }
     return answers;
   }

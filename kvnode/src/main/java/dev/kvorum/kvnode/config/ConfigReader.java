@@ -47,7 +47,8 @@ public final class ConfigReader {
       Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*:[\\w:.%]*");
 
   /** Environment variables of the launcher and the client, which nodes ignore. */
-  private static final Set<String> NOT_FOR_NODES = Set.of("java-opts", "endpoints", "admin");
+  private static final Set<String> NOT_FOR_NODES =
+      Set.of("java-opts", "endpoints", "admin", "ca", "cert", "key", "token-file");
 
   private final Map<String, Setting> given = new TreeMap<>();
 
@@ -147,6 +148,7 @@ public final class ConfigReader {
         duration("drain-timeout"),
         duration("idle-timeout"),
         sites(),
+        new SecurityConfigReader(this, kubernetes()).read(),
         duration("dead-after"),
         finishUpgradeAfter(),
         duration("sweep-interval"),
@@ -154,7 +156,7 @@ public final class ConfigReader {
         bytes("write-buffers"));
   }
 
-  private String text(String name) {
+  String text(String name) {
     return Optional.ofNullable(given.get(name))
         .map(Setting::value)
         .orElseGet(() -> Objects.requireNonNull(Settings.ALL.get(name)));
@@ -165,7 +167,7 @@ public final class ConfigReader {
     return last == null ? "root" : last.toString();
   }
 
-  private Path path(String name) {
+  Path path(String name) {
     try {
       if (!text(name).isBlank()) {
         return Path.of(text(name));
@@ -318,7 +320,7 @@ public final class ConfigReader {
     return OptionalInt.of(Integer.parseInt(text));
   }
 
-  private int port(String name) {
+  int port(String name) {
     String text = text(name);
     if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > PORT_MAX) {
       throw wrong(name, "a port from 0 (any free one) to 65535");
@@ -340,7 +342,7 @@ public final class ConfigReader {
     throw wrong("sync", "always, interval or never");
   }
 
-  private Duration duration(String name) {
+  Duration duration(String name) {
     return Quantities.duration(text(name))
         .orElseThrow(
             () ->
@@ -360,7 +362,7 @@ public final class ConfigReader {
         .orElseThrow(() -> wrong(name, "a size with its unit, as 64Mi or 1Gi"));
   }
 
-  private ConfigException wrong(String name, String allowed) {
+  ConfigException wrong(String name, String allowed) {
     String source = Optional.ofNullable(given.get(name)).map(Setting::source).orElse("default");
     return new ConfigException("%s: '%s' is not %s".formatted(source, text(name), allowed));
   }

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
  * @param drainTimeout how long a stop waits for requests in flight
  * @param idleTimeout an idle client connection is closed after this time
  * @param sites whose pages may call this node through a browser, and by which host names
+ * @param security TLS and rights
  * @param deadAfter a node that is silent for so long is dead, and its replicas are replaced on
  *     other nodes; the leader of meta decides by its own value, so that all nodes should have the
  *     same
@@ -68,6 +69,7 @@ public record NodeConfig(
     Duration drainTimeout,
     Duration idleTimeout,
     AllowedSites sites,
+    SecurityConfig security,
     Duration deadAfter,
     Duration finishUpgradeAfter,
     Duration sweepInterval,

@@ -39,6 +39,17 @@ final class Settings {
     all.put("admin-port", "9080");
     all.put("peer-port", "7080");
     all.put("advertise", "");
+    all.put("tls-nodes", "off");
+    all.put("tls-clients", "optional");
+    all.put("tls-cert", "");
+    all.put("tls-key", "");
+    all.put("tls-ca", "");
+    all.put("tls-name", "");
+    all.put("tls-new-ca-delay", "10m");
+    all.put("tls-old-ca-trust", "24h");
+    all.put("client-tls-port", "8443");
+    all.put("admin-tls-port", "9443");
+    all.put("access", "open");
     all.put("sync", "always");
     all.put("sync-interval", "100ms");
     all.put("request-timeout", "5s");

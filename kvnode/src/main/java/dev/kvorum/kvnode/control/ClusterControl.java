@@ -3,11 +3,13 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
@@ -34,7 +36,7 @@ public final class ClusterControl {
 
   private static final long LOOK_NANOS = Duration.ofMillis(2).toNanos();
 
-  private static final RequestRefusal CHANGED =
+  static final RequestRefusal CHANGED =
       new RequestRefusal(
           RequestRefusal.Kind.CONFLICT,
           "the cluster has changed meanwhile, and this with it: try again");
@@ -46,13 +48,22 @@ public final class ClusterControl {
 
   /**
    * The calls to other nodes: to commit a command in meta, to get the coordinator's view of the
-   * cluster, to check whether a node may stop, and to prepare all for a feature level.
+   * cluster, to check whether a node may stop, to prepare all for a feature level, and to ask all
+   * whether they have a state.
    */
   public record RemoteCalls(
       MetaWriter metaWriter,
       Supplier<Optional<ObservedCluster>> clusterView,
       StopCheck stopCheck,
-      FeatureLevels featureLevels) {}
+      FeatureLevels featureLevels,
+      Propagation propagation) {}
+
+  @FunctionalInterface
+  public interface Propagation {
+
+    /** Waits a moment, and returns the nodes that haven't confirmed this state or a newer one. */
+    List<NodeInfo> nodesWithout(ClusterState state);
+  }
 
   @FunctionalInterface
   public interface MetaWriter {
@@ -146,6 +157,11 @@ public final class ClusterControl {
   /** Requests to make, change and drop keyspaces. */
   public KeyspaceRequests keyspaces() {
     return new KeyspaceRequests(this);
+  }
+
+  /** Requests to change users and tokens. */
+  public UserRequests users() {
+    return new UserRequests(this, remoteCalls.propagation());
   }
 
   /** The feature level of the cluster and its nodes. */

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
@@ -22,30 +23,49 @@ import java.util.regex.Pattern;
  * curl -X POST -d '{"node":"17446744073709551615"}' http://127.0.0.1:9081/admin/shards/1/leader
  * }</pre>
  */
-final class AdminService implements Service {
+final class AdminService implements Gate.Guarded {
 
   private static final Pattern SHARD_LEADER = Pattern.compile("/admin/shards/([^/]*)/leader");
 
   private static final String PATHS =
       "There are /admin/status, /admin/cluster, /admin/safe-to-stop, /admin/operations,"
-          + " /admin/keyspaces/{name}, /admin/nodes/{id}/drain and more: see docs/http.md.";
+          + " /admin/keyspaces/{name}, /admin/users, /admin/nodes/{id}/drain and more: see docs/http.md.";
 
   private final NodeControl node;
   private final ClusterControl cluster;
   private final ClusterService clusterService;
   private final KeyspaceService keyspaces;
+  private final UserService users;
+  private final HttpSecurity security;
+  private final AuditLog audit;
 
-  AdminService(NodeControl node, ClusterControl cluster) {
+  AdminService(NodeControl node, ClusterControl cluster, HttpSecurity security, AuditLog audit) {
     this.node = node;
     this.cluster = cluster;
+    this.security = security;
+    this.audit = audit;
     clusterService = new ClusterService(node, cluster);
     keyspaces = new KeyspaceService(cluster);
+    users = new UserService(cluster);
   }
 
   @Override
-  public HttpResponse answer(ServerRequest request) {
+  public HttpResponse answer(ServerRequest request, Caller caller) {
+    String method = request.prologue().method().text();
     String path = request.prologue().uriPath().rawPath();
-    return keyspaces.answer(path, request).orElseGet(() -> answer(path, request));
+    AdminLevel needed = AdminRights.needed(method, path);
+    caller.requireAdmin(needed);
+    var entry = new AuditEntry(request.prologue());
+    HttpResponse response =
+        keyspaces
+            .answer(path, request)
+            .or(() -> users.answer(path, request, entry))
+            .orElseGet(() -> answer(path, request));
+    if (needed != AdminLevel.VIEW && entry.isChange(response.status())) {
+      audit.changed(
+          caller.name(), request.remotePeer().address(), entry.text(), response.status().code());
+    }
+    return response;
   }
 
   private HttpResponse answer(String path, ServerRequest request) {
@@ -55,9 +75,7 @@ final class AdminService implements Service {
       return AllowedMethods.only("POST", request, () -> transfer(shardLeader.group(1), request));
     }
     return switch (path) {
-      case "/admin/status" ->
-          AllowedMethods.read(
-              request, () -> Json.answer(Status.OK_200, StatusJson.of(node.status())));
+      case "/admin/status" -> AllowedMethods.read(request, this::status);
       case "/admin/safe-to-stop" ->
           AllowedMethods.by(request, Map.of("GET", this::isSafeToStop, "POST", this::permit));
       default ->
@@ -65,6 +83,11 @@ final class AdminService implements Service {
               .answer(path, request)
               .orElseGet(() -> Problems.answer(ProblemType.PATH_NOT_FOUND, PATHS));
     };
+  }
+
+  private HttpResponse status() {
+    return Json.answer(
+        Status.OK_200, StatusJson.of(node.status()).set("security", StatusJson.security(security)));
   }
 
   private HttpResponse transfer(String shard, ServerRequest request) {

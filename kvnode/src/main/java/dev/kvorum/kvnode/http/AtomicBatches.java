@@ -45,7 +45,8 @@ final class AtomicBatches {
     answers = new ValueMemory(limits.requests().largeBytesMax());
   }
 
-  HttpResponse answer(String keyspace, QueryParameters queryParameters, ServerRequest request) {
+  HttpResponse answer(
+      String keyspace, QueryParameters queryParameters, ServerRequest request, Caller caller) {
     Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     long readUntil = System.nanoTime() + timeout.toNanos();
@@ -54,6 +55,12 @@ final class AtomicBatches {
       List<BatchLine> lines = batchBody.parse(body.value(), Transaction.OPERATIONS_MAX);
       if (lines.isEmpty()) {
         return lines(new Outcome.Committed(List.of()), () -> {});
+      }
+      for (int i = 0; i < lines.size(); i++) {
+        if (caller.isRefused(keyspace, lines.get(i))) {
+          throw BatchBody.bad(
+              ProblemType.FORBIDDEN, body.value(), i, caller.forbidden("").detail());
+        }
       }
       Transaction transaction = transaction(lines, idempotencyKey, body.value());
       // As for a single request, the time starts when the body has arrived.
@@ -141,6 +148,7 @@ final class AtomicBatches {
       case BatchLine.Get(byte[] key, var _) -> new Transaction.Get(key);
       case BatchLine.Check(byte[] key, var preconditions) ->
           new Transaction.Check(key, preconditions.shardCondition());
+      case BatchLine.Refused _ -> throw new IllegalArgumentException("a refused line");
     };
   }
 

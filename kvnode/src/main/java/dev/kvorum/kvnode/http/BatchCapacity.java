@@ -70,7 +70,7 @@ final class BatchCapacity {
   private static boolean hasValue(BatchLine line) {
     return switch (line) {
       case BatchLine.Get _, BatchLine.Check _ -> true;
-      case BatchLine.Write _ -> false;
+      case BatchLine.Write _, BatchLine.Refused _ -> false;
     };
   }
 }

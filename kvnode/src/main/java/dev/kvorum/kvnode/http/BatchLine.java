@@ -21,4 +21,8 @@ sealed interface BatchLine {
 
   /** Judges a condition and changes nothing. */
   record Check(byte[] key, Preconditions preconditions) implements BatchLine {}
+
+  /** Stands for a line that the user may not carry out. */
+  record Refused(byte[] key, Preconditions preconditions, HttpResponse.Whole response)
+      implements BatchLine {}
 }

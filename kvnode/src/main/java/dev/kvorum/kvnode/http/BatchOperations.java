@@ -27,6 +27,7 @@ record BatchOperations(KeyValueStore store, String keyspace, ServerRequest reque
             OutcomeResponses.ofRead(read(key, deadlineNanos), preconditions);
         case BatchLine.Check(byte[] key, var preconditions) ->
             checked(read(key, deadlineNanos), preconditions);
+        case BatchLine.Refused refused -> refused.response();
       };
     } catch (RuntimeException | Error e) {
       HttpResponse.Whole failure = InternalErrors.answer(e, request);

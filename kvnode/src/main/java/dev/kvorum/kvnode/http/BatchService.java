@@ -6,7 +6,9 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -53,11 +55,11 @@ final class BatchService {
     lines = new ValueMemory(Math.min(largeBytesMax, Integer.MAX_VALUE / 2) * 2);
   }
 
-  HttpResponse answer(String keyspace, ServerRequest request) {
+  HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = QueryParameters.of(request.prologue(), PARAMETERS);
     refuseConditions(request);
     if (isAtomic(queryParameters)) {
-      return atomicBatches.answer(keyspace, queryParameters, request);
+      return atomicBatches.answer(keyspace, queryParameters, request, caller);
     }
     refuseIdempotencyKey(request);
     Duration max = limits.timeouts().requestMax();
@@ -73,7 +75,7 @@ final class BatchService {
       try {
         var run =
             new BatchRun(
-                body.parse(read.value(), HttpLimits.BATCH_LINES_MAX),
+                permitted(body.parse(read.value(), HttpLimits.BATCH_LINES_MAX), keyspace, caller),
                 new BatchOperations(store, keyspace, request),
                 capacity,
                 deadlines(deadlineNanos),
@@ -85,6 +87,22 @@ final class BatchService {
         throw e;
       }
     }
+  }
+
+  /** Replaces each line that lacks its right. */
+  private static List<BatchLine> permitted(List<BatchLine> lines, String keyspace, Caller caller) {
+    Optional<HttpResponse.Whole> refusal = Optional.empty();
+    List<BatchLine> permitted = new ArrayList<>(lines.size());
+    for (BatchLine line : lines) {
+      if (caller.isRefused(keyspace, line)) {
+        refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
+        permitted.add(
+            new BatchLine.Refused(line.key(), line.preconditions(), refusal.orElseThrow()));
+      } else {
+        permitted.add(line);
+      }
+    }
+    return permitted;
   }
 
   private static boolean isAtomic(QueryParameters queryParameters) {

@@ -8,10 +8,13 @@ import io.helidon.http.HeaderValues;
 final class CacheControl {
 
   /**
-   * On every response: a cache may store it, and must revalidate it before each use. Otherwise
-   * caches guess a lifetime and serve a value long after a new one was written.
+   * On every other response: a cache may store it, and must revalidate it before each use.
+   * Otherwise caches guess a lifetime and serve a value long after a new one was written.
    */
   static final Header NO_CACHE = HeaderValues.createCached(HeaderNames.CACHE_CONTROL, "no-cache");
+
+  /** On a response with a secret. */
+  static final Header NO_STORE = HeaderValues.createCached(HeaderNames.CACHE_CONTROL, "no-store");
 
   private CacheControl() {}
 }

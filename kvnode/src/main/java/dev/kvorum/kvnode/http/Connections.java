@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import io.helidon.common.buffers.BufferData;
+import io.helidon.common.socket.HelidonSocket;
 import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http1.Http1Config;
 import io.helidon.webserver.http1.Http1ConnectionSelector;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** All connections of one listener, and the number of requests in flight. */
 final class Connections implements ServerConnectionSelector {
@@ -19,6 +21,7 @@ final class Connections implements ServerConnectionSelector {
 
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
+  private final Function<HelidonSocket, ClientSocket> sockets;
   private final ClientStallTimer.WaitLimits waitLimits;
   private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -32,7 +35,11 @@ final class Connections implements ServerConnectionSelector {
    */
   private volatile long stallChecks;
 
-  Connections(HttpLimits.Timeouts timeouts) {
+  /**
+   * @param sockets adds TLS to a socket, or nothing
+   */
+  Connections(HttpLimits.Timeouts timeouts, Function<HelidonSocket, ClientSocket> sockets) {
+    this.sockets = sockets;
     this.timeouts = timeouts;
     waitLimits =
         new ClientStallTimer.WaitLimits(
@@ -42,8 +49,9 @@ final class Connections implements ServerConnectionSelector {
   @Override
   public ServerConnection connection(ConnectionContext context) {
     var wait = new ClientStallTimer(() -> stallChecks, waitLimits);
-    var watched = TrackedContext.of(context, wait);
-    return new TrackedConnection(this, http1.connection(watched), watched.requests(), wait);
+    ClientSocket socket = sockets.apply(context.serverSocket());
+    var watched = TrackedContext.of(context, socket, wait);
+    return new TrackedConnection(this, http1.connection(watched), watched.requests(), wait, socket);
   }
 
   /** From now on each response closes its connection, with {@code Connection: close}. */

@@ -1,26 +1,37 @@
 package dev.kvorum.kvnode.http;
 
 /**
- * The addresses of the two listeners, and their limits.
+ * The addresses of the listeners, their limits and their protection.
  *
  * @param host address to listen on: a name, an IPv4 or an IPv6 address
  * @param clientPort serves {@code /kv}; 0 for any free port
  * @param adminPort serves {@code /admin}, {@code /metrics} and the probes; 0 for any free port
  * @param sites whose pages may call the ports through a browser
- * @param limits of both
+ * @param limits of each port
  */
 public record HttpOptions(
-    String host, int clientPort, int adminPort, AllowedSites sites, HttpLimits limits) {
+    String host,
+    int clientPort,
+    int adminPort,
+    AllowedSites sites,
+    HttpLimits limits,
+    HttpSecurity security) {
 
   public static final HttpOptions DEFAULT =
-      new HttpOptions("0.0.0.0", 8080, 9080, AllowedSites.DEFAULT, HttpLimits.DEFAULT);
+      new HttpOptions(
+          "0.0.0.0", 8080, 9080, AllowedSites.DEFAULT, HttpLimits.DEFAULT, HttpSecurity.OPEN);
 
   /** Loopback and any free ports: for tests, and for several nodes on one machine. */
   public static HttpOptions onAnyPort() {
-    return new HttpOptions("127.0.0.1", 0, 0, AllowedSites.DEFAULT, HttpLimits.DEFAULT);
+    return new HttpOptions(
+        "127.0.0.1", 0, 0, AllowedSites.DEFAULT, HttpLimits.DEFAULT, HttpSecurity.OPEN);
   }
 
   public HttpOptions with(HttpLimits other) {
-    return new HttpOptions(host, clientPort, adminPort, sites, other);
+    return new HttpOptions(host, clientPort, adminPort, sites, other, security);
+  }
+
+  public HttpOptions with(HttpSecurity other) {
+    return new HttpOptions(host, clientPort, adminPort, sites, limits, other);
   }
 }

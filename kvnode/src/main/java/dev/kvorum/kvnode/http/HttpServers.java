@@ -1,14 +1,18 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.control.ClusterControl;
-import dev.kvorum.kvnode.http.PathRoutes.Route;
+import dev.kvorum.kvnode.http.Listener.ListenAddress;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
+import io.helidon.common.socket.HelidonSocket;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * A node's two HTTP ports: one for clients, one for administration.
+ * A node's HTTP ports: one for clients, one for administration, and with TLS one more of each.
  *
  * <pre>{@code
  * curl http://127.0.0.1:8081/kv/default/a
@@ -23,20 +27,21 @@ public final class HttpServers implements AutoCloseable {
   /** For admin requests, which are short, and for clients of a port that was just opened. */
   private static final Duration SHORT_GRACE = Duration.ofMillis(500);
 
-  private final AtomicBoolean draining;
-  private final Listener client;
-  private final Listener admin;
+  private final PortServices services;
 
-  private HttpServers(AtomicBoolean draining, Listener client, Listener admin) {
-    this.draining = draining;
-    this.client = client;
-    this.admin = admin;
+  /** The plain port comes first in each. */
+  private final List<Listener> clients = new ArrayList<>();
+
+  private final List<Listener> admins = new ArrayList<>();
+
+  private HttpServers(PortServices services) {
+    this.services = services;
   }
 
   /**
-   * Opens both ports, the client port first. Otherwise the admin port may report the node ready
-   * while clients are still refused. Throws {@link IllegalStateException}, which names the port and
-   * what to do, if one is taken.
+   * Opens all ports, the plain admin port last. Otherwise that may report the node ready while
+   * clients are still refused. Throws {@link IllegalStateException}, which names the port and what
+   * to do, if one is taken.
    */
   public static HttpServers start(
       HttpOptions options,
@@ -44,72 +49,88 @@ public final class HttpServers implements AutoCloseable {
       NodeControl node,
       ClusterControl cluster,
       Metrics metrics) {
-    var draining = new AtomicBoolean();
-    var clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
-    var clientRoutes =
-        PathRoutes.of(
-            new Route("/kv", new KvService(new MeteredStore(store, metrics), options.limits())),
-            new Route("/health", clientHealth),
-            new Route("/watch", new WatchService(store, options.limits(), draining::get, metrics)),
-            new Route(PathRoutes.ROOT, clientHealth::ofRoot));
-    var adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
-    var adminRoutes =
-        PathRoutes.of(
-            new Route("/admin", new AdminService(node, cluster)),
-            new Route("/health", adminHealth),
-            new Route("/metrics", new MetricsService(metrics)),
-            new Route(PathRoutes.ROOT, adminHealth::ofRoot));
-    Listener client =
-        Listener.start(
-            new Listener.ListenAddress("client", options.host(), options.clientPort()),
-            CrossSiteFilter.ofClients(options.sites()),
-            clientRoutes,
-            options.limits(),
-            metrics);
+    var servers = new HttpServers(new PortServices(options, store, node, cluster, metrics));
     try {
-      Listener admin =
-          Listener.start(
-              new Listener.ListenAddress("admin", options.host(), options.adminPort()),
-              CrossSiteFilter.ofAdmin(options.sites()),
-              adminRoutes,
-              options.limits(),
-              metrics);
-      return new HttpServers(draining, client, admin);
+      servers.open(options, metrics);
+      return servers;
     } catch (RuntimeException e) {
-      client.close(SHORT_GRACE);
+      servers.drain(SHORT_GRACE);
       throw e;
     }
   }
 
+  private void open(HttpOptions options, Metrics metrics) {
+    HttpLimits limits = options.limits();
+    CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites());
+    CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites());
+    var client =
+        new ListenAddress("client", options.host(), options.clientPort(), Optional.empty());
+    clients.add(Listener.start(client, ofClients, services.plainClient(), limits, metrics));
+    if (options.security().tls().isPresent()) {
+      HttpSecurity.TlsPorts ports = options.security().tls().get();
+      Optional<Function<HelidonSocket, ClientSocket>> tls =
+          Optional.of(
+              socket -> new TlsClientSocket(socket, ports.certificates(), services.audit()));
+      var tlsClient = new ListenAddress("client-tls", options.host(), ports.clientPort(), tls);
+      clients.add(Listener.start(tlsClient, ofClients, services.tlsClient(), limits, metrics));
+      var tlsAdmin = new ListenAddress("admin-tls", options.host(), ports.adminPort(), tls);
+      admins.add(Listener.start(tlsAdmin, ofAdmin, services.tlsAdmin(), limits, metrics));
+      metrics.watch(ports.certificates());
+    }
+    var admin = new ListenAddress("admin", options.host(), options.adminPort(), Optional.empty());
+    admins.addFirst(Listener.start(admin, ofAdmin, services.plainAdmin(), limits, metrics));
+  }
+
   /** The actual client port. */
   public int clientPort() {
-    return client.port();
+    return clients.getFirst().port();
   }
 
   /** The actual admin port. */
   public int adminPort() {
-    return admin.port();
+    return admins.getFirst().port();
+  }
+
+  /** The actual client port with TLS, of a node that has TLS. */
+  public int clientTlsPort() {
+    return clients.get(1).port();
+  }
+
+  /** The actual admin port with TLS, of a node that has TLS. */
+  public int adminTlsPort() {
+    return admins.get(1).port();
   }
 
   /**
-   * The node reports that it isn't ready, and responses on the client port carry {@code Connection:
-   * close}. Requests are still served.
+   * The node reports that it isn't ready, and responses on the client ports carry {@code
+   * Connection: close}. Requests are still served.
    */
   public void announceDrain() {
-    draining.set(true);
-    client.announceClose();
+    services.drain();
+    clients.forEach(Listener::announceClose);
   }
 
   /**
    * Stops accepting clients, waits until the requests in flight are answered or the deadline has
-   * passed, then closes both ports. A request whose line has been read is answered; no byte of any
+   * passed, then closes all ports. A request whose line has been read is answered; no byte of any
    * other is read.
    */
   public Drained drain(Duration deadline) {
     announceDrain();
-    int cutOff = client.close(deadline);
-    admin.close(SHORT_GRACE);
+    int cutOff = close(clients, deadline);
+    close(admins, SHORT_GRACE);
     return new Drained(cutOff);
+  }
+
+  /** Returns how many requests were cut off. */
+  private static int close(List<Listener> listeners, Duration deadline) {
+    long end = System.nanoTime() + deadline.toNanos();
+    listeners.forEach(Listener::beginClose);
+    int cutOff = 0;
+    for (Listener listener : listeners) {
+      cutOff += listener.awaitClosed(Duration.ofNanos(end - System.nanoTime()));
+    }
+    return cutOff;
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.List;
 /** JSON of the admin port: members in insertion order, with one line feed at the end. */
 final class Json {
 
-  private static final Header CONTENT_TYPE =
+  static final Header CONTENT_TYPE =
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/json");
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -53,7 +53,7 @@ final class Json {
     return e.getOriginalMessage().replaceAll(" \\(start marker at .*|, from `[^`]*`", "");
   }
 
-  private static byte[] bytes(JsonNode body) {
+  static byte[] bytes(JsonNode body) {
     return (body + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

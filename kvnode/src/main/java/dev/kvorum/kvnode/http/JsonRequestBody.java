@@ -28,11 +28,18 @@ final class JsonRequestBody {
   }
 
   static JsonNode read(ServerRequest request, Set<String> known, String form) {
-    byte[] body = BodyReader.read(request, HttpLimits.ADMIN_BODY_BYTES_MAX);
+    return parse(BodyReader.read(request, HttpLimits.ADMIN_BODY_BYTES_MAX), known, form);
+  }
+
+  static JsonNode parse(byte[] body, Set<String> known, String form) {
     if (body.length == 0) {
       throw bad(form);
     }
-    JsonNode json = Json.parse(body);
+    return check(Json.parse(body), known, form);
+  }
+
+  /** Refuses all but an object of known members. */
+  static JsonNode check(JsonNode json, Set<String> known, String form) {
     if (!json.isObject()) {
       throw bad(form);
     }

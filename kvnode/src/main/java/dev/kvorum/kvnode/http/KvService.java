@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -21,7 +22,7 @@ import java.util.Set;
  * curl 'http://127.0.0.1:8081/kv/default?key64=Z3JlZXRpbmdzL2Vu'
  * }</pre>
  */
-final class KvService implements Service {
+final class KvService implements Gate.Guarded {
 
   private static final String KEY_METHODS = "GET, HEAD, PUT, PATCH, DELETE, OPTIONS";
   private static final String KEYSPACE_METHODS = "GET, HEAD, POST, OPTIONS";
@@ -49,43 +50,47 @@ final class KvService implements Service {
   }
 
   @Override
-  public HttpResponse answer(ServerRequest request) {
+  public HttpResponse answer(ServerRequest request, Caller caller) {
     return switch (KvPath.parse(request.prologue())) {
-      case KvPath.Key(String keyspace, byte[] key) -> ofKey(keyspace, key, request);
-      case KvPath.Keyspace(String keyspace) -> ofKeyspace(keyspace, request);
+      case KvPath.Key(String keyspace, byte[] key) -> ofKey(keyspace, key, request, caller);
+      case KvPath.Keyspace(String keyspace) -> ofKeyspace(keyspace, request, caller);
       case KvPath.Unknown() ->
           Problems.answer(
               ProblemType.PATH_NOT_FOUND, "Keys are at /kv/{keyspace}/{key}, as in /kv/default/a.");
     };
   }
 
-  private HttpResponse ofKeyspace(String keyspace, ServerRequest request) {
+  private HttpResponse ofKeyspace(String keyspace, ServerRequest request, Caller caller) {
     if (KvPath.hasKey64(request.prologue())) {
-      return ofKey(keyspace, HttpResponse.NO_BODY, request);
+      return ofKey(keyspace, HttpResponse.NO_BODY, request, caller);
     }
+    caller.requireSomeRight(keyspace);
     return switch (request.prologue().method().text()) {
-      case "GET", "HEAD" -> scans.answer(keyspace, request);
+      case "GET", "HEAD" -> scans.answer(keyspace, request, caller);
       case "OPTIONS" -> AllowedMethods.options(KEYSPACE_METHODS);
-      case "POST" -> batches.answer(keyspace, request);
+      case "POST" -> batches.answer(keyspace, request, caller);
       case String method when KEY_METHODS.contains(method) -> throw emptyKey();
       case String method -> Problems.methodNotAllowed(method, KEYSPACE_METHODS);
     };
   }
 
-  private HttpResponse ofKey(String keyspace, byte[] pathKey, ServerRequest request) {
+  private HttpResponse ofKey(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    caller.requireSomeRight(keyspace);
     return switch (request.prologue().method().text()) {
-      case "GET", "HEAD" -> get(keyspace, pathKey, request);
-      case "PUT" -> put(keyspace, pathKey, request);
-      case "PATCH" -> touch(keyspace, pathKey, request);
-      case "DELETE" -> delete(keyspace, pathKey, request);
+      case "GET", "HEAD" -> get(keyspace, pathKey, request, caller);
+      case "PUT" -> put(keyspace, pathKey, request, caller);
+      case "PATCH" -> touch(keyspace, pathKey, request, caller);
+      case "DELETE" -> delete(keyspace, pathKey, request, caller);
       case "OPTIONS" -> AllowedMethods.options(KEY_METHODS);
       case String method -> Problems.methodNotAllowed(method, KEY_METHODS);
     };
   }
 
-  private HttpResponse get(String keyspace, byte[] pathKey, ServerRequest request) {
+  private HttpResponse get(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = query(request, READ_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.READ, keyspace, key);
     Preconditions preconditions = Preconditions.ofRead(request.headers());
     Outcome.OfRead outcome =
         store.read(
@@ -96,9 +101,10 @@ final class KvService implements Service {
     return OutcomeResponses.ofRead(outcome, preconditions);
   }
 
-  private HttpResponse put(String keyspace, byte[] pathKey, ServerRequest request) {
+  private HttpResponse put(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = query(request, PUT_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
     OptionalLong ttl = TimeToLive.of(queryParameters);
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
     Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
@@ -115,9 +121,11 @@ final class KvService implements Service {
   }
 
   /** Gives a key another TTL, and changes nothing else. */
-  private HttpResponse touch(String keyspace, byte[] pathKey, ServerRequest request) {
+  private HttpResponse touch(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = query(request, PUT_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
     if (!queryParameters.has("ttl")) {
       throw QueryParameters.bad(
           "ttl", "is missing: PATCH sets how long a key lives, and no value.");
@@ -136,9 +144,11 @@ final class KvService implements Service {
     return write(writesFor(keyspace, queryParameters), keyspace, touch, preconditions, timeout);
   }
 
-  private HttpResponse delete(String keyspace, byte[] pathKey, ServerRequest request) {
+  private HttpResponse delete(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = query(request, DELETE_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
     Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);

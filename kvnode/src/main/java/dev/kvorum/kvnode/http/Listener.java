@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.ErrorHandling;
 import io.helidon.webserver.WebServer;
@@ -8,9 +9,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * One HTTP port with its service. Each port is a separate Helidon server, so that one can be closed
@@ -19,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class Listener {
 
   /**
-   * Disables two timeouts of Helidon: the deadline of {@link #close} ends a drain, and {@link
+   * Disables two timeouts of Helidon: the deadline of {@link #awaitClosed} ends a drain, and {@link
    * Connections#closeStalled} closes idle connections, as Helidon never interrupts one that waits
    * for the rest of a body.
    */
@@ -29,23 +32,25 @@ final class Listener {
   private static final Duration CUT_OFF_GRACE = Duration.ofSeconds(1);
 
   private final Connections connections;
-  private final WebServer server;
   private final ScheduledExecutorService watch;
+  private final Thread stop;
 
   /** Stored here, since Helidon no longer knows it once stopped. */
   private final int port;
 
   private Listener(Connections connections, WebServer server, ScheduledExecutorService watch) {
     this.connections = connections;
-    this.server = server;
     this.watch = watch;
     this.port = server.port();
+    stop = Thread.ofVirtual().name("http-stop").unstarted(server::stop);
   }
 
   /**
    * @param name for threads, logs and metrics
+   * @param tls makes the socket of a connection; empty for a port without TLS
    */
-  record ListenAddress(String name, String host, int port) {}
+  record ListenAddress(
+      String name, String host, int port, Optional<Function<HelidonSocket, ClientSocket>> tls) {}
 
   static Listener start(
       ListenAddress listenAddress,
@@ -54,7 +59,8 @@ final class Listener {
       HttpLimits limits,
       Metrics metrics) {
     refuseTaken(listenAddress);
-    var connections = new Connections(limits.timeouts());
+    var connections =
+        new Connections(limits.timeouts(), listenAddress.tls().orElse(ClientSocket.Plain::new));
     var httpRequestHandler =
         new HttpRequestHandler(guard, service, connections, metrics, limits.requests());
     var server =
@@ -67,7 +73,7 @@ final class Listener {
                 false) // with one selector a connection is known before its first byte
             .addConnectionSelector(connections)
             .connectionOptions(SocketOptions.builder().tcpNoDelay(true).build())
-            .maxTcpConnections(limits.requests().connectionsMax())
+            .maxTcpConnections(connectionsMax(listenAddress, limits))
             .maxPayloadSize(HttpLimits.DISCARD_BYTES_MAX)
             .idleConnectionTimeout(NO_END)
             .directHandlers(new MalformedRequests(guard, limits, metrics).forAllEvents())
@@ -83,6 +89,14 @@ final class Listener {
     }
     metrics.watch(connections, listenAddress.name());
     return new Listener(connections, server, watch(listenAddress, connections, metrics));
+  }
+
+  /** Connections with TLS may take half of the heap at most. */
+  private static int connectionsMax(ListenAddress listenAddress, HttpLimits limits) {
+    int max = limits.requests().connectionsMax();
+    return listenAddress.tls().isPresent()
+        ? Math.clamp(Runtime.getRuntime().maxMemory() / 2 / TlsClientSocket.BYTES_MAX, 1, max)
+        : max;
   }
 
   private static ScheduledExecutorService watch(
@@ -109,13 +123,16 @@ final class Listener {
     connections.drain();
   }
 
-  /**
-   * Stops accepting connections, waits for requests in flight until the deadline, and returns how
-   * many were cut off then.
-   */
-  int close(Duration deadline) {
+  /** Stops accepting connections; {@link #awaitClosed} has to follow. */
+  void beginClose() {
     connections.close();
-    Thread stop = Thread.ofVirtual().name("http-stop").start(server::stop);
+    if (stop.getState() == Thread.State.NEW) {
+      stop.start();
+    }
+  }
+
+  /** Waits for requests in flight until the deadline, and returns how many were cut off then. */
+  int awaitClosed(Duration deadline) {
     try {
       if (stop.join(deadline)) {
         return 0;

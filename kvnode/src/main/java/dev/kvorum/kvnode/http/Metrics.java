@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.shard.route.NodeControl;
+import dev.kvorum.kvnode.tls.LiveTls;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
@@ -74,6 +75,16 @@ public final class Metrics {
           .labelNames("operation", "need", "outcome")
           .register(registry);
 
+  private final Counter refused =
+      Counter.build("kvorum_access_refused_total", "Requests refused for a credential or a right.")
+          .labelNames("reason")
+          .register(registry);
+  private final Counter wouldRefuse =
+      Counter.build(
+              "kvorum_access_would_refuse_total",
+              "Requests served with access=observe that access=enforced would refuse.")
+          .labelNames("reason")
+          .register(registry);
   private final Gauge inFlight =
       Gauge.build("kvorum_http_requests_in_flight", "Requests under way.")
           .labelNames("listener")
@@ -119,6 +130,18 @@ public final class Metrics {
 
   void stalledRequests(long count) {
     stalled.inc(count);
+  }
+
+  void accessRefused(String reason) {
+    refused.labels(reason).inc();
+  }
+
+  void accessWouldRefuse(String reason) {
+    wouldRefuse.labels(reason).inc();
+  }
+
+  void watch(LiveTls certificates) {
+    new CertificateCollector(certificates).register(registry);
   }
 
   void watchBegan() {

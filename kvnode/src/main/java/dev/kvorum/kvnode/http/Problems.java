@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.access.Token;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -67,7 +68,7 @@ final class Problems {
     json.put("type", problem.type().urn());
     json.put("title", problem.type().title());
     json.put("status", problem.type().status().code());
-    json.put("detail", problem.detail());
+    json.put("detail", Token.redact(problem.detail()));
     problem.more().forEach(json::putPOJO);
     return (json + "\n").getBytes(StandardCharsets.UTF_8);
   }

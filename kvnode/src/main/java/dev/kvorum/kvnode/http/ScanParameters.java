@@ -51,10 +51,17 @@ record ScanParameters(ScanCursor from, int rowsMax, Consistency consistency) {
                 name -> RANGE.contains(name) || name.equals("limit") || name.equals("cursor"));
   }
 
+  /** Also checks the right to read the range, be it that of a cursor. */
   static ScanParameters of(
-      String keyspace, QueryParameters queryParameters, HttpLimits limits, KeyValueStore store) {
+      String keyspace,
+      QueryParameters queryParameters,
+      HttpLimits limits,
+      KeyValueStore store,
+      Caller caller) {
+    ScanCursor from = from(keyspace, queryParameters, limits);
+    caller.requireRead(keyspace, from.range());
     return new ScanParameters(
-        from(keyspace, queryParameters, limits),
+        from,
         rowsMax(queryParameters, limits),
         RequestOptions.consistency(queryParameters, store, keyspace));
   }

@@ -53,7 +53,7 @@ final class ScanService {
     pages = new ValueMemory(limits.requests().largeBytesMax());
   }
 
-  HttpResponse answer(String keyspace, ServerRequest request) {
+  HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = QueryParameters.of(request.prologue(), ScanParameters.KNOWN);
     if (queryParameters.has("explain")) {
       throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
@@ -63,7 +63,9 @@ final class ScanService {
         System.nanoTime() + RequestOptions.timeout(queryParameters, limits).toNanos();
     var pagedScan =
         new PagedScan(
-            keyspace, ScanParameters.of(keyspace, queryParameters, limits, store), deadlineNanos);
+            keyspace,
+            ScanParameters.of(keyspace, queryParameters, limits, store, caller),
+            deadlineNanos);
     return switch (pagedScan.read()) {
       case ScanResult.Refused refused -> OutcomeResponses.of(refused.why());
       case ScanResult.Page first when !pages.hasRoom(first.bytes()) ->

@@ -9,9 +9,11 @@ import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Storage;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A node's status as JSON. The operator, the chaos job and {@code kv} parse it: members are added,
@@ -38,13 +40,35 @@ final class StatusJson {
     return json;
   }
 
+  static ObjectNode security(HttpSecurity security) {
+    Optional<LiveTls> tls = security.certificates();
+    ObjectNode json =
+        Json.object()
+            .put("tlsNodes", tls.map(own -> lower(own.mode())).orElse("off"))
+            .put("tlsClients", security.requiresTlsOfClients() ? "required" : "optional")
+            .put("access", lower(security.access()));
+    tls.map(LiveTls::status)
+        .ifPresent(
+            status -> {
+              json.putObject("certificate")
+                  .put("serial", status.serial())
+                  .put("notAfter", status.notAfter().toString());
+              status.problem().ifPresent(problem -> json.put("certificateProblem", problem));
+            });
+    return json;
+  }
+
+  private static String lower(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
   /** The format of all ids on the admin port. */
   static String id(long id) {
     return Long.toUnsignedString(id);
   }
 
   static String phase(Phase phase) {
-    return phase.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return lower(phase).replace('_', '-');
   }
 
   private static ObjectNode storage(Storage storage) {

@@ -38,6 +38,8 @@ final class TrackedConnection implements ServerConnection {
   private final ServerConnection http;
   private final RequestStream requests;
   private final ClientStallTimer wait;
+  private final ClientSocket socket;
+  private final ClientSession session;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
   /**
@@ -45,7 +47,13 @@ final class TrackedConnection implements ServerConnection {
    * @param wait times its reads and writes
    */
   TrackedConnection(
-      Connections owner, ServerConnection http, RequestStream requests, ClientStallTimer wait) {
+      Connections owner,
+      ServerConnection http,
+      RequestStream requests,
+      ClientStallTimer wait,
+      ClientSocket socket) {
+    this.socket = socket;
+    session = new ClientSession(socket::certificates);
     this.owner = owner;
     this.http = http;
     this.requests = requests;
@@ -69,10 +77,16 @@ final class TrackedConnection implements ServerConnection {
                 http.handle(limit);
                 return this;
               });
+      wait.begin();
+      socket.finish();
     } finally {
       leave(state.getAndSet(State.CLOSED));
       owner.closed(this);
     }
+  }
+
+  ClientSession session() {
+    return session;
   }
 
   /** A request line has been read. */

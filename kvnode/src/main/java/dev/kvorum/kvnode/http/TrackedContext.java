@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 record TrackedContext(ConnectionContext context, RequestStream requests, DataWriter dataWriter)
     implements ConnectionContext {
 
-  static TrackedContext of(ConnectionContext context, ClientStallTimer client) {
-    HelidonSocket socket = context.serverSocket();
+  static TrackedContext of(
+      ConnectionContext context, ClientSocket socket, ClientStallTimer client) {
     return new TrackedContext(
         context, new RequestStream(new Reader(socket, client)), new Writer(socket, client));
   }
@@ -34,11 +34,27 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
     return requests.reader();
   }
 
-  private record Reader(HelidonSocket socket, ClientStallTimer client)
-      implements RequestStream.Client {
+  private static final class Reader implements RequestStream.Client {
+
+    private final ClientSocket socket;
+    private final ClientStallTimer client;
+    private boolean isEstablished;
+
+    Reader(ClientSocket socket, ClientStallTimer client) {
+      this.socket = socket;
+      this.client = client;
+    }
 
     @Override
     public byte @Nullable [] awaitRequest() {
+      if (!isEstablished) {
+        client.begin();
+        isEstablished = socket.handshake();
+        client.end(0);
+        if (!isEstablished) {
+          return null;
+        }
+      }
       client.beginIdle();
       return read();
     }
@@ -51,7 +67,7 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
 
     private byte @Nullable [] read() {
       try {
-        byte[] bytes = socket.get();
+        byte[] bytes = socket.read();
         client.end(bytes == null ? 0 : bytes.length); // null: end of stream
         return bytes;
       } catch (UncheckedIOException e) {
@@ -60,7 +76,7 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
     }
   }
 
-  private record Writer(HelidonSocket socket, ClientStallTimer client) implements DataWriter {
+  private record Writer(ClientSocket socket, ClientStallTimer client) implements DataWriter {
 
     /** The size of one write to the socket: a client that takes so many bytes is alive. */
     private static final int PIECE_BYTES = 8 << 10;

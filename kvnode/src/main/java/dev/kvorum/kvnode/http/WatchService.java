@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
  * data: {}
  * }</pre>
  */
-final class WatchService implements Service {
+final class WatchService implements Gate.Guarded {
   static final String ROOT = "/watch/";
 
   private static final int WATCHES_MAX = 1000;
@@ -57,7 +57,7 @@ final class WatchService implements Service {
   }
 
   @Override
-  public HttpResponse answer(ServerRequest request) {
+  public HttpResponse answer(ServerRequest request, Caller caller) {
     String path = request.prologue().uriPath().rawPath();
     String keyspace = path.startsWith(ROOT) ? path.substring(ROOT.length()) : "";
     if (keyspace.isEmpty() || keyspace.indexOf('/') >= 0) {
@@ -65,12 +65,13 @@ final class WatchService implements Service {
           ProblemType.PATH_NOT_FOUND,
           "Changes are at /watch/{keyspace}, as in /watch/default?prefix=a.");
     }
-    return AllowedMethods.only("GET", request, () -> begin(keyspace, request));
+    return AllowedMethods.only("GET", request, () -> begin(keyspace, request, caller));
   }
 
-  private HttpResponse begin(String keyspace, ServerRequest request) {
+  private HttpResponse begin(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters parameters = QueryParameters.of(request.prologue(), PARAMETERS);
     KeyRange keys = KeyRange.prefix(parameters.bytesOr64("prefix").orElse(ANY));
+    caller.requireRead(keyspace, keys);
     // A browser sends the URL of the first request again, with the last cursor that it got.
     String from =
         request
@@ -89,7 +90,7 @@ final class WatchService implements Service {
             threads,
             Clock.SYSTEM,
             new ChangeStream.Options(keyspace, keys, ROWS_MAX, pages),
-            draining);
+            () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
     ChangesResult begun =
         switch (from) {
           case "now", "start" -> stream.beginNow();

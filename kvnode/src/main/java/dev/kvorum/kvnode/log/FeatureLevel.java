@@ -28,6 +28,9 @@ public final class FeatureLevel {
   /** Histories of keyspaces, for watches. */
   public static final int WATCHES = 2;
 
+  /** Users and their tokens. */
+  public static final int USERS = 2;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 2;
 

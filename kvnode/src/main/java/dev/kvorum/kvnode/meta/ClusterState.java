@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param permits one at most
  * @param level the feature level that all nodes know, so that new formats may be used; states of
  *     0.1.0 have none
+ * @param access the users
  */
 public record ClusterState(
     long version,
@@ -47,7 +49,8 @@ public record ClusterState(
     List<StopPermit> permits,
     @JacksonInject(value = MetaJson.FIRST_LEVEL, useInput = OptBoolean.TRUE)
         @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = MetaJson.IsFirstLevel.class)
-        int level) {
+        int level,
+    @OmittedIfDefault AccessState access) {
 
   public static final int SHARDS_MAX = 256;
 
@@ -232,6 +235,7 @@ public record ClusterState(
     private List<Long> removedNodes;
     private List<StopPermit> permits;
     private int level;
+    private AccessState access;
 
     Copy(ClusterState state) {
       version = state.version;
@@ -245,6 +249,7 @@ public record ClusterState(
       removedNodes = state.removedNodes;
       permits = state.permits;
       level = state.level;
+      access = state.access;
     }
 
     ClusterState state() {
@@ -259,7 +264,8 @@ public record ClusterState(
           next,
           removedNodes,
           permits,
-          level);
+          level,
+          access);
     }
   }
 
@@ -376,6 +382,10 @@ public record ClusterState(
 
   ClusterState withPermits(List<StopPermit> changed) {
     return change(copy -> copy.permits = changed);
+  }
+
+  ClusterState with(AccessState changed) {
+    return change(copy -> copy.access = changed);
   }
 
   ClusterState withLevel(int raised) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ final class InitialState {
         new NextIds(nextReplica, shards.size(), 1),
         List.of(),
         List.of(),
-        FeatureLevel.FIRST);
+        FeatureLevel.FIRST,
+        AccessState.EMPTY);
   }
 
   private static NodeInfo member(Member node) {

@@ -51,7 +51,11 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = KeyspaceStep.FreeName.class, name = "free-keyspace-name"),
   @JsonSubTypes.Type(value = KeyspaceStep.Age.class, name = "age-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceStep.Purge.class, name = "purge-keyspace"),
-  @JsonSubTypes.Type(value = KeyspaceStep.MarkFull.class, name = "mark-keyspace-full")
+  @JsonSubTypes.Type(value = KeyspaceStep.MarkFull.class, name = "mark-keyspace-full"),
+  @JsonSubTypes.Type(value = UserCommand.PutUser.class, name = "put-user"),
+  @JsonSubTypes.Type(value = UserCommand.RemoveUser.class, name = "remove-user"),
+  @JsonSubTypes.Type(value = UserCommand.AddToken.class, name = "add-token"),
+  @JsonSubTypes.Type(value = UserCommand.RevokeToken.class, name = "revoke-token")
 })
 public sealed interface MetaCommand {
 
@@ -87,7 +91,8 @@ public sealed interface MetaCommand {
           StopPermitCommand,
           RaiseLevel,
           KeyspaceCommand,
-          KeyspaceStep {
+          KeyspaceStep,
+          UserCommand {
 
     /** The state after this command but for its version; an equal one where it changes nothing. */
     ClusterState applyUnversioned(ClusterState before);

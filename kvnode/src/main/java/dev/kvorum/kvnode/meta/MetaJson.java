@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +44,8 @@ public final class MetaJson {
                   .addValue(boolean.class, false)
                   .addValue(ShardSettings.class, ShardSettings.INITIAL)
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
-                  .addValue(DeletionBounds.class, DeletionBounds.NONE))
+                  .addValue(DeletionBounds.class, DeletionBounds.NONE)
+                  .addValue(AccessState.class, AccessState.EMPTY))
           .build();
 
   /** Leaves the first feature level out of the text, as nodes of 0.1.0 don't know the member. */
@@ -75,7 +77,14 @@ public final class MetaJson {
   /** Leaves the default of an {@link OmittedIfDefault} member out of the text. */
   static final class IsDefault {
     private static final Set<Object> DEFAULTS =
-        Set.of(List.of(), 0L, false, ShardSettings.INITIAL, KeyspaceMode.RAFT, DeletionBounds.NONE);
+        Set.of(
+            List.of(),
+            0L,
+            false,
+            ShardSettings.INITIAL,
+            KeyspaceMode.RAFT,
+            DeletionBounds.NONE,
+            AccessState.EMPTY);
 
     @Override
     public boolean equals(@Nullable Object value) {

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ClusterViewClient;
+import dev.kvorum.kvnode.control.PropagationCheck;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.log.WalListener;
@@ -21,7 +23,9 @@ import dev.kvorum.kvnode.shard.replica.ReplicaThread;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeView;
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +104,7 @@ public final class Node implements AutoCloseable {
       lanes.startPeerFinder(bootstrap.addresses(config.peerHints()));
     }
     var _ = spaceMonitor.scheduleWithFixedDelay(this::checkSpace, 200, 200, TimeUnit.MILLISECONDS);
+    platform.certificates().start();
     ReplicaThread replicas = platform.scheduler();
     replicas.everyTick(
         now -> {
@@ -114,6 +119,11 @@ public final class Node implements AutoCloseable {
 
   public KeyValueStore store() {
     return core.store();
+  }
+
+  /** Empty if the node has no TLS. */
+  public Optional<LiveTls> tls() {
+    return platform.certificates().tls();
   }
 
   public NodeControl control() {
@@ -157,6 +167,7 @@ public final class Node implements AutoCloseable {
     threads.join("replicas");
     platform.backgroundThreads().close(); // before the log: its tasks may append to it
     spaceMonitor.shutdownNow();
+    platform.certificates().close();
     lanes.close();
     core.deadlines().stop();
     walWriter.stop();
@@ -166,13 +177,20 @@ public final class Node implements AutoCloseable {
     disk.close();
   }
 
+  /** Enforced access needs users, and no older version can be a node there (safety rule S11). */
+  private static Duration finishUpgradeAfter(NodeConfig config) {
+    return config.security().access() == AccessMode.ENFORCED
+        ? Duration.ZERO
+        : config.finishUpgradeAfter();
+  }
+
   private static NodeComponents.Options options(NodeConfig config) {
     return new NodeComponents.Options(
         config.sync(),
         RaftOptions.DEFAULT,
         ReplicaContext.Limits.DEFAULT,
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
-        config.finishUpgradeAfter(),
+        finishUpgradeAfter(config),
         config.sweepInterval());
   }
 
@@ -204,7 +222,8 @@ public final class Node implements AutoCloseable {
             core.router()::change,
             new ClusterViewClient(core.context(), core.reporter()),
             view::safeToStop,
-            core.levels());
+            core.levels(),
+            new PropagationCheck(core.context(), core.deadlines()));
     return new ClusterControl(core.context().map(), remoteCalls, core.reporter(), Clock.SYSTEM);
   }
 

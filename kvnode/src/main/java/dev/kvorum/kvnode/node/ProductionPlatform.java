@@ -35,6 +35,7 @@ final class ProductionPlatform implements NodePlatform {
   private final ReplicaThread replicas;
   private final BackgroundThreads background;
   private final Engines engines;
+  private final CertificateReloader certificates;
   private final NodeTermination termination;
   private final Supplier<NodeCommand.NodeBooted> boot;
   private Optional<PeerLanes> lanes = Optional.empty();
@@ -54,6 +55,7 @@ final class ProductionPlatform implements NodePlatform {
     this.threads = threads;
     this.walWriter = walWriter;
     this.boot = boot;
+    certificates = new CertificateReloader(config.security().tls(), disk.files(), threads);
     replicas =
         new ReplicaThread(
             Clock.SYSTEM,
@@ -65,6 +67,10 @@ final class ProductionPlatform implements NodePlatform {
 
   PeerLanes lanes() {
     return lanes.orElseThrow();
+  }
+
+  CertificateReloader certificates() {
+    return certificates;
   }
 
   Engines engines() {
@@ -119,7 +125,8 @@ final class ProductionPlatform implements NodePlatform {
             new PeerAddress(config.host(), config.peerPort()),
             config.advertise(),
             FeatureLevel.NEWEST,
-            PeerLimits.DEFAULT);
+            PeerLimits.DEFAULT,
+            certificates.tls());
     PeerLanes opened = PeerLanes.open(settings, events, requests, joinRequests);
     lanes = Optional.of(opened);
     return opened;

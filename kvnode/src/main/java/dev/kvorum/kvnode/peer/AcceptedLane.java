@@ -2,7 +2,10 @@ package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -18,6 +21,9 @@ final class AcceptedLane {
   private final LocalNode local;
   private final RequestHandler handler;
   private final InFlightRequests inFlightRequests = new InFlightRequests();
+  private final long openedNanos = System.nanoTime();
+  private final CountDownLatch readEnded = new CountDownLatch(1);
+  private final CountDownLatch writeEnded = new CountDownLatch(1);
 
   AcceptedLane(Hello hello, Connection connection, LocalNode local, RequestHandler handler) {
     this.hello = hello;
@@ -30,9 +36,33 @@ final class AcceptedLane {
     return hello;
   }
 
+  boolean isTlsOlder(long nowNanos, long ageNanos) {
+    return connection.channel().hasTls() && nowNanos - openedNanos > ageNanos;
+  }
+
+  /**
+   * Ends the former connection of the same lane. In a renewal it still gets its replies, and this
+   * one waits for its last messages, so that Raft needn't send any again (safety rule S4).
+   */
+  void takeOverFrom(AcceptedLane former) {
+    if (hello.purpose() == hello.purpose().lane()) {
+      former.close();
+    } else {
+      await(former.readEnded, local.limits().handshake());
+    }
+  }
+
   /** Runs until the connection ends. */
   void read() throws IOException {
-    connection.readAll(this::received);
+    try {
+      connection.readAll(this::received);
+    } finally {
+      readEnded.countDown();
+    }
+    if (connection.channel().isHalfClosed()) {
+      finish();
+      await(writeEnded, LaneSession.REPLIES_AFTER_RENEWAL);
+    }
   }
 
   /** Runs until the connection ends; the reading thread reports the cause. */
@@ -41,6 +71,17 @@ final class AcceptedLane {
       connection.writeAll();
     } catch (IOException e) {
       close();
+    } finally {
+      writeEnded.countDown();
+    }
+  }
+
+  /** Goes on after the timeout, too. */
+  private static void await(CountDownLatch ended, Duration timeout) {
+    try {
+      var _ = ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.peer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.Channel;
 import java.util.function.Consumer;
 
 /**
@@ -12,14 +12,18 @@ import java.util.function.Consumer;
  */
 final class Connection {
 
-  private final SocketChannel channel;
+  private final PeerChannel channel;
   private final SendQueue sendQueue;
   private final PeerCounters counters;
 
-  Connection(SocketChannel channel, SendQueue sendQueue, PeerCounters counters) {
+  Connection(PeerChannel channel, SendQueue sendQueue, PeerCounters counters) {
     this.channel = channel;
     this.sendQueue = sendQueue;
     this.counters = counters;
+  }
+
+  PeerChannel channel() {
+    return channel;
   }
 
   SendQueue sendQueue() {
@@ -58,7 +62,7 @@ final class Connection {
   }
 
   /** A failed close releases the socket too, so the exception is only logged. */
-  static void closeQuietly(SocketChannel channel) {
+  static void closeQuietly(Channel channel) {
     try {
       channel.close();
     } catch (IOException e) {

@@ -25,12 +25,30 @@ record Hello(
      * For one request of a node that may not be a member yet, and its reply; see {@link
      * OneShotConnection}.
      */
-    ONE_SHOT(3);
+    ONE_SHOT(3),
+    /** Takes over from an open {@link #SWIFT} connection; sent only over TLS. */
+    SWIFT_RENEWAL(4),
+    /** Takes over from an open {@link #BULK} connection; sent only over TLS. */
+    BULK_RENEWAL(5);
 
     private final int code;
 
     Purpose(int code) {
       this.code = code;
+    }
+
+    /** The lane that a connection belongs to. */
+    Purpose lane() {
+      return switch (this) {
+        case SWIFT_RENEWAL -> SWIFT;
+        case BULK_RENEWAL -> BULK;
+        case PROBE, SWIFT, BULK, ONE_SHOT -> this;
+      };
+    }
+
+    /** For the next connection of this lane. */
+    Purpose renewal() {
+      return this == SWIFT ? SWIFT_RENEWAL : BULK_RENEWAL;
     }
 
     byte code() {

@@ -2,8 +2,10 @@ package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 
 /** The handshake on accepted connections: {@link LocalNode} decides who is admitted. */
 final class InboundHandshakes {
@@ -13,15 +15,41 @@ final class InboundHandshakes {
   private final LocalNode local;
   private final RefusalLog byThisNode = new RefusalLog();
   private final RefusalLog byOthers = new RefusalLog();
+  private final RefusalLog byAddress = new RefusalLog();
 
   InboundHandshakes(LocalNode local) {
     this.local = local;
   }
 
+  /** Does the TLS handshake, if the other side begins one. Empty if the connection is finished. */
+  Optional<PeerChannel> open(SocketChannel socket) throws IOException {
+    try {
+      return Optional.of(
+          PeerChannel.accepted(
+              socket, local.tls().map(tls -> tls::acceptPeer), local.limits().handshake()));
+    } catch (NoTlsException e) {
+      var refusal = new PeerRefusal(PeerRefusal.Reason.PROTOCOL, String.valueOf(e.getMessage()));
+      Handshake.send(PeerChannel.plain(socket), refusal);
+      return Optional.empty();
+    } catch (SSLException e) {
+      local.counters().refusals.increment();
+      var failure = new PeerRefusal(PeerRefusal.Reason.NEEDS_TLS, String.valueOf(e.getMessage()));
+      boolean isNews = byAddress.isNews(socket.socket().getInetAddress().hashCode(), failure);
+      LOG.log(
+          isNews ? Level.WARNING : Level.DEBUG,
+          () -> line("TLS handshake on the peer port failed", socket.socket(), failure.because()));
+      return Optional.empty();
+    }
+  }
+
   /** Returns the hello of an admitted node; empty if the connection is finished. */
-  Optional<Hello> handshake(SocketChannel channel) throws IOException {
+  Optional<Hello> handshake(PeerChannel channel) throws IOException {
     try {
       Hello hello = Handshake.receiveHello(channel, local.limits());
+      if (!channel.hasTls() && local.dialer().isTlsRequired()) {
+        refuse(channel, hello, PeerAdmission.needsTls());
+        return Optional.empty();
+      }
       if (hello.purpose() == Hello.Purpose.PROBE) {
         Handshake.send(channel, local.hello(Hello.Purpose.PROBE, hello.self().node()));
         return Optional.empty();
@@ -33,7 +61,11 @@ final class InboundHandshakes {
       local.counters().protocolErrors.increment();
       LOG.log(
           Level.DEBUG,
-          () -> line("invalid data on the peer port", channel, String.valueOf(e.getMessage())));
+          () ->
+              line(
+                  "invalid data on the peer port",
+                  channel.socket(),
+                  String.valueOf(e.getMessage())));
       Handshake.send(
           channel, new PeerRefusal(PeerRefusal.Reason.PROTOCOL, String.valueOf(e.getMessage())));
       return Optional.empty();
@@ -48,7 +80,11 @@ final class InboundHandshakes {
     local.counters().refusals.increment();
     LOG.log(
         Level.DEBUG,
-        () -> line("peer connection dropped", channel, "too many connections of unknown nodes"));
+        () ->
+            line(
+                "peer connection dropped",
+                channel.socket(),
+                "too many connections of unknown nodes"));
     Connection.closeQuietly(channel);
   }
 
@@ -56,7 +92,7 @@ final class InboundHandshakes {
    * The dialing side refuses this node. It may be anybody, so the refusal is only logged: if it is
    * true, this node gets the same answer when it dials.
    */
-  void refusedBy(long node, SocketChannel channel, PeerRefusal peerRefusal) {
+  void refusedBy(long node, PeerChannel channel, PeerRefusal peerRefusal) {
     local.counters().refusals.increment();
     log(byOthers, "peer refuses this node", node, channel, peerRefusal);
   }
@@ -66,14 +102,12 @@ final class InboundHandshakes {
     return byThisNode.latest(node);
   }
 
-  private Optional<Hello> admit(SocketChannel channel, Hello hello) throws IOException {
+  private Optional<Hello> admit(PeerChannel channel, Hello hello) throws IOException {
     long node = hello.self().node();
     try {
       local.admit(hello);
     } catch (RefusedException e) {
-      local.counters().refusals.increment();
-      log(byThisNode, "peer refused", node, channel, e.refusal());
-      Handshake.send(channel, e.refusal());
+      refuse(channel, hello, e.refusal());
       return Optional.empty();
     }
     byThisNode.forget(node);
@@ -81,16 +115,23 @@ final class InboundHandshakes {
     return Optional.of(hello);
   }
 
-  /** Logs a refusal once, and its repetitions at DEBUG. */
-  private static void log(
-      RefusalLog before, String what, long node, SocketChannel channel, PeerRefusal peerRefusal) {
-    Level level = before.isNews(node, peerRefusal) ? peerRefusal.level() : Level.DEBUG;
-    String who = what + " node=" + PeerIdentity.name(node);
-    LOG.log(level, () -> line(who, channel, peerRefusal.reason() + ": " + peerRefusal.because()));
+  private void refuse(PeerChannel channel, Hello hello, PeerRefusal refusal) throws IOException {
+    local.counters().refusals.increment();
+    log(byThisNode, "peer refused", hello.self().node(), channel, refusal);
+    Handshake.send(channel, refusal);
   }
 
-  static String line(String what, SocketChannel channel, String because) {
-    return "%s from=%s because=\"%s\""
-        .formatted(what, channel.socket().getRemoteSocketAddress(), because);
+  /** Logs a refusal once, and its repetitions at DEBUG. */
+  private static void log(
+      RefusalLog before, String what, long node, PeerChannel channel, PeerRefusal peerRefusal) {
+    Level level = before.isNews(node, peerRefusal) ? peerRefusal.level() : Level.DEBUG;
+    String who = what + " node=" + PeerIdentity.name(node);
+    LOG.log(
+        level,
+        () -> line(who, channel.socket(), peerRefusal.reason() + ": " + peerRefusal.because()));
+  }
+
+  static String line(String what, Socket socket, String because) {
+    return "%s from=%s because=\"%s\"".formatted(what, socket.getRemoteSocketAddress(), because);
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * of the connection fails all open requests.
  */
 final class LaneSession {
+
+  /** How long a connection that was replaced stays open: longer than any request may take. */
+  static final Duration REPLIES_AFTER_RENEWAL = Duration.ofSeconds(70);
 
   private final Connection connection;
   private final PeerCounters counters;
@@ -104,6 +108,23 @@ final class LaneSession {
   /** Writes queued messages, then ends. */
   void finish() {
     connection.sendQueue().offer(OutgoingMessage.Signal.FINISH);
+  }
+
+  /**
+   * Called when {@link #write} has ended because another connection takes over: requests that came
+   * too late fail at once, so that they are sent again, and the others still get their replies.
+   */
+  void retire() {
+    connection.sendQueue().close(_ -> {});
+    open.values().removeIf(request -> request.failIfUnsent("the lane was renewed"));
+  }
+
+  boolean isOpen() {
+    return end().isEmpty();
+  }
+
+  boolean hasTls() {
+    return connection.channel().hasTls();
   }
 
   /** Closes the connection and fails all open requests. Idempotent; the first reason counts. */

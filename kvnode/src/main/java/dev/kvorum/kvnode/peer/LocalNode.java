@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.peer.PeerRefusal.Reason;
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -195,6 +196,14 @@ final class LocalNode {
 
   long bootSeen(long node) {
     return boots.getOrDefault(node, 0L);
+  }
+
+  Optional<LiveTls> tls() {
+    return settings.tls();
+  }
+
+  PeerDialer dialer() {
+    return new PeerDialer(tls(), limits().handshake());
   }
 
   PeerLimits limits() {

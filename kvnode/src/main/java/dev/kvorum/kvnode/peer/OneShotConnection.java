@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +26,7 @@ final class OneShotConnection {
   private OneShotConnection() {}
 
   /** The asking side. */
-  static byte[] ask(SocketChannel channel, byte[] question) throws IOException {
+  static byte[] ask(PeerChannel channel, byte[] question) throws IOException {
     send(channel, FrameType.REQUEST, Long.BYTES + question.length, out -> out.put(question));
     Frame answer = Handshake.frame(channel, TIMEOUT, Frame.BYTES_MAX);
     ByteBuffer body = answer.body();
@@ -44,7 +43,7 @@ final class OneShotConnection {
   }
 
   /** The answering side. */
-  static void serve(SocketChannel channel, Hello hello, RequestHandler handler, PeerLimits limits)
+  static void serve(PeerChannel channel, Hello hello, RequestHandler handler, PeerLimits limits)
       throws IOException {
     Frame question = Handshake.frame(channel, limits.handshake(), QUESTION_BYTES_MAX);
     ByteBuffer body = question.body();
@@ -72,7 +71,7 @@ final class OneShotConnection {
     void write(ByteBuffer out);
   }
 
-  private static void send(SocketChannel channel, FrameType type, int bytes, Writer content)
+  private static void send(PeerChannel channel, FrameType type, int bytes, Writer content)
       throws IOException {
     ByteBuffer out = Handshake.buffer(Frame.HEADER_BYTES + bytes);
     int start = Frame.begin(out);

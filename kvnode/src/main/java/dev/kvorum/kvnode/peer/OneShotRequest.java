@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 
 /** Sends one request to an address, on a thread of its own. */
 final class OneShotRequest implements Runnable {
@@ -28,16 +27,20 @@ final class OneShotRequest implements Runnable {
   }
 
   private PeerResponse answer() {
-    try (SocketChannel channel = SocketChannel.open()) {
-      try {
-        Handshake.connect(channel, address, local.limits());
-        Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
-      } catch (RefusedException e) {
-        local.refusedBy(NOBODY, e.refusal());
-        return new PeerResponse.NotTaken(e.refusal().because());
-      } catch (IOException e) {
-        return new PeerResponse.NotTaken(words(e));
-      }
+    try (PeerChannel channel = local.dialer().dial(address)) {
+      Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
+      return ask(channel);
+    } catch (RefusedException e) {
+      local.refusedBy(NOBODY, e.refusal());
+      return new PeerResponse.NotTaken(e.refusal().because());
+    } catch (IOException e) {
+      return new PeerResponse.NotTaken(words(e));
+    }
+  }
+
+  /** Closes the channel itself, as an error from here on must not count as "not sent". */
+  private PeerResponse ask(PeerChannel channel) {
+    try (channel) {
       return new PeerResponse.Replied(OneShotConnection.ask(channel, question));
     } catch (IOException e) {
       return new PeerResponse.Lost(words(e));

@@ -54,6 +54,15 @@ final class OpenRequest implements OutgoingMessage {
     }
   }
 
+  /** Fails the request if it was not sent, and returns whether it did. */
+  boolean failIfUnsent(String why) {
+    boolean isUnsent = stage.compareAndSet(Stage.WAITING, Stage.ANSWERED);
+    if (isUnsent) {
+      deliver(new PeerResponse.NotTaken(why));
+    }
+    return isUnsent;
+  }
+
   void number(long newId) {
     id = newId;
   }

@@ -39,7 +39,11 @@ final class PeerAcceptor {
   private final UnknownConnections unknownConnections;
   private final ServerSocketChannel server;
   private final Set<SocketChannel> channels = ConcurrentHashMap.newKeySet();
-  private final Map<Place, AcceptedLane> lanes = new ConcurrentHashMap<>();
+  private final Map<Place, AcceptedLane> newest = new ConcurrentHashMap<>();
+
+  /** With those that a renewal has replaced, and that still send replies. */
+  private final Set<AcceptedLane> lanes = ConcurrentHashMap.newKeySet();
+
   private volatile boolean finishing;
 
   /** Counts the calls of {@link #forget}. */
@@ -99,28 +103,29 @@ final class PeerAcceptor {
     } catch (IOException e) {
       LOG.log(Level.DEBUG, () -> "closing the peer port failed because=\"" + e + "\"");
     }
-    lanes.values().forEach(AcceptedLane::finish);
+    lanes.forEach(AcceptedLane::finish);
   }
 
   /** Closes all connections from a node, which may connect again. */
   void forget(long node) {
     forgotten.put(node, forgettings.incrementAndGet());
-    lanes.forEach(
-        (place, lane) -> {
-          if (place.node() == node) {
-            lane.close();
-          }
-        });
+    lanes.stream().filter(lane -> lane.hello().self().node() == node).forEach(AcceptedLane::close);
+  }
+
+  /** Closes connections with TLS that were not renewed, as their certificates are unchecked. */
+  void closeExpired(long nowNanos) {
+    long ageMax = 2 * local.limits().renewal().toNanos();
+    lanes.stream().filter(lane -> lane.isTlsOlder(nowNanos, ageMax)).forEach(AcceptedLane::close);
   }
 
   /** Closes all connections from other nodes: a suspended node accepts nothing from them. */
   void suspend() {
-    lanes.values().forEach(AcceptedLane::close);
+    lanes.forEach(AcceptedLane::close);
   }
 
   /** Closes all connections from nodes whose version is too old by now. */
   void closeOldLevels() {
-    lanes.values().stream()
+    lanes.stream()
         .filter(lane -> !local.isSufficient(lane.hello().level()))
         .forEach(AcceptedLane::close);
   }
@@ -130,34 +135,40 @@ final class PeerAcceptor {
   }
 
   void close() {
-    lanes.values().forEach(AcceptedLane::close);
+    lanes.forEach(AcceptedLane::close);
     channels.forEach(Connection::closeQuietly);
   }
 
-  private void serve(SocketChannel channel) {
-    try (channel) {
+  private void serve(SocketChannel socket) {
+    try (socket) {
       long begun = forgettings.get();
-      Handshake.tune(channel);
-      Optional<Hello> admitted = inboundHandshakes.handshake(channel);
-      if (admitted.isPresent()) {
-        switch (admitted.get().purpose()) {
-          case ONE_SHOT -> serveOneShot(channel, admitted.get());
-          case SWIFT, BULK -> lane(channel, admitted.get(), begun);
-          case PROBE -> {} // answered by the handshake
-        }
+      Optional<PeerChannel> channel = inboundHandshakes.open(socket);
+      if (channel.isPresent()) {
+        serve(channel.get(), begun);
       }
     } catch (IOException e) {
       LOG.log(
           Level.DEBUG,
-          () -> InboundHandshakes.line("peer connection ended", channel, e.toString()));
+          () -> InboundHandshakes.line("peer connection ended", socket.socket(), e.toString()));
     } finally {
-      channels.remove(channel);
-      unknownConnections.leave(channel);
+      channels.remove(socket);
+      unknownConnections.leave(socket);
+    }
+  }
+
+  private void serve(PeerChannel channel, long begun) throws IOException {
+    Optional<Hello> admitted = inboundHandshakes.handshake(channel);
+    if (admitted.isPresent()) {
+      switch (admitted.get().purpose()) {
+        case ONE_SHOT -> serveOneShot(channel, admitted.get());
+        case SWIFT, BULK, SWIFT_RENEWAL, BULK_RENEWAL -> lane(channel, admitted.get(), begun);
+        case PROBE -> {} // answered by the handshake
+      }
     }
   }
 
   /** A suspended node serves no request: its handshake has said whether it admits the other. */
-  private void serveOneShot(SocketChannel channel, Hello hello) throws IOException {
+  private void serveOneShot(PeerChannel channel, Hello hello) throws IOException {
     if (!local.membership().isSuspended()) {
       OneShotConnection.serve(channel, hello, oneShotHandler, local.limits());
     }
@@ -166,16 +177,17 @@ final class PeerAcceptor {
   /**
    * @param begun how often {@link #forget} was called before the handshake
    */
-  private void lane(SocketChannel channel, Hello hello, long begun) throws IOException {
+  private void lane(PeerChannel channel, Hello hello, long begun) throws IOException {
     if (neighbours.isKnown(hello.self().node())) {
-      unknownConnections.leave(channel);
+      unknownConnections.leave(channel.socket().getChannel());
     }
     tell(channel, hello);
     var sendQueue = new SendQueue(local.limits().valueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var lane = new AcceptedLane(hello, connection, local, handler);
-    var place = new Place(hello.self().node(), hello.purpose());
-    Optional.ofNullable(lanes.put(place, lane)).ifPresent(AcceptedLane::close);
+    var place = new Place(hello.self().node(), hello.purpose().lane());
+    lanes.add(lane);
+    Optional<AcceptedLane> former = Optional.ofNullable(newest.put(place, lane));
     String name = Thread.currentThread().getName() + "-replies";
     Thread.ofPlatform().daemon().name(name).start(lane::write);
     if (finishing) {
@@ -186,6 +198,7 @@ final class PeerAcceptor {
       lane.close(); // what the handshake found has changed since
     }
     try {
+      former.ifPresent(lane::takeOverFrom);
       lane.read();
     } catch (RefusedException e) {
       inboundHandshakes.refusedBy(place.node(), channel, e.refusal());
@@ -195,15 +208,16 @@ final class PeerAcceptor {
           Level.WARNING,
           () ->
               InboundHandshakes.line(
-                  "peer sent invalid data", channel, String.valueOf(e.getMessage())));
+                  "peer sent invalid data", channel.socket(), String.valueOf(e.getMessage())));
     } finally {
-      lanes.remove(place, lane);
+      newest.remove(place, lane);
+      lanes.remove(lane);
       lane.close();
     }
   }
 
   /** Reports the dialing node's address, which finds a moved node faster than discovery. */
-  private void tell(SocketChannel channel, Hello hello) {
+  private void tell(PeerChannel channel, Hello hello) {
     hello
         .listening()
         .map(
@@ -212,7 +226,7 @@ final class PeerAcceptor {
         .ifPresent(address -> neighbours.heard(hello.self(), address));
   }
 
-  private static String remoteHost(SocketChannel channel) {
+  private static String remoteHost(PeerChannel channel) {
     return channel.socket().getInetAddress().getHostAddress();
   }
 }

@@ -76,6 +76,13 @@ final class PeerAdmission {
                 FeatureLevel.release(required)));
   }
 
+  /** Names nothing of this node: the sender may be anybody. */
+  static PeerRefusal needsTls() {
+    return new PeerRefusal(
+        Reason.NEEDS_TLS,
+        "the node that was dialed requires TLS: give the other the cluster's certificate and tls-nodes");
+  }
+
   /** Uses a reason that every version treats as temporary. */
   static PeerRefusal suspended(long node) {
     return new PeerRefusal(

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.peer;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -102,8 +101,7 @@ final class PeerAdmissionPoller implements Runnable {
   }
 
   private Optional<PeerRefusal> refusalAt(PeerAddress place) throws IOException {
-    try (SocketChannel channel = SocketChannel.open()) {
-      Handshake.connect(channel, place, local.limits());
+    try (PeerChannel channel = local.dialer().dial(place)) {
       Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
       return Optional.empty();
     } catch (RefusedException e) {

@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  *
  * <p>Without a connection nothing is queued: Raft resends its messages, and a request may go to
  * another node.
+ *
+ * <p>A connection with TLS is replaced at intervals, the new one first (safety rule S4).
  */
 final class PeerLane implements Runnable {
 
@@ -25,6 +27,9 @@ final class PeerLane implements Runnable {
 
   private static final String SUSPENDED = "another node has refused this one";
   private static final String OLD_LEVEL = "the other node doesn't know the cluster's feature level";
+
+  /** With the default, a failed renewal is tried again each hour. */
+  private static final int RENEWAL_TRIES = 24;
 
   private final long node;
   private final Hello.Purpose purpose;
@@ -46,6 +51,14 @@ final class PeerLane implements Runnable {
   private volatile Optional<Attempt> attempt = Optional.empty();
   private volatile LaneState state = new LaneState.Waiting();
   private volatile boolean stopped;
+
+  /** The connection that {@link #session} has replaced, while it waits for replies. */
+  private volatile Optional<LaneSession> retired = Optional.empty();
+
+  /** When the current connection was opened. */
+  private volatile long openedNanos;
+
+  private volatile long nextRenewalNanos;
 
   private int attempts;
 
@@ -78,14 +91,14 @@ final class PeerLane implements Runnable {
 
   /** Closes the connection; the lane dials again once this node may take part. */
   void suspend() {
-    session.ifPresent(open -> open.close(SUSPENDED));
+    closeAll(SUSPENDED);
     attempt.ifPresent(Attempt::giveUp);
   }
 
   /** Closes the connection if the other node's version is too old by now. */
   void closeIfOldLevel() {
     if (state instanceof LaneState.Open open && !local.isSufficient(open.level())) {
-      session.ifPresent(with -> with.close(OLD_LEVEL));
+      closeAll(OLD_LEVEL);
     }
   }
 
@@ -99,7 +112,7 @@ final class PeerLane implements Runnable {
 
   void close() {
     stopped = true;
-    session.ifPresent(open -> open.close("this node closed the lane"));
+    closeAll("this node closed the lane");
     news.release();
     attempt.ifPresent(Attempt::giveUp);
   }
@@ -121,12 +134,32 @@ final class PeerLane implements Runnable {
     }
   }
 
+  /** Called at intervals: checks that the other node answers, and begins a due renewal. */
+  void watch(long nowNanos) {
+    session.ifPresent(open -> open.watch(nowNanos, local.limits().silence().toNanos()));
+    if (nowNanos - openedNanos > LaneSession.REPLIES_AFTER_RENEWAL.toNanos()
+        || session.filter(open -> !open.isOpen()).isPresent()) {
+      closeRetired();
+    }
+    Optional<LaneSession> due =
+        session
+            .filter(open -> open.hasTls() && nowNanos - nextRenewalNanos >= 0)
+            .filter(_ -> retired.filter(LaneSession::isOpen).isEmpty());
+    if (due.isPresent() && state instanceof LaneState.Open open) {
+      nextRenewalNanos = nowNanos + local.limits().renewal().toNanos() / RENEWAL_TRIES;
+      Thread.ofPlatform()
+          .daemon()
+          .name(threadName() + "-renewal")
+          .start(() -> renew(due.get(), open.address()));
+    }
+  }
+
   private void attempt(PeerAddress address) throws InterruptedException {
-    try (SocketChannel channel = SocketChannel.open()) {
-      attempt = Optional.of(new Attempt(channel, address));
-      Hello theirs = dial(channel, address);
+    try (PeerChannel channel =
+        local.dialer().dial(address, each -> attempt = Optional.of(new Attempt(each, address)))) {
+      Hello theirs = greet(channel, address, purpose);
       attempt = Optional.empty();
-      serve(channel, new LaneState.Open(address, theirs.level()));
+      serve(open(channel), new LaneState.Open(address, theirs.level()));
     } catch (RefusedException e) {
       refused(address, e.refusal());
     } catch (IOException e) {
@@ -138,10 +171,10 @@ final class PeerLane implements Runnable {
     }
   }
 
-  private Hello dial(SocketChannel channel, PeerAddress address) throws IOException {
-    Handshake.connect(channel, address, local.limits());
+  private Hello greet(PeerChannel channel, PeerAddress address, Hello.Purpose as)
+      throws IOException {
     boolean known = hints.get().known().contains(address);
-    Hello theirs = ask(channel, known);
+    Hello theirs = ask(channel, as, known);
     try {
       checkAnswer(theirs);
       if (known) {
@@ -157,9 +190,9 @@ final class PeerLane implements Runnable {
   /**
    * @param known whether the address comes from the cluster map, the configuration or Kubernetes
    */
-  private Hello ask(SocketChannel channel, boolean known) throws IOException {
+  private Hello ask(PeerChannel channel, Hello.Purpose as, boolean known) throws IOException {
     try {
-      return Handshake.ask(channel, local.hello(purpose, node), local.limits());
+      return Handshake.ask(channel, local.hello(as, node), local.limits());
     } catch (RefusedException e) {
       if (known) {
         local.refusedBy(node, e.refusal());
@@ -175,21 +208,72 @@ final class PeerLane implements Runnable {
     local.admit(theirs);
   }
 
-  private void serve(SocketChannel channel, LaneState.Open reached) {
+  /** If it fails, the current connection goes on. */
+  private void renew(LaneSession current, PeerAddress address) {
+    Optional<PeerChannel> unused = Optional.empty();
+    try {
+      PeerChannel channel = local.dialer().dial(address);
+      unused = Optional.of(channel);
+      greet(channel, address, purpose.renewal());
+      if (replace(current, channel)) {
+        unused = Optional.empty();
+        log(Level.INFO, "peer lane renewed", address, "");
+      }
+    } catch (IOException e) {
+      log(Level.WARNING, "peer lane not renewed", address, e.toString());
+    } finally {
+      unused.ifPresent(Connection::closeQuietly);
+    }
+  }
+
+  /** Returns false if the current connection has ended meanwhile. */
+  private synchronized boolean replace(LaneSession current, PeerChannel channel) {
+    if (!session.equals(Optional.of(current))) {
+      return false;
+    }
+    session = Optional.of(open(channel));
+    retired = Optional.of(current);
+    current.finish();
+    return true;
+  }
+
+  private LaneSession open(PeerChannel channel) {
     PeerLimits limits = local.limits();
     var sendQueue =
         new SendQueue(purpose == Hello.Purpose.BULK ? limits.valueBytes() : limits.queueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var opened = new LaneSession(connection, local.counters());
+    openedNanos = System.nanoTime();
+    nextRenewalNanos = openedNanos + limits.renewal().toNanos();
     Thread.ofPlatform().daemon().name(threadName() + "-replies").start(opened::read);
-    enter(opened, reached);
+    return opened;
+  }
+
+  /** Writes to this connection and to those that replace it, until one ends. */
+  private void serve(LaneSession first, LaneState.Open reached) {
+    enter(first, reached);
+    LaneSession current = first;
     try {
-      opened.write();
-      opened.close("this node closed the lane");
-    } catch (IOException e) {
-      opened.close("the lane broke: " + e.getMessage());
+      for (Optional<LaneSession> next = write(current); next.isPresent(); next = write(current)) {
+        current.retire();
+        current = next.get();
+        recheck(current);
+      }
     } finally {
-      leave(opened, reached);
+      leave(current, reached);
+    }
+  }
+
+  /** Returns the connection that has replaced this one, if one has. */
+  private Optional<LaneSession> write(LaneSession current) {
+    try {
+      current.write();
+    } catch (IOException e) {
+      current.close("the lane broke: " + e.getMessage());
+    }
+    synchronized (this) {
+      session = session.filter(newest -> !newest.equals(current));
+      return session;
     }
   }
 
@@ -199,18 +283,33 @@ final class PeerLane implements Runnable {
     backoff.reset();
     local.counters().lanesOpened.increment();
     log(Level.INFO, "peer lane open", reached.address(), "");
+    recheck(opened);
+    tell(local.events()::opened);
+  }
+
+  /** Applies what has changed since the handshake of a connection. */
+  private void recheck(LaneSession opened) {
     if (stopped) {
       opened.finish();
     } else if (!local.mayDial()) {
-      opened.close(SUSPENDED); // suspended since the handshake
+      opened.close(SUSPENDED);
     }
-    closeIfOldLevel(); // a level that was raised since the handshake
-    tell(local.events()::opened);
+    closeIfOldLevel();
+  }
+
+  private void closeAll(String why) {
+    session.ifPresent(open -> open.close(why));
+    closeRetired();
+  }
+
+  private void closeRetired() {
+    retired.ifPresent(old -> old.close("the lane was renewed, and no reply came"));
   }
 
   private void leave(LaneSession ended, LaneState.Open reached) {
     session = Optional.empty();
     ended.close("this node closed the lane");
+    closeRetired();
     state = new LaneState.Connecting(ended.end());
     local.counters().lanesClosed.increment();
     log(Level.INFO, "peer lane closed", reached.address(), ended.end());

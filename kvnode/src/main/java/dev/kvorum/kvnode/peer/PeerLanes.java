@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.raft.Message;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -128,8 +127,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
 
   @Override
   public PeerIdentity identify(PeerAddress address) throws IOException {
-    try (SocketChannel channel = SocketChannel.open()) {
-      Handshake.connect(channel, address, local.limits());
+    try (PeerChannel channel = local.dialer().dial(address)) {
       return Handshake.ask(channel, local.hello(Hello.Purpose.PROBE, 0), local.limits()).self();
     }
   }
@@ -338,5 +336,6 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   private void watch() {
     long now = System.nanoTime();
     links.values().forEach(link -> link.watch(now));
+    acceptor.closeExpired(now);
   }
 }

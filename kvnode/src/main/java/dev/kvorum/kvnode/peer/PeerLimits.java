@@ -17,6 +17,8 @@ import java.time.Duration;
  *     apart
  * @param flush how long a node that shuts down may write queued messages; replies that are not
  *     written by then are lost
+ * @param renewal a lane with TLS gets a new connection after this time, so that certificates are
+ *     checked again; the accepting node closes one that is twice as old
  */
 public record PeerLimits(
     long queueBytes,
@@ -25,7 +27,8 @@ public record PeerLimits(
     int connections,
     Duration handshake,
     Duration silence,
-    Duration flush) {
+    Duration flush,
+    Duration renewal) {
 
   /** Only a few peers are slow at a time, so their queues together leave most of the heap free. */
   private static final int HEAP_SHARE = 16;
@@ -42,5 +45,6 @@ public record PeerLimits(
           256,
           Duration.ofSeconds(2),
           Duration.ofSeconds(4),
-          Duration.ofSeconds(2));
+          Duration.ofSeconds(2),
+          Duration.ofHours(24));
 }

@@ -115,10 +115,7 @@ final class PeerLink {
   }
 
   void watch(long nowNanos) {
-    long silenceNanos = local.limits().silence().toNanos();
-    for (PeerLane lane : lanes()) {
-      lane.session().ifPresent(session -> session.watch(nowNanos, silenceNanos));
-    }
+    lanes().forEach(lane -> lane.watch(nowNanos));
   }
 
   PeerStatus status(Optional<PeerRefusal> refusedHere) {

@@ -40,7 +40,9 @@ public record PeerRefusal(Reason reason, String because) {
     /** The node was removed from the cluster: its id never comes back (safety rules 2 and 3). */
     REMOVED(8),
     /** The node's version doesn't know the feature level that the cluster uses. */
-    OLD_LEVEL(9);
+    OLD_LEVEL(9),
+    /** The receiver takes only connections with TLS and a certificate of the cluster. */
+    NEEDS_TLS(10);
 
     private final int code;
 

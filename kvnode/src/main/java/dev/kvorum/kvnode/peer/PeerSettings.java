@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.tls.LiveTls;
+import java.util.Optional;
+
 /**
  * This node's identity, addresses and limits on the peer network.
  *
@@ -8,6 +11,12 @@ package dev.kvorum.kvnode.peer;
  * @param advertised the host that other nodes are told; if empty, they use the address of the
  *     connection
  * @param level the newest feature level that this build supports
+ * @param tls empty if this node has none
  */
 public record PeerSettings(
-    PeerIdentity identity, PeerAddress bind, String advertised, int level, PeerLimits limits) {}
+    PeerIdentity identity,
+    PeerAddress bind,
+    String advertised,
+    int level,
+    PeerLimits limits,
+    Optional<LiveTls> tls) {}

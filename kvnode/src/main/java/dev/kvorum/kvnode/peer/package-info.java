@@ -5,7 +5,7 @@
  * <p>Enters: {@link dev.kvorum.kvnode.peer.Peers} (messages, requests) and {@link
  * dev.kvorum.kvnode.peer.AddressBook} (hints). Leaves: {@link dev.kvorum.kvnode.peer.PeerEvents}
  * and {@link dev.kvorum.kvnode.peer.RequestHandler}. The simulation implements the same interfaces
- * without sockets. Depends on {@code raft} only, and makes no Raft decisions.
+ * without sockets. It makes no Raft decisions.
  *
  * <p>The path of a message: {@code PeerLanes.send} finds the {@code PeerLink} of the node, which
  * picks one of two {@code PeerLane}s: swift, or bulk for snapshots and large requests. The {@code
@@ -22,6 +22,9 @@
  * another leader in one group and not in the next (safety rule 6). Quiescent shards share one pulse
  * per pair of nodes, which acknowledges nothing.
  *
+ * <p>{@code PeerChannel} hides whether a connection has TLS; its first two bytes tell. {@code
+ * PeerDialer} begins with TLS if this node has it. A lane with TLS gets a new connection each day.
+ *
  * <p>A connection begins with {@code Hello} in both directions; {@code PeerAdmission} decides
  * whether the nodes may talk, {@code Handshake} and {@code InboundHandshakes} carry it out. Every
  * frame has a checksum, see {@code Frame}; invalid bytes close the connection and have no other
@@ -29,10 +32,11 @@
  * OneShotConnection}, which the layer above answers; Raft messages and members' requests are not
  * accepted there.
  *
- * <p>Nothing proves the identity of the other side on an accepted connection. So nothing received
- * there stops this node, or changes the boots and addresses that it knows of others. A refusal on a
- * connection that this node dialed may suspend it ({@code ClusterMembership}); then {@code
- * PeerAdmissionPoller} asks other nodes, above all the voters of meta.
+ * <p>A certificate proves that the other side is some node of the cluster, but nothing proves which
+ * one, and without TLS it may be anybody. So nothing received on an accepted connection stops this
+ * node, or changes the boots and addresses that it knows of others. A refusal on a connection that
+ * this node dialed may suspend it ({@code ClusterMembership}); then {@code PeerAdmissionPoller}
+ * asks other nodes, above all the voters of meta.
  *
  * <p>Threads, all platform threads: virtual ones cost about as much here, but heartbeats would wait
  * for carriers that are blocked in native code. Per lane one that dials and writes ({@code

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.process;
 
+import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.shell.PrintableText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,7 +47,7 @@ public final class LogfmtFormatter extends Formatter {
   /** Escapes line breaks and control characters, as messages may contain untrusted input. */
   private static String quoted(String text, int charsMax) {
     String escaped =
-        PrintableText.shortened(text, charsMax)
+        PrintableText.shortened(Token.redact(text), charsMax)
             .replace("\\", "\\\\")
             .replace("\"", "\\\"")
             .replace("\n", "\\n")

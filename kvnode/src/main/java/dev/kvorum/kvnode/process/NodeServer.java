@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.process;
 
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.config.SecurityConfig;
 import dev.kvorum.kvnode.http.HttpLimits;
 import dev.kvorum.kvnode.http.HttpOptions;
+import dev.kvorum.kvnode.http.HttpSecurity;
 import dev.kvorum.kvnode.http.HttpServers;
 import dev.kvorum.kvnode.http.Metrics;
 import dev.kvorum.kvnode.node.Node;
@@ -10,7 +12,10 @@ import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -39,7 +44,8 @@ public final class NodeServer {
     HttpServers servers;
     try {
       servers =
-          HttpServers.start(options(config), node.store(), node.control(), node.cluster(), metrics);
+          HttpServers.start(
+              options(config, node.tls()), node.store(), node.control(), node.cluster(), metrics);
     } catch (RuntimeException e) {
       node.close();
       throw e;
@@ -52,6 +58,18 @@ public final class NodeServer {
         Integer.toString(servers.clientPort()),
         Integer.toString(servers.adminPort()),
         Integer.toString(config.peerPort()));
+    node.tls()
+        .ifPresent(
+            tls ->
+                LOG.log(
+                    System.Logger.Level.INFO,
+                    "node %s listens with TLS: clients on port %d, admin on port %d; tls-nodes=%s access=%s"
+                        .formatted(
+                            config.name(),
+                            servers.clientTlsPort(),
+                            servers.adminTlsPort(),
+                            tls.mode().name().toLowerCase(Locale.ROOT),
+                            config.security().access().name().toLowerCase(Locale.ROOT))));
     NodeStatus status = node.control().status();
     if (status.phase() == Phase.WAITING_TO_JOIN) {
       LOG.log(System.Logger.Level.INFO, "in no cluster yet: {0}", status.detail());
@@ -93,7 +111,7 @@ public final class NodeServer {
         drained.cutOff());
   }
 
-  private static HttpOptions options(NodeConfig config) {
+  private static HttpOptions options(NodeConfig config, Optional<LiveTls> tls) {
     HttpLimits limits = HttpLimits.DEFAULT;
     var timeouts =
         new HttpLimits.Timeouts(
@@ -111,6 +129,19 @@ public final class NodeServer {
             limits.valueBytesMax(),
             limits.scanRowsMax(),
             limits.requests(),
-            timeouts));
+            timeouts),
+        security(config.security(), tls));
+  }
+
+  private static HttpSecurity security(SecurityConfig config, Optional<LiveTls> tls) {
+    return new HttpSecurity(
+        tls.map(
+            certificates ->
+                new HttpSecurity.TlsPorts(
+                    certificates,
+                    config.clientTlsPort(),
+                    config.adminTlsPort(),
+                    config.clientsNeedTls())),
+        config.access());
   }
 }

@@ -8,6 +8,7 @@ import io.helidon.http.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,7 +57,7 @@ class ContentLengthTest {
     try (var servers = new TestServers()) {
       Listener listener =
           Listener.start(
-              new Listener.ListenAddress("test", "127.0.0.1", 0),
+              new Listener.ListenAddress("test", "127.0.0.1", 0, Optional.empty()),
               CrossSiteFilter.ofClients(AllowedSites.DEFAULT),
               _ -> stream,
               HttpLimits.DEFAULT,
@@ -68,7 +69,8 @@ class ContentLengthTest {
           assertEquals(9, connection.exchange("GET / HTTP/1.1", new byte[0]).body().length);
         }
       } finally {
-        listener.close(Duration.ofSeconds(1));
+        listener.beginClose();
+        listener.awaitClosed(Duration.ofSeconds(1));
       }
     }
   }

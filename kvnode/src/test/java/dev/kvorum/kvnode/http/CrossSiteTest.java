@@ -43,7 +43,9 @@ class CrossSiteTest {
             usual.scanRowsMax(),
             requests,
             usual.timeouts());
-    var options = new HttpOptions("127.0.0.1", 0, 0, new AllowedSites(hosts, origins), limits);
+    var options =
+        new HttpOptions(
+            "127.0.0.1", 0, 0, new AllowedSites(hosts, origins), limits, HttpSecurity.OPEN);
     servers =
         Optional.of(
             HttpServers.start(

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** docs/http.md agrees with the code. */
 class DocsTest {
@@ -36,12 +38,12 @@ class DocsTest {
   }
 
   @Test
-  void everyMetricIsDocumentedAndNoOther() {
+  void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) {
     Set<String> documented = rows("^\\| `(kvorum_[a-z_]+)` \\|()");
-    String scrape =
-        new String(
-            new Metrics(new FakeNode(), new FakeCluster().control).scrape(),
-            StandardCharsets.UTF_8);
+    var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
+    metrics.watch(
+        ClosedServers.CA.live(TlsSettings.Mode.REQUIRED, folder, ClosedServers.CA.issue()));
+    String scrape = new String(metrics.scrape(), StandardCharsets.UTF_8);
     Set<String> real =
         scrape
             .lines()

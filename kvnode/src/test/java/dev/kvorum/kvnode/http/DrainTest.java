@@ -257,7 +257,13 @@ class DrainTest {
       String told =
           refusalToStart(
               servers,
-              new HttpOptions("127.0.0.1", taken, 0, AllowedSites.DEFAULT, HttpLimits.DEFAULT));
+              new HttpOptions(
+                  "127.0.0.1",
+                  taken,
+                  0,
+                  AllowedSites.DEFAULT,
+                  HttpLimits.DEFAULT,
+                  HttpSecurity.OPEN));
       assertTrue(told.startsWith("Port " + taken + " on 127.0.0.1"), told);
     }
   }
@@ -272,7 +278,12 @@ class DrainTest {
           refusalToStart(
               servers,
               new HttpOptions(
-                  "127.0.0.1", first, second, AllowedSites.DEFAULT, HttpLimits.DEFAULT));
+                  "127.0.0.1",
+                  first,
+                  second,
+                  AllowedSites.DEFAULT,
+                  HttpLimits.DEFAULT,
+                  HttpSecurity.OPEN));
       assertTrue(told.startsWith("Port " + first + " on 127.0.0.1"), told);
     }
   }

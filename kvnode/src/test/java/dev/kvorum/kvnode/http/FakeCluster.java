@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Leave;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.OperationCommand.Finish;
 import dev.kvorum.kvnode.meta.OperationImpact;
@@ -48,6 +49,9 @@ public final class FakeCluster {
 
   public final FakeFeatureLevels levels = new FakeFeatureLevels();
 
+  /** The nodes that confirm no state. */
+  public volatile List<NodeInfo> silent = List.of();
+
   /** If set, the outcome of the next commands, which then change nothing. */
   volatile Optional<Outcome.OfWrite> forcedOutcome = Optional.empty();
 
@@ -65,7 +69,11 @@ public final class FakeCluster {
       new ClusterControl(
           map,
           new ClusterControl.RemoteCalls(
-              (command, _) -> change(command), () -> observed, (_, _) -> judged, levels),
+              (command, _) -> change(command),
+              () -> observed,
+              (_, _) -> judged,
+              levels,
+              _ -> silent),
           new NodeReporter(
               new LocalShards(Clock.SYSTEM, () -> true),
               Set::of,

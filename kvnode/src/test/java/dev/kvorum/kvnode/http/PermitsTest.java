@@ -51,7 +51,8 @@ class PermitsTest {
                 (command, _) -> cluster.change(command),
                 Optional::empty,
                 stopCheck,
-                cluster.levels),
+                cluster.levels,
+                _ -> List.of()),
             new NodeReporter(
                 new LocalShards(Clock.SYSTEM, () -> true),
                 Set::of,

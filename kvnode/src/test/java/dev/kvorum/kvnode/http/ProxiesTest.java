@@ -46,7 +46,12 @@ class ProxiesTest {
   /** The options of nodes of {@code kv local}. */
   private static final HttpOptions LOCAL =
       new HttpOptions(
-          "127.0.0.1", 0, 0, new AllowedSites(List.of("localhost"), List.of()), HttpLimits.DEFAULT);
+          "127.0.0.1",
+          0,
+          0,
+          new AllowedSites(List.of("localhost"), List.of()),
+          HttpLimits.DEFAULT,
+          HttpSecurity.OPEN);
 
   @TempDir private Path directory;
 

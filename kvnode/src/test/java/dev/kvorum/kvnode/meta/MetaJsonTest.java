@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.io.IOException;
@@ -21,6 +25,15 @@ import org.junit.jupiter.api.Test;
 class MetaJsonTest {
 
   private static final long AT = ScriptedCluster.AT;
+
+  private static final UserCommand PUT_USER =
+      new UserCommand.PutUser(
+          0,
+          "orders",
+          List.of(new Grant("default", "orders/", List.of(Right.values()))),
+          AdminLevel.VIEW);
+  private static final UserCommand ADD_TOKEN =
+      new UserCommand.AddToken(1, "orders", UserCommandTest.token(1, AT, StoredToken.NEVER));
 
   private static final Path FOLDER = Path.of("src/test/resources/meta");
 
@@ -182,7 +195,17 @@ class MetaJsonTest {
         new KeyspaceStep.FreeName(1),
         new KeyspaceStep.Age(1, 168),
         new KeyspaceStep.Purge(1, AT),
-        new KeyspaceStep.MarkFull(1, true));
+        new KeyspaceStep.MarkFull(1, true),
+        PUT_USER,
+        ADD_TOKEN,
+        new UserCommand.RevokeToken(2, "000000000001"),
+        new UserCommand.RemoveUser(3, "orders"));
+  }
+
+  @Test
+  void theStateOfAClusterWithUsersIsThisText() throws IOException {
+    ClusterState first = InitialState.of(InitialStateTest.record(1, 1, 1)).withLevel(2);
+    check("cluster-state-users.json", ADD_TOKEN.next(PUT_USER.next(first)));
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Too many large values between two nodes fail only their own requests. */
 @Timeout(600)
-class LargeFramesTest {
+class LargeFramesTest extends OverBothChannels {
 
   private static final byte[] VALUE = new byte[1 << 20];
 
@@ -82,7 +81,7 @@ class LargeFramesTest {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
       one.lanes().setAddress(2, two.address());
-      SocketChannel swift = two.next(Hello.Purpose.SWIFT);
+      PeerChannel swift = two.next(Hello.Purpose.SWIFT);
       Await.until("both lanes", () -> one.counters().lanesOpened.sum() == 2);
       // Larger than the socket's buffers: it fills the queue, as the other side reads nothing.
       one.lanes().request(2, new byte[Peers.PAYLOAD_BYTES_MAX], answers::add);

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One-shot requests of nodes that are no members, and refusals of removed nodes. */
 @Timeout(600)
-class OneShotConnectionTest {
+class OneShotConnectionTest extends OverBothChannels {
 
   private static final PeerIdentity STRANGER = new PeerIdentity(2, Optional.empty(), 1);
   private static final byte[] QUESTION = {1, 2, 3};
@@ -140,9 +138,8 @@ class OneShotConnectionTest {
     assertTrue(refused.why().contains(what), refused.why());
   }
 
-  private static SocketChannel dial(TestPeer peer) throws IOException {
-    var channel =
-        SocketChannel.open(new InetSocketAddress(peer.address().host(), peer.address().port()));
+  private static PeerChannel dial(TestPeer peer) throws IOException {
+    PeerChannel channel = new PeerDialer(tls(), TestPeer.LIMITS.handshake()).dial(peer.address());
     var hello = new Hello(STRANGER, Hello.Purpose.ONE_SHOT, 0, 1, Optional.empty());
     ScriptedPeer.write(channel, Frames.hello(hello));
     assertEquals(FrameType.HELLO, ScriptedPeer.read(channel).type());

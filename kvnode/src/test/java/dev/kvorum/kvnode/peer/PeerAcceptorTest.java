@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -41,9 +40,8 @@ class PeerAcceptorTest {
     Thread.ofPlatform().daemon().start(acceptor.get()::acceptAll);
     LocalNode there = local(THERE);
     there.listensOn(1);
-    try (SocketChannel channel = SocketChannel.open()) {
-      var address = new PeerAddress("127.0.0.1", acceptor.get().port());
-      Handshake.connect(channel, address, there.limits());
+    var address = new PeerAddress("127.0.0.1", acceptor.get().port());
+    try (PeerChannel channel = there.dialer().dial(address)) {
       Handshake.ask(channel, there.hello(Hello.Purpose.SWIFT, HERE), there.limits());
       assertEquals(-1, channel.read(ByteBuffer.allocate(1)), "the end of the connection");
     } finally {
@@ -59,7 +57,8 @@ class PeerAcceptorTest {
             new PeerAddress("127.0.0.1", 0),
             "",
             1,
-            TestPeer.LIMITS);
+            TestPeer.LIMITS,
+            Optional.empty());
     return new LocalNode(
         settings, new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}), () -> {});
   }

@@ -30,7 +30,7 @@ class PeerFinderTest {
   private final PeerFinder peerFinder =
       new PeerFinder(
           new LocalNode(
-              new PeerSettings(in(OWN, 1), ONE, "", 1, PeerLimits.DEFAULT),
+              new PeerSettings(in(OWN, 1), ONE, "", 1, PeerLimits.DEFAULT, Optional.empty()),
               new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}),
               () -> {}),
           there::get,

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.raft.Message;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
-class PeerLanesTest {
+class PeerLanesTest extends OverBothChannels {
 
   private static final int APPEND_BYTES = 32 << 10;
 
@@ -91,7 +90,7 @@ class PeerLanesTest {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
       one.lanes().setAddress(2, two.address());
-      SocketChannel lane = two.next(Hello.Purpose.SWIFT);
+      PeerChannel lane = two.next(Hello.Purpose.SWIFT);
       awaitOpen(one);
       int accepted = stall(one);
       one.lanes().send(2, Messages.heartbeat(1));
@@ -106,8 +105,8 @@ class PeerLanesTest {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
       one.lanes().setAddress(2, two.address());
-      SocketChannel swift = two.next(Hello.Purpose.SWIFT);
-      SocketChannel bulk = two.next(Hello.Purpose.BULK);
+      PeerChannel swift = two.next(Hello.Purpose.SWIFT);
+      PeerChannel bulk = two.next(Hello.Purpose.BULK);
       Await.until("both lanes", () -> one.counters().lanesOpened.sum() == 2);
       Message chunk =
           Messages.oneOfEach().stream()
@@ -200,7 +199,7 @@ class PeerLanesTest {
     return sent.get() - (int) one.counters().messagesDropped.sum();
   }
 
-  private static int appendsBeforeHeartbeat(SocketChannel lane) throws IOException {
+  private static int appendsBeforeHeartbeat(PeerChannel lane) throws IOException {
     for (int appends = 0; ; ) {
       for (Message message : MessageReader.read(ScriptedPeer.read(lane))) {
         if (message instanceof Message.Heartbeat) {

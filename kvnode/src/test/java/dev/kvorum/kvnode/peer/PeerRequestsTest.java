@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
-class PeerRequestsTest {
+class PeerRequestsTest extends OverBothChannels {
 
   private final BlockingQueue<PeerResponse> answers = new LinkedBlockingQueue<>();
 
@@ -87,9 +86,9 @@ class PeerRequestsTest {
   }
 
   /** The connection of a request that has no reply yet. */
-  private SocketChannel requested(TestPeer one, ScriptedPeer two) throws Exception {
+  private PeerChannel requested(TestPeer one, ScriptedPeer two) throws Exception {
     one.lanes().setAddress(2, two.address());
-    SocketChannel lane = two.next(Hello.Purpose.SWIFT);
+    PeerChannel lane = two.next(Hello.Purpose.SWIFT);
     Await.until("the lane is open", () -> one.events().contains("opened 2"));
     one.lanes().request(2, new byte[1], answers::add);
     assertEquals(FrameType.REQUEST, ScriptedPeer.read(lane).type());
@@ -100,7 +99,7 @@ class PeerRequestsTest {
   void aRequestThatLeftIsLostWhenTheOtherNodeGoes() throws Exception {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
-      SocketChannel lane = requested(one, two);
+      PeerChannel lane = requested(one, two);
       lane.close();
       assertInstanceOf(PeerResponse.Lost.class, answer());
     }
@@ -116,11 +115,12 @@ class PeerRequestsTest {
             32,
             Duration.ofSeconds(2),
             Duration.ofSeconds(9),
-            Duration.ofSeconds(2));
+            Duration.ofSeconds(2),
+            PeerLimits.DEFAULT.renewal());
     try (var one = TestPeer.start(TestPeer.member(1, 1), limits, TestPeer.ECHO);
         var two = new ScriptedPeer(2)) {
       one.lanes().setAddress(2, two.address());
-      SocketChannel lane = two.next(Hello.Purpose.BULK);
+      PeerChannel lane = two.next(Hello.Purpose.BULK);
       Await.until("both lanes", () -> one.counters().lanesOpened.sum() == 2);
       // The first is larger than the socket's buffers, so the writer blocks and the second waits.
       one.lanes().request(2, new byte[15 << 20], answers::add);
@@ -153,7 +153,14 @@ class PeerRequestsTest {
     RequestHandler silent = (_, _, _) -> {};
     var limits =
         new PeerLimits(
-            1 << 20, 1 << 20, 3, 32, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ZERO);
+            1 << 20,
+            1 << 20,
+            3,
+            32,
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(2),
+            Duration.ZERO,
+            PeerLimits.DEFAULT.renewal());
     try (var one = TestPeer.start(TestPeer.member(1, 1), limits, TestPeer.ECHO);
         var two = TestPeer.start(2, silent)) {
       one.reaches(two);
@@ -173,7 +180,14 @@ class PeerRequestsTest {
     RequestHandler silent = (_, _, _) -> {};
     var limits =
         new PeerLimits(
-            1 << 20, 1 << 20, 1, 32, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ZERO);
+            1 << 20,
+            1 << 20,
+            1,
+            32,
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(2),
+            Duration.ZERO,
+            PeerLimits.DEFAULT.renewal());
     try (var one = TestPeer.start(1);
         var two = TestPeer.start(TestPeer.member(2, 1), limits, silent)) {
       one.reaches(two);
@@ -227,7 +241,7 @@ class PeerRequestsTest {
   void whatANodeThatSaidGoodbyeHasNotAnsweredItNeverSaw() throws Exception {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
-      SocketChannel lane = requested(one, two);
+      PeerChannel lane = requested(one, two);
       ScriptedPeer.write(lane, Frames.of(FrameType.GOODBYE, _ -> {}));
       assertInstanceOf(PeerResponse.NotTaken.class, answer());
     }

@@ -1,10 +1,13 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -20,8 +23,8 @@ final class ScriptedPeer implements AutoCloseable {
 
   private final PeerIdentity peerIdentity;
   private final ServerSocketChannel server;
-  private final Map<Hello.Purpose, BlockingQueue<SocketChannel>> accepted =
-      new ConcurrentHashMap<>();
+  private final Optional<LiveTls> tls = OverBothChannels.tls();
+  private final Map<Hello.Purpose, BlockingQueue<PeerChannel>> accepted = new ConcurrentHashMap<>();
 
   ScriptedPeer(long node) throws IOException {
     this.peerIdentity = TestPeer.member(node, 1);
@@ -38,8 +41,8 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   /** The next connection for the purpose, after the handshake. */
-  SocketChannel next(Hello.Purpose purpose) throws InterruptedException {
-    SocketChannel channel = accepted.get(purpose).poll(5, TimeUnit.MINUTES);
+  PeerChannel next(Hello.Purpose purpose) throws InterruptedException {
+    PeerChannel channel = accepted.get(purpose).poll(5, TimeUnit.MINUTES);
     if (channel == null) {
       throw new AssertionError("nobody dialed for " + purpose);
     }
@@ -47,7 +50,7 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   /** Reads until there is a frame. */
-  static Frame read(SocketChannel channel) throws IOException {
+  static Frame read(ByteChannel channel) throws IOException {
     ByteBuffer header = Frames.buffer(Frame.HEADER_BYTES);
     fill(channel, header);
     int bytes = Frame.bytesOf(header.flip(), Frame.BYTES_MAX);
@@ -56,7 +59,7 @@ final class ScriptedPeer implements AutoCloseable {
     return Frame.next(frame.flip(), Frame.BYTES_MAX).orElseThrow();
   }
 
-  static void write(SocketChannel channel, byte[] frame) throws IOException {
+  static void write(ByteChannel channel, byte[] frame) throws IOException {
     ByteBuffer out = ByteBuffer.wrap(frame);
     while (out.hasRemaining()) {
       channel.write(out);
@@ -66,8 +69,8 @@ final class ScriptedPeer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     server.close();
-    for (BlockingQueue<SocketChannel> queue : accepted.values()) {
-      for (SocketChannel channel : queue) {
+    for (BlockingQueue<PeerChannel> queue : accepted.values()) {
+      for (PeerChannel channel : queue) {
         channel.close();
       }
     }
@@ -83,14 +86,16 @@ final class ScriptedPeer implements AutoCloseable {
     }
   }
 
-  private void greet(SocketChannel channel) throws IOException {
+  private void greet(SocketChannel socket) throws IOException {
+    PeerChannel channel =
+        PeerChannel.accepted(socket, tls.map(own -> own::acceptPeer), Duration.ZERO);
     Hello hello = HelloCodec.hello(read(channel));
     var answer = new Hello(peerIdentity, hello.purpose(), hello.self().node(), 1, Optional.empty());
     write(channel, Frames.hello(answer));
     accepted.get(hello.purpose()).add(channel);
   }
 
-  private static void fill(SocketChannel channel, ByteBuffer buffer) throws IOException {
+  private static void fill(ByteChannel channel, ByteBuffer buffer) throws IOException {
     while (buffer.hasRemaining()) {
       if (channel.read(buffer) < 0) {
         throw new IOException("ended");

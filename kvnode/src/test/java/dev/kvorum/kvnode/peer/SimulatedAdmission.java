@@ -45,7 +45,13 @@ public final class SimulatedAdmission {
     this.listener = listener;
     local =
         new LocalNode(
-            new PeerSettings(self, new PeerAddress("simulated", 1), "", level, PeerLimits.DEFAULT),
+            new PeerSettings(
+                self,
+                new PeerAddress("simulated", 1),
+                "",
+                level,
+                PeerLimits.DEFAULT,
+                Optional.empty()),
             new Events(listener),
             listener::suspended);
   }

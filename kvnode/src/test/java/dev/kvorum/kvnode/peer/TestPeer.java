@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -41,9 +42,11 @@ final class TestPeer implements PeerEvents, AutoCloseable {
   private final List<Message> received = new ArrayList<>();
   private final List<String> events = new CopyOnWriteArrayList<>();
 
-  private TestPeer(PeerIdentity peerIdentity, PeerLimits limits, RequestHandler handler) {
+  private TestPeer(
+      PeerIdentity peerIdentity, PeerLimits limits, RequestHandler handler, Optional<LiveTls> tls) {
     this.peerIdentity = peerIdentity;
-    var settings = new PeerSettings(peerIdentity, new PeerAddress("127.0.0.1", 0), "", 1, limits);
+    var settings =
+        new PeerSettings(peerIdentity, new PeerAddress("127.0.0.1", 0), "", 1, limits, tls);
     try {
       this.lanes = PeerLanes.open(settings, this, handler, REVERSED);
     } catch (IOException e) {
@@ -52,7 +55,15 @@ final class TestPeer implements PeerEvents, AutoCloseable {
   }
 
   private static PeerLimits limits(Duration silence, Duration flush) {
-    return new PeerLimits(4 << 20, 4 << 20, 2000, 32, Duration.ofSeconds(5), silence, flush);
+    return new PeerLimits(
+        4 << 20,
+        4 << 20,
+        2000,
+        32,
+        Duration.ofSeconds(5),
+        silence,
+        flush,
+        PeerLimits.DEFAULT.renewal());
   }
 
   static TestPeer start(long node) {
@@ -71,7 +82,13 @@ final class TestPeer implements PeerEvents, AutoCloseable {
 
   /** Binds the port, but accepts no connections yet. */
   static TestPeer begin(PeerIdentity peerIdentity, PeerLimits limits, RequestHandler handler) {
-    return new TestPeer(peerIdentity, limits, handler);
+    return new TestPeer(peerIdentity, limits, handler, OverBothChannels.tls());
+  }
+
+  static TestPeer start(long node, PeerLimits limits, RequestHandler handler, LiveTls tls) {
+    var started = new TestPeer(member(node, 1), limits, handler, Optional.of(tls));
+    started.lanes.accept();
+    return started;
   }
 
   static PeerIdentity member(long node, long boot) {

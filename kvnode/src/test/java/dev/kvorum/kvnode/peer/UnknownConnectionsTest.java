@@ -38,7 +38,7 @@ class UnknownConnectionsTest {
       for (var reason : List.of(PeerRefusal.Reason.REMOVED, PeerRefusal.Reason.OLD_BOOT)) {
         long before = one.counters().refusals.sum();
         try (var stranger = dial(one, hello(2, 1, Optional.empty()))) {
-          Handshake.send(stranger, new PeerRefusal(reason, "you are gone"));
+          Handshake.send(PeerChannel.plain(stranger), new PeerRefusal(reason, "you are gone"));
           Await.until("it is heard", () -> one.counters().refusals.sum() > before);
         }
       }

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,8 +75,7 @@ class InstallationIT {
   }
 
   private static void allowAll(String mode, Path path) throws IOException {
-    Files.setPosixFilePermissions(
-        path, java.nio.file.attribute.PosixFilePermissions.fromString(mode));
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
   }
 
   @AfterEach
@@ -117,6 +118,40 @@ class InstallationIT {
     kv("local", "resume", "2");
     kv("local", "status");
     assertFalse(Files.exists(work.resolve("maven")), "an installation builds nothing");
+  }
+
+  @Test
+  void itRunsWithTlsForCurlAndOpenssl() throws Exception {
+    String begun =
+        kv(
+            "local",
+            "--tls",
+            "--nodes=1",
+            "--detach",
+            "--ready-timeout=5m",
+            "--client-port=" + port,
+            "--admin-port=" + (port + 100),
+            "--peer-port=" + (port + 200));
+    String pasted =
+        begun
+            .lines()
+            .filter(line -> line.matches("  (export|curl|.* get) .*"))
+            .collect(Collectors.joining("\n"));
+    String said = run(as(List.of("/bin/sh", "-ec", pasted.replace("curl ", "curl -fsS "))), work);
+    assertTrue(said.startsWith("hello{") && said.endsWith("}\nhello"), said);
+    String handshake =
+        "openssl s_client -brief -verify_return_error -connect 127.0.0.1:%d %s </dev/null";
+    String verified =
+        run(
+            List.of(
+                "/bin/sh", "-c", handshake.formatted(port, "-x509_strict -CAfile data/tls/ca.crt")),
+            work);
+    assertTrue(verified.contains("TLSv1.3") && verified.contains("Verification: OK"), verified);
+    run(List.of("/bin/sh", "-c", "! " + handshake.formatted(port, "")), work);
+    assertEquals(
+        "rw-------",
+        PosixFilePermissions.toString(
+            Files.getPosixFilePermissions(work.resolve("data/tls/tls.key"))));
   }
 
   /** The commands of the README's "Try it" after the first, for this installation and its ports. */

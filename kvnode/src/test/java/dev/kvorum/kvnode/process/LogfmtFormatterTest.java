@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.access.Token;
+import java.util.SplittableRandom;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
@@ -43,5 +45,14 @@ class LogfmtFormatterTest {
   private static String message(String text) {
     String line = new LogfmtFormatter().format(new LogRecord(Level.INFO, text));
     return line.substring(line.indexOf("msg=") + 4).stripTrailing();
+  }
+
+  @Test
+  void theSecretOfATokenNeverReachesTheLog() {
+    Token token = Token.generate(new SplittableRandom(1));
+    var line = new LogRecord(Level.WARNING, "header " + token.text());
+    line.setThrown(new IllegalArgumentException(token.text()));
+    String logged = new LogfmtFormatter().format(line);
+    assertTrue(logged.contains(token.id()) && !logged.contains(token.text().substring(20)), logged);
   }
 }

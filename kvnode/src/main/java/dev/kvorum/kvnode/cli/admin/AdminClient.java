@@ -26,11 +26,16 @@ import java.util.Optional;
 public final class AdminClient {
 
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int BAD_REQUEST = 400;
+  private static final int INTERNAL_ERROR = 500;
   private static final int PRECONDITION_FAILED = 412;
   private static final int UNKNOWN_OUTCOME = 504;
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
+
+  /** Why a node that runs has not told its state. */
+  private Optional<CommandFailedException> refusal = Optional.empty();
 
   public AdminClient(List<Endpoint> endpoints, Duration timeout) {
     this.endpoints = new ArrayList<>(endpoints);
@@ -39,14 +44,20 @@ public final class AdminClient {
 
   /** The newest state of the cluster that a node has. */
   JsonNode cluster() {
-    return newest()
-        .orElseThrow(
-            () ->
-                new CommandFailedException(
-                    ExitCode.FAILED,
-                    "no node of a cluster answers (" + endpoints + ")",
-                    "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say"
-                        + " where another one's admin ports are."));
+    return newest().orElseThrow(() -> refusal.orElseGet(this::nobodyAnswers));
+  }
+
+  /** Asks all nodes, and returns why one that runs doesn't let this client in. */
+  public Optional<CommandFailedException> refusal() {
+    return newest().isPresent() ? Optional.empty() : refusal;
+  }
+
+  private CommandFailedException nobodyAnswers() {
+    return new CommandFailedException(
+        ExitCode.FAILED,
+        "no node of a cluster answers (" + endpoints + ")",
+        "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say where another"
+            + " one's admin ports are.");
   }
 
   /** The same; empty where no node that belongs to a cluster answers. */
@@ -71,9 +82,23 @@ public final class AdminClient {
     try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
       Response response = connection.exchange(Request.get("/admin/cluster"));
       byte[] body = response.bytes();
+      if (response.status() >= BAD_REQUEST && response.status() < INTERNAL_ERROR) {
+        refusal =
+            Optional.of(ProblemDetail.of(response.status(), body))
+                .filter(ProblemDetail::isRefusal)
+                .map(ProblemDetail::asFailure);
+      }
       return response.status() == 200
           ? Optional.of(JSON.readTree(body)).filter(told -> told.has("operations"))
           : Optional.empty();
+    } catch (ConnectFailedException failed) {
+      if (failed.isOfTls()) {
+        refusal =
+            Optional.of(
+                new CommandFailedException(
+                    ExitCode.FAILED, String.valueOf(failed.getMessage()), ""));
+      }
+      return Optional.empty();
     } catch (IOException silent) {
       return Optional.empty();
     }
@@ -126,7 +151,7 @@ public final class AdminClient {
         case UNKNOWN_OUTCOME -> problemDetail.asFailure(ExitCode.UNKNOWN);
         case PRECONDITION_FAILED -> problemDetail.asFailure(ExitCode.NOT_FOUND);
         default ->
-            problemDetail.type().endsWith(":keyspace-not-found")
+            problemDetail.type().matches(".*:(keyspace|user|token)-not-found")
                 ? problemDetail.asFailure(ExitCode.NOT_FOUND)
                 : problemDetail.asFailure();
       };

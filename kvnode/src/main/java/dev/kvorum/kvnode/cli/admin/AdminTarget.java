@@ -39,6 +39,17 @@ public final class AdminTarget {
     return new AdminClient(endpoints(admin, commandEnvironment), timeout);
   }
 
+  /** A client that asks the node with the newest state first. */
+  AdminClient newestClient(CommandEnvironment commandEnvironment) {
+    AdminClient client = client(commandEnvironment);
+    client.cluster();
+    return client;
+  }
+
+  Optional<String> urls() {
+    return admin;
+  }
+
   /**
    * @param given as an option
    */

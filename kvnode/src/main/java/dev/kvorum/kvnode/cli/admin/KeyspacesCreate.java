@@ -69,8 +69,7 @@ final class KeyspacesCreate implements Callable<Integer> {
     engine.ifPresent(kind -> body.put("engine", kind));
     mode.ifPresent(text -> body.put("mode", text));
     replicas.ifPresent(number -> body.put("replicationFactor", number));
-    AdminClient client = target.client(commandEnvironment);
-    client.cluster(); // finds the node with the newest state
+    AdminClient client = target.newestClient(commandEnvironment);
     JsonNode made = new KeyspaceSender(client, commandEnvironment).put(name, "If-None-Match", body);
     commandEnvironment
         .out()

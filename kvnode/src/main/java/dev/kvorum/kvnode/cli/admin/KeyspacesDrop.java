@@ -59,8 +59,7 @@ final class KeyspacesDrop implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AdminClient client = target.client(commandEnvironment);
-    client.cluster(); // finds the node with the newest state
+    AdminClient client = target.newestClient(commandEnvironment);
     String path = KeyspaceSender.path(name);
     if (!isConfirmed) {
       confirm(client.get(path));

@@ -35,8 +35,7 @@ final class KeyspacesList implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AdminClient client = target.client(commandEnvironment);
-    client.cluster(); // finds the node with the newest state
+    AdminClient client = target.newestClient(commandEnvironment);
     JsonNode keyspaces = client.get(Keyspaces.PATH).path("keyspaces");
     commandEnvironment.out().print(output.isJson() ? keyspaces + "\n" : table(keyspaces));
     return ExitCode.OK.number();

@@ -36,8 +36,7 @@ final class KeyspacesUndrop implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    AdminClient client = target.client(commandEnvironment);
-    client.cluster(); // finds the node with the newest state
+    AdminClient client = target.newestClient(commandEnvironment);
     JsonNode restored =
         new KeyspaceSender(client, commandEnvironment)
             .settled(client.send("POST", KeyspaceSender.path(id) + "/undrop"));

@@ -41,6 +41,7 @@ final class BenchConnection {
       new EnumMap<>(BenchOperation.class);
   private final ResponseParser responseParser = new ResponseParser();
   private Optional<SelectionKey> connection = Optional.empty();
+  private Optional<BenchSocket> socket = Optional.empty();
   private Optional<BenchRequest> inFlight = Optional.empty();
 
   /** Addresses of the endpoint's name that the current attempt to connect has not tried yet. */
@@ -101,9 +102,9 @@ final class BenchConnection {
     try {
       if (key.isConnectable()) {
         finishConnect();
-      } else if (key.isWritable()) {
+      } else if (key.isWritable() || socket.orElseThrow().awaitsHandshake()) {
         send();
-      } else if (responseParser.read((SocketChannel) key.channel())) {
+      } else if (socket.orElseThrow().read(responseParser)) {
         finish(now);
       }
     } catch (IOException broken) {
@@ -148,6 +149,7 @@ final class BenchConnection {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, this);
     connection = Optional.of(key);
+    socket = Optional.of(new BenchSocket(channel, endpoint));
     try {
       if (channel.connect(new InetSocketAddress(untried.removeFirst(), endpoint.port()))) {
         send();
@@ -185,9 +187,11 @@ final class BenchConnection {
   /** Writes as much as the socket takes; the rest follows when it takes more. */
   private void send() throws IOException {
     SelectionKey key = connection.orElseThrow();
-    ((SocketChannel) key.channel()).write(request);
-    boolean whole = !request[request.length - 1].hasRemaining();
-    int waitsFor = whole ? SelectionKey.OP_READ : SelectionKey.OP_WRITE;
+    BenchSocket open = socket.orElseThrow();
+    int waitsFor =
+        open.continueHandshake() || open.write(request)
+            ? SelectionKey.OP_READ
+            : SelectionKey.OP_WRITE;
     if (key.interestOps() != waitsFor) {
       key.interestOps(waitsFor);
     }

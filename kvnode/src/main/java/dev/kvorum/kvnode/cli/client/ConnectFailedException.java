@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.client;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Objects;
+import javax.net.ssl.SSLException;
 
 /**
  * No connection could be made, so nothing was sent: another endpoint may be tried without repeating
@@ -16,10 +18,20 @@ public final class ConnectFailedException extends IOException {
     super(endpoint + ": " + reason(cause), cause);
   }
 
+  /** Whether something listens there, and TLS with it has failed. */
+  public boolean isOfTls() {
+    return getCause() instanceof SSLException;
+  }
+
+  public String reason() {
+    return reason((IOException) Objects.requireNonNull(getCause()));
+  }
+
   private static String reason(IOException cause) {
     return switch (cause) {
       case UnknownHostException unknown -> "no such host";
       case SocketTimeoutException late -> "no connection in time";
+      case SSLException tls -> TlsFailure.reason(tls);
       default ->
           cause.getMessage() == null
               ? cause.getClass().getSimpleName()

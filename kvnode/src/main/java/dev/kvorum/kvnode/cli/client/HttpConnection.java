@@ -34,9 +34,20 @@ public final class HttpConnection implements Closeable {
       Socket socket = connect(endpoint, System.nanoTime() + timeout.toNanos());
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-      return new HttpConnection(endpoint, socket);
+      return new HttpConnection(endpoint, secured(endpoint, socket));
     } catch (IOException failed) {
       throw new ConnectFailedException(endpoint, failed);
+    }
+  }
+
+  private static Socket secured(Endpoint endpoint, Socket socket) throws IOException {
+    try {
+      return endpoint.isSecure()
+          ? endpoint.tls().orElseThrow().connect(socket, endpoint.host())
+          : socket;
+    } catch (IOException failed) {
+      closeQuietly(socket);
+      throw failed;
     }
   }
 

@@ -38,6 +38,10 @@ public record Request(String method, String target, Map<String, String> headers,
         .append(target)
         .append(" HTTP/1.1\r\nHost: ")
         .append(endpoint.authority());
+    endpoint
+        .credentials()
+        .token()
+        .ifPresent(token -> head.append("\r\nAuthorization: Bearer ").append(token));
     headers.forEach((name, value) -> head.append("\r\n").append(name).append(": ").append(value));
     if (body.length > 0 || method.equals("PUT")) {
       head.append("\r\nContent-Length: ").append(body.length);

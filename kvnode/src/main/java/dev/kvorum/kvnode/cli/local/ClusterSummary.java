@@ -22,21 +22,24 @@ record ClusterSummary(
 
   /** A table of nodes, and lines to paste. */
   String text() {
-    Ports ports = cluster.local().ports();
+    String curl = cluster.local().tls() ? "  curl --cacert \"$KVORUM_CA\" " : "  curl ";
     String any = "/kv/default";
-    String last = ports.clientOf(cluster.nodes()).toString();
+    String last = cluster.clientOf(cluster.nodes()).toString();
     return nodes()
         + "\nTry:\n"
         + exportLine()
-        + "  curl -X PUT -d hello "
-        + ports.clientOf(1)
+        + exportCredentials()
+        + curl
+        + "-X PUT -d hello "
+        + cluster.clientOf(1)
         + any
         + "/greeting\n"
-        + "  curl "
+        + curl
         + last
         + any
         + "/greeting\n"
-        + "  curl '"
+        + curl
+        + "'"
         + last
         + any
         + "?prefix=gree'\n"
@@ -59,8 +62,8 @@ record ClusterSummary(
             number ->
                 textTable.row(
                     "node" + number,
-                    cluster.local().ports().clientOf(number).toString(),
-                    cluster.local().ports().adminOf(number).toString(),
+                    cluster.clientOf(number).toString(),
+                    cluster.adminOf(number).toString(),
                     leads("node" + number, view),
                     cluster.folder().node(number).log().toString()));
     return textTable.toString();
@@ -79,16 +82,25 @@ record ClusterSummary(
   private String exportLine() {
     Ports ports = cluster.local().ports();
     boolean usual =
-        ports.client() == Ports.DEFAULT.client()
+        !cluster.local().tls()
+            && ports.client() == Ports.DEFAULT.client()
             && ports.admin() == Ports.DEFAULT.admin()
             && cluster.nodes() <= RequestedCluster.NODES_DEFAULT;
     return usual
         ? ""
         : "  export KVORUM_ENDPOINTS="
-            + list(ports::clientOf)
+            + list(cluster::clientOf)
             + "\n  export KVORUM_ADMIN="
-            + list(ports::adminOf)
+            + list(cluster::adminOf)
             + "\n";
+  }
+
+  private String exportCredentials() {
+    return cluster.variables().entrySet().stream()
+        .map(
+            each ->
+                "  export %s=%s\n".formatted(each.getKey(), ShellQuoting.quoted(each.getValue())))
+        .collect(Collectors.joining());
   }
 
   private String list(IntFunction<Endpoint> endpointOf) {

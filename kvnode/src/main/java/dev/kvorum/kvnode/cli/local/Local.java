@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  kv local                              three nodes, data in ./data",
       "  kv local --detach                     the same, in the background",
+      "  kv local --tls                        with TLS, and a CA of its own",
       "  kv local status                       which nodes run, and which lead",
       "  kv local kill 2                       kill -9 a node; start 2 brings it back",
       "  kv local pause 2                      SIGSTOP it; resume 2 lets it go on",

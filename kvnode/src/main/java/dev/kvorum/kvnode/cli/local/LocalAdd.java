@@ -95,12 +95,11 @@ final class LocalAdd implements Callable<Integer> {
   }
 
   private static String joined(LocalCluster cluster, int number) {
-    Ports ports = cluster.local().ports();
     return "node %d has joined: clients %s, admin port %s, log %s"
         .formatted(
             number,
-            ports.clientOf(number),
-            ports.adminOf(number),
+            cluster.clientOf(number),
+            cluster.adminOf(number),
             cluster.folder().node(number).log());
   }
 }

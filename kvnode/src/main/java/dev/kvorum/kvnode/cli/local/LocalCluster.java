@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.kvnode.cli.client.Credentials;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.CredentialVariables;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A cluster that has been started in a folder at least once. */
 record LocalCluster(ClusterFolder folder, BootstrapRecord formed, LocalSettingsFile local) {
@@ -67,8 +70,27 @@ record LocalCluster(ClusterFolder folder, BootstrapRecord formed, LocalSettingsF
 
   /** The status of these nodes, in this order. */
   List<AdminResponse> ask(List<Integer> numbers, Duration timeout) {
-    List<Endpoint> ports = numbers.stream().map(local.ports()::adminOf).toList();
+    List<Endpoint> ports =
+        new CredentialVariables(variables()).applyTo(numbers.stream().map(this::adminOf).toList());
     return new AdminPorts(ports, timeout).ask();
+  }
+
+  /** The address of a node for clients, to be shown. */
+  Endpoint clientOf(int number) {
+    return withScheme(local.ports().clientOf(number));
+  }
+
+  Endpoint adminOf(int number) {
+    return withScheme(local.ports().adminOf(number));
+  }
+
+  /** The variables that a client needs beside the addresses. */
+  Map<String, String> variables() {
+    return local.tls() ? LocalCertificates.in(folder).variables() : Map.of();
+  }
+
+  private Endpoint withScheme(Endpoint plain) {
+    return new Endpoint(plain.host(), plain.port(), local.tls(), Credentials.NONE);
   }
 
   private static CommandFailedException noneIn(ClusterFolder clusterFolder) {

@@ -57,11 +57,7 @@ final class LocalStatus implements Callable<Integer> {
       String pid = state.livePid().map(String::valueOf).orElse("-");
       String log = cluster.folder().node(number).log().toString();
       textTable.row(
-          "node" + number,
-          state.description(),
-          pid,
-          cluster.local().ports().clientOf(number).toString(),
-          log);
+          "node" + number, state.description(), pid, cluster.clientOf(number).toString(), log);
     }
     commandEnvironment.out().println(textTable);
     List<Integer> running = cluster.running();
@@ -80,8 +76,8 @@ final class LocalStatus implements Callable<Integer> {
         .text("node", "node" + number)
         .text("process", state.description())
         .number("pid", state.livePid())
-        .text("client", cluster.local().ports().clientOf(number).toString())
-        .text("admin", cluster.local().ports().adminOf(number).toString())
+        .text("client", cluster.clientOf(number).toString())
+        .text("admin", cluster.adminOf(number).toString())
         .text("log", cluster.folder().node(number).log().toString())
         .end();
   }

@@ -37,6 +37,13 @@ final class NodeOptions {
       description = "Heap of each node. Default: ${DEFAULT-VALUE}.")
   private String heap;
 
+  @Option(
+      names = "--tls",
+      description =
+          "Use TLS on all ports, with a CA that is made in FOLDER/tls. With KVORUM_ACCESS=enforced"
+              + " clients need a token, too.")
+  private boolean tls;
+
   void check() {
     if (!SYNCS.contains(sync)) {
       throw CommandFailedException.usage(
@@ -62,5 +69,9 @@ final class NodeOptions {
 
   String heap() {
     return heap;
+  }
+
+  boolean hasTls() {
+    return tls;
   }
 }

@@ -88,6 +88,7 @@ final class NodeStarter {
     command.addAll(picked(OPTIONS_LAST));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass, "serve"));
     command.addAll(flags(number));
+    command.addAll(local.tls() ? tlsFlags(number) : plainFlags(number));
     return command;
   }
 
@@ -102,11 +103,31 @@ final class NodeStarter {
         "--data=" + clusterFolder.node(number).directory().toAbsolutePath().normalize(),
         cluster.wasAdded(number) ? join(number) : clusterFile(),
         "--host=" + Ports.LOOPBACK,
-        "--client-port=" + ports.clientOf(number).port(),
-        "--admin-port=" + ports.adminOf(number).port(),
         "--peer-port=" + ports.peerOf(number).port(),
         "--allowed-hosts=" + allowedHosts(),
         "--sync=" + local.sync());
+  }
+
+  private List<String> plainFlags(int number) {
+    return List.of(
+        "--client-port=" + cluster.clientOf(number).port(),
+        "--admin-port=" + cluster.adminOf(number).port());
+  }
+
+  /** The usual ports speak TLS; the plain ones, which every node has, are any that are free. */
+  private List<String> tlsFlags(int number) {
+    LocalCertificates files = LocalCertificates.in(clusterFolder);
+    return List.of(
+        "--client-port=0",
+        "--admin-port=0",
+        "--client-tls-port=" + cluster.clientOf(number).port(),
+        "--admin-tls-port=" + cluster.adminOf(number).port(),
+        "--tls-nodes=required",
+        "--tls-clients=required",
+        "--tls-cert=" + files.certificate(),
+        "--tls-key=" + files.key(),
+        "--tls-ca=" + files.ca(),
+        "--tls-name=" + LocalCertificates.NAME);
   }
 
   /**

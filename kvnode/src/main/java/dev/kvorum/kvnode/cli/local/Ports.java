@@ -7,7 +7,7 @@ record Ports(int client, int admin, int peer) {
 
   static final Ports DEFAULT = new Ports(8081, 9081, 7081);
 
-  /** Nodes listen here and nowhere else, since a local cluster has no authentication. */
+  /** Nodes listen here and nowhere else, since a local cluster is open by default. */
   static final String LOOPBACK = "127.0.0.1";
 
   Endpoint clientOf(int number) {

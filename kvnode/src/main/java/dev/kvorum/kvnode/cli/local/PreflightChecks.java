@@ -38,7 +38,13 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
             LocalSettingsFile.FORMAT,
             ports,
             requested.options().sync(),
-            requested.options().heap());
+            requested.options().heap(),
+            requested.options().hasTls());
+    LocalCertificates certificates = LocalCertificates.in(folder);
+    if (local.tls() && certificates.areNeeded()) {
+      terminal.err().println("making a CA and a certificate in " + certificates.directory());
+      certificates.create();
+    }
     localFile.write(local);
     NodeEnvironment.of(terminal.environment()).write(folder);
     return new LocalCluster(folder, formed.cluster(), local);

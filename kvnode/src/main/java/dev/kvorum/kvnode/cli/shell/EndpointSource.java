@@ -21,7 +21,8 @@ public record EndpointSource(String option, String variable, String local) {
         Optional.ofNullable(commandEnvironment.environment().get(variable))
             .filter(urls -> !urls.isBlank());
     try {
-      return Endpoint.parseList(given.or(() -> environment).orElse(local));
+      return new CredentialVariables(commandEnvironment.environment())
+          .applyTo(Endpoint.parseList(given.or(() -> environment).orElse(local)));
     } catch (IllegalArgumentException wrong) {
       throw CommandFailedException.usage(
           String.valueOf(wrong.getMessage()),

@@ -16,7 +16,9 @@ public enum ExitCode {
    */
   OUTPUT_LOST(5),
   /** A lock was lost, or could not be renewed, while its command ran. */
-  LOCK_LOST(6);
+  LOCK_LOST(6),
+  /** A right was taken away, but not all nodes have confirmed it. */
+  NOT_EVERYWHERE(7);
 
   private final int number;
 

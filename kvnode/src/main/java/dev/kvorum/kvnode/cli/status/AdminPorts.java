@@ -38,7 +38,8 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
       JsonNode document = JSON.readTree(body);
       return new AdminResponse.Success(endpoint, StatusParser.read(document), document);
     } catch (ConnectFailedException nobody) {
-      return new AdminResponse.Failure(endpoint, "not running");
+      return new AdminResponse.Failure(
+          endpoint, nobody.isOfTls() ? nobody.reason() : "not running");
     } catch (NoResponseException lost) {
       return new AdminResponse.Failure(endpoint, lost.kind().description());
     } catch (IOException | IllegalArgumentException broken) {

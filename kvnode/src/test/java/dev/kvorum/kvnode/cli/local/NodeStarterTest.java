@@ -35,7 +35,8 @@ class NodeStarterTest {
                 1,
                 1,
                 EngineKind.MEMORY),
-            new LocalSettingsFile(LocalSettingsFile.FORMAT, Ports.DEFAULT, "always", "256m"));
+            new LocalSettingsFile(
+                LocalSettingsFile.FORMAT, Ports.DEFAULT, "always", "256m", false));
     CommandEnvironment commandEnvironment =
         terminal(
             Map.of(

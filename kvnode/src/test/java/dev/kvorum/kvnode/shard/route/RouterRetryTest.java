@@ -279,7 +279,8 @@ class RouterRetryTest {
             before.next(),
             List.of(),
             List.of(),
-            before.level()));
+            before.level(),
+            before.access()));
   }
 
   private ShardDescriptor parent(HashRange range, ShardChange shardChange) {

@@ -1,0 +1,15 @@
+package dev.kvorum.kvnode.access;
+
+import java.util.Locale;
+
+/** What a user may do with a key. */
+public enum Right {
+  /** Get, scan, watch and check. */
+  READ,
+  /** Put, delete and touch, with conditions and their answers. */
+  WRITE;
+
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.PrintableText;
+
+/** Tells which nodes have not confirmed a change of users or tokens (safety rule S10). */
+final class SilentNodes {
+
+  private SilentNodes() {}
+
+  /**
+   * Returns the exit code: the change is done, but a script must not take it for being in force.
+   *
+   * @param risk what these nodes do until they hear of the change
+   */
+  static int report(JsonNode answer, String risk, CommandEnvironment commandEnvironment) {
+    JsonNode silent = answer.path("silentNodes");
+    for (JsonNode node : silent) {
+      commandEnvironment
+          .err()
+          .printf(
+              "kv: the node at %s (ordinal %s) has not confirmed it, and %s until it hears the others%n",
+              PrintableText.escaped(node.path("address").asText()),
+              node.path("ordinal").asText(),
+              risk);
+    }
+    return silent.isEmpty() ? ExitCode.OK.number() : ExitCode.NOT_EVERYWHERE.number();
+  }
+}

@@ -1,0 +1,43 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kv tokens}: makes and revokes the tokens of users. */
+@Command(
+    name = "tokens",
+    description = {
+      "Make and revoke the tokens of users.",
+      "",
+      "A client sends its token as 'Authorization: Bearer TOKEN'; kv reads it from the file that"
+          + " KVORUM_TOKEN_FILE names."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  (umask 077; kv tokens create orders --expires 90d > orders.token)",
+      "  kv tokens revoke 0123456789ab         'kv users list' shows the ids"
+    })
+public final class Tokens implements Runnable {
+
+  @Mixin private HelpOption help;
+  @Spec private CommandSpec spec;
+
+  private Tokens() {}
+
+  public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
+    return new CommandLine(new Tokens())
+        .addSubcommand(new TokensCreate(commandEnvironment))
+        .addSubcommand(new TokensRevoke(commandEnvironment));
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "a verb is missing");
+  }
+}

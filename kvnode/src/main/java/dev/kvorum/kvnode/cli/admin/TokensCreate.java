@@ -1,0 +1,67 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.Durations;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv tokens create}. */
+@Command(
+    name = "create",
+    description = "Make a token for a user, and print it. It can't be shown again.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  (umask 077; kv tokens create orders --expires 90d > orders.token)"})
+final class TokensCreate implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(paramLabel = "USER")
+  private String user;
+
+  @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      description = "How long it works, as 12h or 90d. Default: until it is revoked.")
+  private Optional<Duration> expires = Optional.empty();
+
+  @Option(names = "--note", paramLabel = "TEXT", description = "What it is for.")
+  private String note = "";
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  TokensCreate(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("note", note);
+    expires.ifPresent(time -> body.put("expiresInSeconds", time.toSeconds()));
+    String path = Users.path(user) + "/tokens";
+    JsonNode made = target.newestClient(commandEnvironment).send("POST", path, body);
+    commandEnvironment
+        .out()
+        .println(output.isJson() ? made.toString() : made.path("token").asText());
+    commandEnvironment
+        .err()
+        .printf(
+            "token %s of user %s works until %s%n",
+            made.path("id").asText(), user, made.path("expiresAt").asText("it is revoked"));
+    SilentNodes.report(made, "refuses the token", commandEnvironment);
+    return ExitCode.OK.number();
+  }
+}

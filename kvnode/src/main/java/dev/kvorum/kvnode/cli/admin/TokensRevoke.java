@@ -1,0 +1,52 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.access.Token;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv tokens revoke}. */
+@Command(
+    name = "revoke",
+    description = "Revoke a token, and name the nodes that have not confirmed it within 2 s.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  kv tokens revoke 0123456789ab"})
+final class TokensRevoke implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(paramLabel = "ID", description = "As 'kv users list' shows it.")
+  private String id;
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  TokensRevoke(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    if (!Token.isId(id)) {
+      throw CommandFailedException.usage(
+          "this is no token's id",
+          "The id is the 12 characters after kvt_; 'kv users list' shows all ids.");
+    }
+    JsonNode revoked =
+        target.newestClient(commandEnvironment).send("DELETE", "/admin/tokens/" + id);
+    commandEnvironment
+        .out()
+        .println(
+            output.isJson()
+                ? revoked.toString()
+                : "token %s of user %s is revoked".formatted(id, revoked.path("user").asText()));
+    return SilentNodes.report(revoked, "may still take the token", commandEnvironment);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import dev.kvorum.kvnode.access.User;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kv users}: lists, adds and removes users. */
+@Command(
+    name = "users",
+    description = {
+      "Show, add and remove users.",
+      "",
+      "Their rights count on nodes with access=enforced. A user proves itself with a token: see"
+          + " 'kv tokens'."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv users list",
+      "  kv users add orders --grant 'default:orders/:read,write'",
+      "  kv users add ann --level all",
+      "  kv users remove orders"
+    })
+public final class Users implements Runnable {
+
+  static final String PATH = "/admin/users";
+
+  @Mixin private HelpOption help;
+  @Spec private CommandSpec spec;
+
+  private Users() {}
+
+  public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
+    return new CommandLine(new Users())
+        .addSubcommand(new UsersList(commandEnvironment))
+        .addSubcommand(new UsersAdd(commandEnvironment))
+        .addSubcommand(new UsersRemove(commandEnvironment));
+  }
+
+  static String path(String user) {
+    if (!User.isName(user)) {
+      throw CommandFailedException.usage("this is no user's name", "A name " + User.NAME_FORM);
+    }
+    return PATH + "/" + user;
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "a verb is missing");
+  }
+}

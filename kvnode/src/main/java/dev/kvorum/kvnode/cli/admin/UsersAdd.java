@@ -1,0 +1,97 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.PrintableText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv users add}. */
+@Command(
+    name = "add",
+    description = "Add a user, or replace all rights of one; its tokens stay.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv users add orders --grant 'default:orders/:read,write'",
+      "  kv users add reports --grant '*::read'      all keys of all keyspaces",
+      "  kv users add ann --level all"
+    })
+final class UsersAdd implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(paramLabel = "NAME")
+  private String name;
+
+  @Option(
+      names = "--grant",
+      paramLabel = "GRANT",
+      description = "KEYSPACE:PREFIX:RIGHTS, with the rights read, write or both. May be repeated.")
+  private List<String> grants = new ArrayList<>(); // picocli adds to it
+
+  @Option(
+      names = "--level",
+      paramLabel = "LEVEL",
+      description = "Its rights on the admin port: view, operate or all. Default: none.")
+  private Optional<String> level = Optional.empty();
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  UsersAdd(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    ArrayNode all = body.putArray("grants");
+    grants.forEach(grant -> all.add(GrantText.parse(grant)));
+    level.ifPresent(text -> body.put("admin", text));
+    refuseLevelAsUrl();
+    String path = Users.path(name);
+    JsonNode user = target.newestClient(commandEnvironment).send("PUT", path, body);
+    commandEnvironment.out().println(output.isJson() ? user.toString() : summary(user));
+    return SilentNodes.report(user, "may still go by the former rights", commandEnvironment);
+  }
+
+  /** {@code admin} is the level in a KVUser and in the API, and the admin ports in every verb. */
+  private void refuseLevelAsUrl() {
+    target
+        .urls()
+        .filter(List.of("view", "operate", "all")::contains)
+        .ifPresent(
+            wrong -> {
+              throw CommandFailedException.usage(
+                  "--admin takes the URLs of admin ports", "Did you mean --level " + wrong + "?");
+            });
+  }
+
+  private String summary(JsonNode user) {
+    List<String> rights = new ArrayList<>();
+    user.path("grants").forEach(grant -> rights.add(PrintableText.escaped(GrantText.of(grant))));
+    if (user.has("admin")) {
+      rights.add("the admin level " + user.path("admin").asText());
+    }
+    return "user %s has %s%s"
+        .formatted(
+            name,
+            rights.isEmpty() ? "no rights" : String.join(" and ", rights),
+            user.path("tokens").isEmpty()
+                ? "; 'kv tokens create %s' gives it a token".formatted(name)
+                : "");
+  }
+}

@@ -1,0 +1,42 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv users remove}. */
+@Command(
+    name = "remove",
+    description = "Remove a user, and revoke its tokens.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  kv users remove orders"})
+final class UsersRemove implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(paramLabel = "NAME")
+  private String name;
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  UsersRemove(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    String path = Users.path(name);
+    JsonNode removed = target.newestClient(commandEnvironment).send("DELETE", path);
+    commandEnvironment
+        .out()
+        .println(output.isJson() ? removed.toString() : "user %s is removed".formatted(name));
+    return SilentNodes.report(removed, "may still take its tokens", commandEnvironment);
+  }
+}

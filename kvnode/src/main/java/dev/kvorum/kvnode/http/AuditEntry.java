@@ -1,0 +1,40 @@
+package dev.kvorum.kvnode.http;
+
+import io.helidon.http.HttpPrologue;
+import io.helidon.http.Status;
+import java.util.StringJoiner;
+
+/** What the audit log says of one request for a change. For the request's thread. */
+final class AuditEntry {
+
+  private final StringJoiner text = new StringJoiner(" ");
+  private boolean unchanged;
+
+  AuditEntry(HttpPrologue request) {
+    text.add(request.method().text()).add(request.uriPath().rawPath());
+    if (request.hasQuery()) {
+      text.add(request.query().rawValue());
+    }
+  }
+
+  /** What the change sets, beside what its path says. */
+  void add(String detail) {
+    text.add(detail);
+  }
+
+  /** All was as the request wanted it already. */
+  void markUnchanged() {
+    unchanged = true;
+  }
+
+  /** Whether something has changed, or may have. */
+  boolean isChange(Status status) {
+    return !unchanged
+        && (status.family() == Status.Family.SUCCESSFUL
+            || status.equals(Status.GATEWAY_TIMEOUT_504));
+  }
+
+  String text() {
+    return text.toString();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.kvorum.kvnode.http;
+
+import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.kvnode.access.Principal;
+import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.engine.KeyRange;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
+
+/**
+ * The principal of one request. Its checks throw the problem {@code forbidden} where access is
+ * enforced. A request is counted once, however many of its lines lack a right. For the request's
+ * thread.
+ */
+final class Caller {
+
+  private final Gate gate;
+  private final Principal principal;
+  private final ServerRequest request;
+  private boolean recorded;
+
+  Caller(Gate gate, Principal principal, ServerRequest request) {
+    this.gate = gate;
+    this.principal = principal;
+    this.request = request;
+  }
+
+  String name() {
+    return principal.name();
+  }
+
+  /** Comes before all else, so that no answer tells whether the keyspace exists. */
+  void requireSomeRight(String keyspace) {
+    if (isRefused(principal.mayUse(keyspace))) {
+      throw forbidden("").asException();
+    }
+  }
+
+  void require(Right right, String keyspace, byte[] key) {
+    if (isRefused(principal.may(right, keyspace, key))) {
+      throw forbidden("").asException();
+    }
+  }
+
+  /** A range is refused as a whole, never filtered (safety rule S8). */
+  void requireRead(String keyspace, KeyRange range) {
+    if (isRefused(principal.mayRead(keyspace, range))) {
+      throw forbidden(" A scan or a watch has to stay within one prefix that it may read.")
+          .asException();
+    }
+  }
+
+  void requireAdmin(AdminLevel needed) {
+    if (isRefused(principal.mayAdminister(needed))) {
+      throw Problem.of(
+              ProblemType.FORBIDDEN,
+              "%s This request needs the level %s."
+                  .formatted(principal.adminRights(), needed.text()))
+          .asException();
+    }
+  }
+
+  /** Whether a line of a batch must not be carried out. */
+  boolean isRefused(String keyspace, BatchLine line) {
+    Right needed = line instanceof BatchLine.Write ? Right.WRITE : Right.READ;
+    return isRefused(principal.may(needed, keyspace, line.key()));
+  }
+
+  /** Whether the credential and the right of a running watch still hold (safety rule S9). */
+  boolean mayStillRead(String keyspace, KeyRange range) {
+    Optional<Principal> now = gate.reauthenticate(request);
+    return now.isPresent() && !isRefused(now.get().mayRead(keyspace, range));
+  }
+
+  /**
+   * @param more sentences after those that name the caller's rights
+   */
+  Problem forbidden(String more) {
+    return Problem.of(ProblemType.FORBIDDEN, principal.rightsOnKeys() + more);
+  }
+
+  private boolean isRefused(boolean isAllowed) {
+    if (!isAllowed && !recorded) {
+      recorded = true;
+      gate.recordForbidden(principal, request);
+    }
+    return !isAllowed && gate.isEnforced();
+  }
+}

@@ -1,0 +1,51 @@
+package dev.kvorum.kvnode.http;
+
+import io.helidon.common.buffers.BufferData;
+import io.helidon.common.socket.HelidonSocket;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a client's connection, with or without TLS. For the connection's thread. */
+sealed interface ClientSocket permits ClientSocket.Plain, TlsClientSocket {
+
+  /** Comes before the first request. Returns false if the connection can't be used. */
+  boolean handshake();
+
+  /** Null at the end of the stream. */
+  byte @Nullable [] read();
+
+  void write(BufferData bytes);
+
+  /** Comes after the last response. */
+  void finish();
+
+  /** What the client has shown, unchecked; empty if it has shown nothing. */
+  List<X509Certificate> certificates();
+
+  record Plain(HelidonSocket socket) implements ClientSocket {
+
+    @Override
+    public boolean handshake() {
+      return true;
+    }
+
+    @Override
+    public byte @Nullable [] read() {
+      return socket.get();
+    }
+
+    @Override
+    public void write(BufferData bytes) {
+      socket.write(bytes);
+    }
+
+    @Override
+    public void finish() {}
+
+    @Override
+    public List<X509Certificate> certificates() {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.kvorum.kvnode.http;
+
+import dev.kvorum.kvnode.access.AccessMode;
+import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.http.PathRoutes.Route;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.NodeControl;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** What each of a node's ports serves. Only {@code /health} and {@code /metrics} pass no gate. */
+final class PortServices {
+
+  private static final HttpResponse CLIENTS_NEED_TLS =
+      Problems.answer(
+          ProblemType.TLS_REQUIRED,
+          "Nothing was done. This port serves /health only: use https:// and the TLS port, which is"
+              + " 8443 unless client-tls-port says otherwise.");
+  private static final HttpResponse ADMIN_NEEDS_TLS =
+      Problems.answer(
+          ProblemType.PATH_NOT_FOUND,
+          "This port serves /health and /metrics only. /admin needs https:// and the TLS port, which"
+              + " is 9443 unless admin-tls-port says otherwise.");
+
+  private final AtomicBoolean draining = new AtomicBoolean();
+  private final AuditLog audit = new AuditLog();
+  private final HttpSecurity security;
+  private final Service keys;
+  private final Service watches;
+  private final Service admin;
+  private final Service metricsService;
+  private final HealthService clientHealth;
+  private final HealthService adminHealth;
+
+  PortServices(
+      HttpOptions options,
+      KeyValueStore store,
+      NodeControl node,
+      ClusterControl cluster,
+      Metrics metrics) {
+    security = options.security();
+    var authenticator =
+        new Authenticator(cluster::state, security.certificates(), InstantSource.system());
+    var gate = new Gate(security.access(), authenticator, audit, metrics);
+    keys = gate.guard(new KvService(new MeteredStore(store, metrics), options.limits()));
+    watches = gate.guard(new WatchService(store, options.limits(), draining::get, metrics));
+    admin = gate.guard(new AdminService(node, cluster, security, audit));
+    metricsService = new MetricsService(metrics);
+    clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
+    adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
+  }
+
+  AuditLog audit() {
+    return audit;
+  }
+
+  /** From now on the node is not ready, and watches end. */
+  void drain() {
+    draining.set(true);
+  }
+
+  Service plainClient() {
+    return security.requiresTlsOfClients()
+        ? client(_ -> CLIENTS_NEED_TLS, _ -> CLIENTS_NEED_TLS)
+        : tlsClient();
+  }
+
+  Service tlsClient() {
+    return client(keys, watches);
+  }
+
+  Service plainAdmin() {
+    return security.access() == AccessMode.ENFORCED ? admin(_ -> ADMIN_NEEDS_TLS) : tlsAdmin();
+  }
+
+  Service tlsAdmin() {
+    return admin(admin);
+  }
+
+  private Service client(Service kv, Service watch) {
+    return PathRoutes.of(
+        new Route("/kv", kv),
+        new Route("/health", clientHealth),
+        new Route("/watch", watch),
+        new Route(PathRoutes.ROOT, clientHealth::ofRoot));
+  }
+
+  private Service admin(Service service) {
+    return PathRoutes.of(
+        new Route("/admin", service),
+        new Route("/health", adminHealth),
+        new Route("/metrics", metricsService),
+        new Route(PathRoutes.ROOT, adminHealth::ofRoot));
+  }
+}

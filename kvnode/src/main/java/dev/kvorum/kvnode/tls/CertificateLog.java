@@ -1,0 +1,78 @@
+package dev.kvorum.kvnode.tls;
+
+import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Logs each change of a node's certificate and CAs, and warns before the certificate expires. */
+final class CertificateLog {
+
+  private static final System.Logger LOG = System.getLogger(CertificateLog.class.getName());
+  private static final Duration WARN_BEFORE = Duration.ofDays(21);
+  private static final Duration WARN_EVERY = Duration.ofHours(1);
+
+  private List<X509Certificate> cas = List.of();
+  private Optional<X509Certificate> shown = Optional.empty();
+  private Optional<X509Certificate> waiting = Optional.empty();
+  private Instant nextWarning = Instant.MIN;
+
+  void update(CertificateRotation rotation, Instant now) {
+    List<X509Certificate> trusted = rotation.trust().cas();
+    trusted.stream()
+        .filter(ca -> !cas.contains(ca))
+        .forEach(ca -> LOG.log(Level.INFO, "CA trusted " + describe(ca)));
+    cas.stream()
+        .filter(ca -> !trusted.contains(ca))
+        .forEach(ca -> LOG.log(Level.INFO, "CA no longer trusted " + describe(ca)));
+    cas = trusted;
+
+    X509Certificate current = rotation.shown().identity().certificate();
+    if (!shown.equals(Optional.of(current))) {
+      LOG.log(Level.INFO, "certificate in use " + describe(current));
+      shown = Optional.of(current);
+      nextWarning = Instant.MIN;
+    }
+    X509Certificate newest = rotation.newest().identity().certificate();
+    if (!newest.equals(current) && !waiting.equals(Optional.of(newest))) {
+      LOG.log(
+          Level.INFO,
+          "certificate waits until all nodes trust its CA %s until=%s"
+              .formatted(describe(newest), rotation.newestShownFrom()));
+      waiting = Optional.of(newest);
+    }
+    warn(current, now);
+  }
+
+  private void warn(X509Certificate certificate, Instant now) {
+    boolean isValid = NodeTrust.isValidAt(certificate, now);
+    if (now.isBefore(nextWarning)
+        || isValid && NodeTrust.isValidAt(certificate, now.plus(WARN_BEFORE))) {
+      return;
+    }
+    nextWarning = now.plus(WARN_EVERY);
+    LOG.log(
+        Level.WARNING,
+        isValid
+            ? "certificate expires soon " + describe(certificate)
+            : "certificate is %s: nodes go on, but clients of the TLS ports refuse it"
+                .formatted(NodeTrust.validity(certificate)));
+  }
+
+  /** As openssl prints it. */
+  static String serial(X509Certificate certificate) {
+    String digits = certificate.getSerialNumber().toString(16).toUpperCase(Locale.ROOT);
+    return digits.length() % 2 == 0 ? digits : "0" + digits;
+  }
+
+  private static String describe(X509Certificate certificate) {
+    return "subject=\"%s\" serial=%s notAfter=%s"
+        .formatted(
+            certificate.getSubjectX500Principal(),
+            serial(certificate),
+            certificate.getNotAfter().toInstant());
+  }
+}

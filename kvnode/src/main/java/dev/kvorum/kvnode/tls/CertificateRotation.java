@@ -1,0 +1,79 @@
+package dev.kvorum.kvnode.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which certificate a node shows and which CAs it trusts: trust first, use later (safety rule S1).
+ * Pure. If a node used new files at once:
+ *
+ * <ol>
+ *   <li>kubelet brings a Secret with a new CA to one pod a minute before the others;
+ *   <li>that node trusts nobody, and nobody trusts it;
+ *   <li>with the second pod, no new connection can form a majority.
+ * </ol>
+ *
+ * @param shown in handshakes
+ * @param newest from the last usable files
+ */
+record CertificateRotation(
+    TlsSettings settings,
+    NodeCertificates shown,
+    NodeCertificates newest,
+    List<TrustedCa> trusted) {
+
+  /**
+   * A node that starts has no other certificate than that of its files.
+   *
+   * @param remembered the CAs that it trusted before its start
+   */
+  static CertificateRotation start(
+      TlsSettings settings, NodeCertificates files, List<TrustedCa> remembered, Instant now) {
+    List<TrustedCa> trusted = new ArrayList<>(remembered);
+    files.cas().stream()
+        .distinct()
+        .filter(ca -> remembered.stream().noneMatch(known -> known.certificate().equals(ca)))
+        .forEach(ca -> trusted.add(new TrustedCa(ca, Instant.EPOCH, Optional.empty())));
+    return new CertificateRotation(settings, files, files, trusted).next(files, now);
+  }
+
+  /**
+   * @param files the last usable ones, changed or not
+   */
+  CertificateRotation next(NodeCertificates files, Instant now) {
+    List<TrustedCa> all = new ArrayList<>();
+    files.cas().stream()
+        .distinct()
+        .forEach(ca -> all.add(new TrustedCa(ca, trustedSince(ca).orElse(now), Optional.empty())));
+    for (TrustedCa ca : trusted) {
+      Instant replacedAt = ca.replacedAt().orElse(now);
+      if (!files.cas().contains(ca.certificate())
+          && now.isBefore(replacedAt.plus(settings.oldCaTrust()))) {
+        all.add(new TrustedCa(ca.certificate(), ca.since(), Optional.of(replacedAt)));
+      }
+    }
+    var trusting = new CertificateRotation(settings, shown, files, List.copyOf(all));
+    return now.isBefore(trusting.newestShownFrom())
+        ? trusting
+        : new CertificateRotation(settings, files, files, trusting.trusted());
+  }
+
+  /** From when on the other nodes are taken to trust the newest certificate. */
+  Instant newestShownFrom() {
+    return trustedSince(newest.issuer()).orElseThrow().plus(settings.newCaDelay());
+  }
+
+  NodeTrust trust() {
+    return new NodeTrust(trusted.stream().map(TrustedCa::certificate).toList(), settings.name());
+  }
+
+  private Optional<Instant> trustedSince(X509Certificate ca) {
+    return trusted.stream()
+        .filter(known -> known.certificate().equals(ca))
+        .map(TrustedCa::since)
+        .findFirst();
+  }
+}

@@ -1,0 +1,14 @@
+package dev.kvorum.kvnode.tls;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The certificate that a node shows, for operators.
+ *
+ * @param serial in hexadecimal
+ * @param caNotAfter when its CA expires
+ * @param problem why the files can't be used, while the node goes on with the former ones
+ */
+public record CertificateStatus(
+    String serial, Instant notAfter, Instant caNotAfter, Optional<String> problem) {}

@@ -1,0 +1,73 @@
+package dev.kvorum.kvnode.tls;
+
+import java.security.GeneralSecurityException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Makes the engines of a node's connections, for one certificate and one set of CAs.
+ *
+ * @param peers refuses the handshake of all but nodes
+ * @param http takes any certificate of a client: its requests are judged by it, so that the client
+ *     gets a reason, and an open connection doesn't outlive the certificate
+ */
+record TlsContexts(NodeTrust trust, SSLContext peers, SSLContext http) {
+
+  private static final String PROTOCOL = "TLSv1.3";
+
+  static TlsContexts of(TlsIdentity identity, NodeTrust trust) {
+    return new TlsContexts(
+        trust,
+        context(identity, new HandshakeTrust(trust.cas(), trust::check)),
+        context(identity, new HandshakeTrust(trust.cas(), _ -> {})));
+  }
+
+  /** It has no host and so resumes no session: each connection checks the certificate anew. */
+  SSLEngine dialPeer() {
+    SSLEngine engine = engine(peers);
+    engine.setUseClientMode(true);
+    return engine;
+  }
+
+  SSLEngine acceptPeer() {
+    SSLEngine engine = engine(peers);
+    engine.setUseClientMode(false);
+    engine.setNeedClientAuth(true);
+    return engine;
+  }
+
+  SSLEngine acceptClient() {
+    SSLEngine engine = engine(http);
+    engine.setUseClientMode(false);
+    engine.setWantClientAuth(true);
+    engine.setHandshakeApplicationProtocolSelector(
+        (_, offered) -> offered.contains("http/1.1") ? "http/1.1" : "");
+    return engine;
+  }
+
+  private static SSLEngine engine(SSLContext context) {
+    SSLEngine engine = context.createSSLEngine();
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setCipherSuites(
+        new String[] {
+          "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
+        });
+    parameters.setUseCipherSuitesOrder(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  private static SSLContext context(KeyManager identity, TrustManager trust) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(new KeyManager[] {identity}, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime has no " + PROTOCOL, e);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.kvorum.kvnode;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/** The messages of one logger while this is open. */
+public final class CapturedLog extends Handler implements AutoCloseable {
+
+  private final Logger logger;
+  private final Level level;
+  private final List<String> lines = new CopyOnWriteArrayList<>();
+
+  public CapturedLog(String name) {
+    logger = Logger.getLogger(name);
+    level = logger.getLevel();
+    logger.setLevel(Level.INFO);
+    logger.setUseParentHandlers(false);
+    logger.addHandler(this);
+  }
+
+  public List<String> lines() {
+    return List.copyOf(lines);
+  }
+
+  public List<String> with(String part) {
+    return lines.stream().filter(line -> line.contains(part)).toList();
+  }
+
+  @Override
+  public void publish(LogRecord line) {
+    lines.add(line.getMessage());
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {
+    logger.removeHandler(this);
+    logger.setUseParentHandlers(true);
+    logger.setLevel(level);
+  }
+}

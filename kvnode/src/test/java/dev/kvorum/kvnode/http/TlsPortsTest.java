@@ -1,0 +1,132 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.CapturedLog;
+import dev.kvorum.kvnode.access.AccessMode;
+import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.tls.PemFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(600)
+class TlsPortsTest {
+
+  private static final byte[] NOTHING = {};
+
+  @TempDir private Path folder;
+
+  @Test
+  void largeValuesGoBothWaysOnOneConnection() throws IOException {
+    byte[] value = new byte[1 << 20];
+    new SplittableRandom(1).nextBytes(value);
+    try (var servers = new ClosedServers(folder, AccessMode.OPEN);
+        var connection = servers.connect(servers.clientTlsPort())) {
+      assertEquals(201, connection.exchange("PUT /kv/default/a HTTP/1.1", value).status());
+      assertArrayEquals(
+          value,
+          connection.exchange("GET /kv/default/a HTTP/1.1\r\nConnection: close", NOTHING).body());
+      assertTrue(connection.atEnd());
+    }
+  }
+
+  /** A 404 would say that there is no such key. */
+  @Test
+  void whereClientsNeedTlsThePlainPortServesOnlyHealth() throws IOException {
+    try (var servers = new ClosedServers(folder, AccessMode.OPEN, true, HttpLimits.DEFAULT)) {
+      for (String path : List.of("/kv/default/a", "/watch/default")) {
+        Response refused = servers.ports.client("GET " + path);
+        assertEquals(403, refused.status());
+        assertTrue(refused.text().contains(":tls-required"), refused.text());
+      }
+      assertEquals(200, servers.ports.client("GET /health/ready").status());
+    }
+  }
+
+  @Test
+  void aClientWithoutTlsOrWithAnOldOneIsToldAndLogged() throws IOException {
+    try (var audit = new CapturedLog("audit");
+        var servers = new ClosedServers(folder, AccessMode.OPEN);
+        var old =
+            (SSLSocket)
+                javax.net.ssl.SSLSocketFactory.getDefault()
+                    .createSocket("127.0.0.1", servers.clientTlsPort())) {
+      Response plain = RawConnection.once(servers.clientTlsPort(), "GET /kv/default/a HTTP/1.1");
+      assertTrue(plain.text().contains("use https://"), plain.text());
+      assertEquals(1, audit.with("the client speaks without TLS").size());
+      old.setEnabledProtocols(new String[] {"TLSv1.2"});
+      String alert = assertThrows(SSLException.class, old::startHandshake).getMessage();
+      assertTrue(alert.contains("protocol_version"), alert);
+    }
+  }
+
+  @Test
+  void aHandshakeThatStallsIsCutOff() throws IOException {
+    HttpLimits usual = HttpLimits.DEFAULT;
+    Duration hour = Duration.ofHours(1);
+    var limits =
+        new HttpLimits(
+            usual.keyBytesMax(),
+            usual.valueBytesMax(),
+            usual.scanRowsMax(),
+            usual.requests(),
+            new HttpLimits.Timeouts(hour, hour, hour, Duration.ofMillis(400)));
+    try (var servers = new ClosedServers(folder, AccessMode.OPEN, false, limits);
+        var stalled = new RawConnection(servers.clientTlsPort())) {
+      stalled.send(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01});
+      assertTrue(stalled.atEnd());
+    }
+  }
+
+  @Test
+  void aDrainAnswersARequestInFlightOnTheTlsPort() throws Exception {
+    var entered = new CountDownLatch(1);
+    var release = new CountDownLatch(1);
+    try (var servers = new ClosedServers(folder, AccessMode.OPEN);
+        var connection = servers.connect(servers.clientTlsPort());
+        var idle = servers.connect(servers.clientTlsPort())) {
+      servers.ports.store.writes = Optional.of(() -> FakeStore.awaited(entered, release));
+      connection.send(RawConnection.latin1("PUT /kv/default/a HTTP/1.1\r\nHost: x\r\n\r\n"));
+      entered.await();
+      var drained =
+          CompletableFuture.supplyAsync(() -> servers.ports.servers.drain(Duration.ofMinutes(5)));
+      assertTrue(idle.atEnd());
+      release.countDown();
+      assertEquals(201, connection.read().status());
+      assertEquals(0, drained.get().cutOff());
+    }
+  }
+
+  @Test
+  void statusAndMetricsNameTheCertificate() throws IOException {
+    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED)) {
+      var shown = PemFile.read(servers.files.certificate()).certificates().getFirst();
+      Instant end = shown.getNotAfter().toInstant();
+      assertEquals(
+          "{\"tlsNodes\":\"required\",\"tlsClients\":\"optional\",\"access\":\"enforced\",\"certificate\":{\"serial\":\"%X\",\"notAfter\":\"%s\"}}"
+              .formatted(shown.getSerialNumber(), end),
+          Json.parse(servers.administer("GET /admin/status", "").body())
+              .path("security")
+              .toString());
+      String metrics = servers.ports.admin("GET /metrics").text();
+      assertTrue(
+          metrics.contains("_seconds{certificate=\"node\",} " + (double) end.getEpochSecond()));
+      assertTrue(metrics.contains("kvorum_certificate_files_usable 1.0"));
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.kvorum.kvnode.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which files a node can use. */
+class NodeCertificatesTest {
+
+  private static final TestCa CA = new TestCa("cluster");
+  private static final TestCa.Issued NODE = CA.issue();
+  private final Instant later = Instant.now().plus(Duration.ofDays(100));
+
+  @ParameterizedTest
+  @CsvSource({
+    "RSA, PRIVATE KEY",
+    "RSA, RSA PRIVATE KEY",
+    "EC, PRIVATE KEY",
+    "EC, EC PRIVATE KEY",
+    "Ed25519, PRIVATE KEY"
+  })
+  void keysAreReadInAllFormsThatCertManagerWrites(String algorithm, String label) throws Exception {
+    var issued = CA.issue(TestCa.NAME, TestCa.keys(algorithm), later, TestCa.bothUsages());
+    byte[] der = issued.keys().getPrivate().getEncoded();
+    if (!label.equals("PRIVATE KEY")) {
+      der = PrivateKeyInfo.getInstance(der).parsePrivateKey().toASN1Primitive().getEncoded();
+    }
+    NodeCertificates read = check(issued.chainPem(), PemFile.encode(label, der), CA.pem());
+    assertEquals(issued.certificate(), read.identity().certificate());
+  }
+
+  @Test
+  void filesMayHaveCommentsWindowsLineEndsAndAByteOrderMark() throws Exception {
+    String both = "ï»¿Bag Attributes\n" + NODE.keyPem() + "# issued today\n" + NODE.chainPem();
+    String file = both.replace("\n", "\r\n");
+    assertEquals(
+        CA.certificate(), check(file, file, new TestCa("other").pem() + CA.pem()).issuer());
+  }
+
+  @Test
+  void theChainMayLeadThroughAnIntermediateCa() throws Exception {
+    TestCa.Issued issued = CA.intermediate("team").issue();
+    assertEquals(CA.certificate(), check(issued.chainPem(), issued.keyPem(), CA.pem()).issuer());
+  }
+
+  @Test
+  void aFileThatIsCutOffAnywhereIsRefused() {
+    List<String> whole = List.of(NODE.chainPem(), NODE.keyPem(), CA.pem());
+    for (int file = 0; file < whole.size(); file++) {
+      for (int length = 0; length < whole.get(file).strip().length(); length++) {
+        List<String> cut = new ArrayList<>(whole);
+        cut.set(file, whole.get(file).substring(0, length));
+        String said = refusal(cut.get(0), cut.get(1), cut.get(2));
+        assertTrue(said.startsWith(List.of("tls.crt", "tls.key", "ca.crt").get(file)), said);
+      }
+    }
+  }
+
+  @Test
+  void aKeyOfAnotherCertificateIsRefused() {
+    String rsa = PemFile.encode("PRIVATE KEY", TestCa.keys("RSA").getPrivate().getEncoded());
+    for (String key : List.of(CA.issue().keyPem(), rsa)) {
+      String said = refusal(NODE.chainPem(), key, CA.pem());
+      assertTrue(said.endsWith("is not the key of the first certificate in tls.crt"), said);
+    }
+  }
+
+  @Test
+  void aKeyWithAPasswordIsRefusedWithTheWayOut() {
+    String key = NODE.keyPem().replace("PRIVATE", "ENCRYPTED PRIVATE");
+    assertTrue(refusal(NODE.chainPem(), key, CA.pem()).contains("openssl pkey"));
+  }
+
+  @Test
+  void aCertificateOfAnotherCaIsRefusedThoughThatHasTheSameName() {
+    String said = refusal(NODE.chainPem(), NODE.keyPem(), new TestCa("cluster").pem());
+    assertTrue(said.contains("no trusted CA has signed"), said);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shop.test.svc", "*.test.svc", "x.demo-peers.test.svc", "demo-peers"})
+  void aCertificateOfTheSameCaNeedsTheClustersName(String name) {
+    TestCa.Issued other = CA.issue(name);
+    String said = refusal(other.chainPem(), other.keyPem(), CA.pem());
+    assertTrue(said.endsWith("[" + name + "], and a node's needs " + TestCa.NAME), said);
+  }
+
+  @Test
+  void aCertificateForServersOnlyIsRefused() {
+    var usages = List.of(KeyPurposeId.id_kp_serverAuth);
+    TestCa.Issued server = CA.issue(TestCa.NAME, TestCa.keys("EC"), later, usages);
+    assertTrue(refusal(server.chainPem(), server.keyPem(), CA.pem()).contains("client auth"));
+  }
+
+  static NodeCertificates check(String certificate, String key, String ca) throws TlsFileException {
+    return NodeCertificates.of(
+        new KeyFiles.Content(
+            new PemFile(Path.of("tls.crt"), certificate),
+            new PemFile(Path.of("tls.key"), key),
+            new PemFile(Path.of("ca.crt"), ca)),
+        TestCa.NAME);
+  }
+
+  private static String refusal(String certificate, String key, String ca) {
+    String said =
+        assertThrows(TlsFileException.class, () -> check(certificate, key, ca)).getMessage();
+    key.lines()
+        .skip(1)
+        .filter(line -> line.length() > 40)
+        .forEach(line -> assertFalse(said.contains(line)));
+    return said;
+  }
+}

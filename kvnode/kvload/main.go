@@ -6,6 +6,8 @@
 //
 // Every connection has one request in flight. Keys are drawn evenly. A txn writes -batch keys: with etcd as one transaction, with
 // Kvorum as one batch; -atomic makes that one transaction, too.
+//
+// For a closed cluster, KVORUM_TOKEN_FILE names the file of a token, and SSL_CERT_FILE that of the CA.
 package main
 
 import (
@@ -39,6 +41,7 @@ type client interface {
 type kvorum struct {
 	base, query string
 	members     string // further ones of each line of a batch
+	token       string
 	http        *fasthttp.HostClient
 }
 
@@ -48,6 +51,9 @@ func (c *kvorum) send(method, path string, body []byte) ([]byte, error) {
 	defer fasthttp.ReleaseResponse(response)
 	request.SetRequestURI(c.base + path + c.query)
 	request.Header.SetMethod(method)
+	if c.token != "" {
+		request.Header.Set("Authorization", c.token)
+	}
 	request.SetBodyRaw(body)
 	if err := c.http.DoTimeout(request, response, timeout); err != nil {
 		return nil, err
@@ -125,6 +131,14 @@ func dial(target, query string, connections int) ([]client, error) {
 		}
 		return clients, nil
 	}
+	token := ""
+	if file := os.Getenv("KVORUM_TOKEN_FILE"); file != "" {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		token = "Bearer " + strings.TrimSpace(string(text))
+	}
 	bases := strings.Split(target, ",")
 	for i := range clients {
 		base := bases[i%len(bases)]
@@ -132,7 +146,8 @@ func dial(target, query string, connections int) ([]client, error) {
 		if err := uri.Parse(nil, []byte(base)); err != nil {
 			return nil, err
 		}
-		clients[i] = &kvorum{base: base, query: query, http: &fasthttp.HostClient{Addr: string(uri.Host()), MaxConns: 1, MaxIdemponentCallAttempts: 1}}
+		connection := &fasthttp.HostClient{Addr: string(uri.Host()), IsTLS: string(uri.Scheme()) == "https", MaxConns: 1, MaxIdemponentCallAttempts: 1}
+		clients[i] = &kvorum{base: base, query: query, token: token, http: connection}
 	}
 	return clients, nil
 }

@@ -45,6 +45,7 @@ public final class ClusterControl {
   private final RemoteCalls remoteCalls;
   private final NodeReporter nodeReporter;
   private final Clock clock;
+  private final UserRequests users;
 
   /**
    * The calls to other nodes: to commit a command in meta, to get the coordinator's view of the
@@ -108,6 +109,7 @@ public final class ClusterControl {
     this.remoteCalls = remoteCalls;
     this.nodeReporter = nodeReporter;
     this.clock = clock;
+    users = new UserRequests(this, remoteCalls.propagation());
   }
 
   /** The newest state that this node has; empty before it belongs to a cluster. */
@@ -161,7 +163,7 @@ public final class ClusterControl {
 
   /** Requests to change users and tokens. */
   public UserRequests users() {
-    return new UserRequests(this, remoteCalls.propagation());
+    return users;
   }
 
   /** The feature level of the cluster and its nodes. */

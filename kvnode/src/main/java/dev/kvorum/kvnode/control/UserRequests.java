@@ -5,21 +5,34 @@ import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.UserCommand;
+import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The requests of an administrator that concern users and tokens. None is refused by this node's
- * own copy of them: a node that lags would say that a token doesn't exist, while it still works.
+ * The requests of an administrator that concern users and tokens. Each first gets the current users
+ * through meta's log: a node that lags would say that a token doesn't exist, while it still works.
  */
 public final class UserRequests {
 
-  /** Each further attempt means that another change came first. */
-  private static final int ATTEMPTS_MAX = 32;
+  /** Each further attempt means that a change through another node came first. */
+  private static final int ATTEMPTS_MAX = 8;
+
+  /** A command that builds on it changes nothing. */
+  private static final long NO_REVISION = -1;
+
+  private static final AdminRequestOutcome OVERTAKEN =
+      new AdminRequestOutcome.Refused(ClusterControl.CHANGED);
 
   private final ClusterControl control;
   private final ClusterControl.Propagation propagation;
+
+  /** Changes through this node would only overtake each other. */
+  private final ReentrantLock turn = new ReentrantLock(true);
 
   /**
    * @param before the users that the last attempt built on
@@ -35,13 +48,19 @@ public final class UserRequests {
    * @param command for a revision of the users
    */
   public Result change(LongFunction<UserCommand> command) {
-    for (int attempt = 1; ; attempt++) {
-      AccessState before = access();
-      AdminRequestOutcome outcome = commit(command.apply(before.revision()), before);
-      if (!outcome.equals(new AdminRequestOutcome.Refused(ClusterControl.CHANGED))
-          || attempt == ATTEMPTS_MAX) {
-        return new Result(outcome, before);
+    if (!awaitTurn()) {
+      return notDone(new Outcome.Busy());
+    }
+    try {
+      Result result = attempt(command);
+      for (int attempts = 1;
+          attempts < ATTEMPTS_MAX && result.outcome().equals(OVERTAKEN);
+          attempts++) {
+        result = attempt(command);
       }
+      return result;
+    } finally {
+      turn.unlock();
     }
   }
 
@@ -50,23 +69,55 @@ public final class UserRequests {
     return propagation.nodesWithout(state);
   }
 
-  private AdminRequestOutcome commit(UserCommand command, AccessState before) {
-    return control.submit(
-        new AdminRequest(
-            _ -> Optional.empty(), _ -> command, (_, now) -> effect(command, before, now)));
+  private Result attempt(LongFunction<UserCommand> ofRevision) {
+    return switch (commit(ofRevision.apply(NO_REVISION), AdminRequestOutcome.Done::new)) {
+      case AdminRequestOutcome.Done(ClusterState current) ->
+          new Result(
+              apply(ofRevision.apply(current.access().revision()), current), current.access());
+      case AdminRequestOutcome.NotCommitted(Outcome.Refusal why) -> notDone(why);
+      default -> notDone(new Outcome.NoLeader());
+    };
   }
 
-  private static Optional<AdminRequestOutcome> effect(
+  private AdminRequestOutcome apply(UserCommand command, ClusterState current) {
+    AccessState before = current.access();
+    if (command.hasEffect(before, before)) {
+      return new AdminRequestOutcome.Done(current);
+    }
+    return command
+        .refusal(before)
+        .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
+        .orElseGet(() -> commit(command, now -> outcome(command, before, now)));
+  }
+
+  /** After two changes the first may have been this one: to repeat it could undo the second. */
+  private static AdminRequestOutcome outcome(
       UserCommand command, AccessState before, ClusterState now) {
     if (command.hasEffect(before, now.access())) {
-      return Optional.of(new AdminRequestOutcome.Done(now));
+      return new AdminRequestOutcome.Done(now);
     }
-    return now.access().revision() == before.revision()
-        ? command.refusal(before).map(AdminRequestOutcome.Refused::new)
-        : Optional.empty();
+    return now.access().revision() <= before.revision() + 1
+        ? OVERTAKEN
+        : new AdminRequestOutcome.NotCommitted(new Outcome.Unknown());
   }
 
-  private AccessState access() {
-    return control.state().map(ClusterState::access).orElse(AccessState.EMPTY);
+  private AdminRequestOutcome commit(
+      UserCommand command, Function<ClusterState, AdminRequestOutcome> outcome) {
+    return control.submit(
+        new AdminRequest(
+            _ -> Optional.empty(), _ -> command, (_, now) -> Optional.of(outcome.apply(now))));
+  }
+
+  private boolean awaitTurn() {
+    try {
+      return turn.tryLock(ClusterControl.TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static Result notDone(Outcome.OfWrite why) {
+    return new Result(new AdminRequestOutcome.NotCommitted(why), AccessState.EMPTY);
   }
 }

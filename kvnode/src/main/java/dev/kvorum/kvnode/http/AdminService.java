@@ -58,7 +58,7 @@ final class AdminService implements Gate.Guarded {
     var entry = new AuditEntry(request.prologue());
     HttpResponse response =
         keyspaces
-            .answer(path, request)
+            .answer(path, request, entry)
             .or(() -> users.answer(path, request, entry))
             .orElseGet(() -> answer(path, request));
     if (needed != AdminLevel.VIEW && entry.isChange(response.status())) {

@@ -9,6 +9,7 @@ final class AuditEntry {
 
   private final StringJoiner text = new StringJoiner(" ");
   private boolean unchanged;
+  private boolean changed;
 
   AuditEntry(HttpPrologue request) {
     text.add(request.method().text()).add(request.uriPath().rawPath());
@@ -27,11 +28,16 @@ final class AuditEntry {
     unchanged = true;
   }
 
+  /** A part of the change is done, however the rest ends. */
+  void markChanged() {
+    changed = true;
+  }
+
   /** Whether something has changed, or may have. */
   boolean isChange(Status status) {
-    return !unchanged
-        && (status.family() == Status.Family.SUCCESSFUL
-            || status.equals(Status.GATEWAY_TIMEOUT_504));
+    return changed
+        || status.equals(Status.GATEWAY_TIMEOUT_504)
+        || status.family() == Status.Family.SUCCESSFUL && !unchanged;
   }
 
   String text() {

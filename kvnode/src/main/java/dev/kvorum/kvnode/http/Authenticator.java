@@ -57,7 +57,10 @@ final class Authenticator {
         request.headers().contains(HeaderNames.AUTHORIZATION)
             ? request.headers().get(HeaderNames.AUTHORIZATION).values()
             : "";
-    Authentication found = authenticate(header, session);
+    Authentication found =
+        header.isEmpty() && isForwarded(request)
+            ? new Authentication.Failed(Reason.NO_TOKEN, "")
+            : authenticate(header, session);
     return found instanceof Authentication.Failed failed
             && failed.reason() == Reason.NO_TOKEN
             && hasTokenElsewhere(request)
@@ -119,6 +122,12 @@ final class Authenticator {
     } catch (CertificateException e) {
       return new Authentication.Failed(Reason.BAD_CERTIFICATE, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** A proxy that was given the nodes' Secret to check them may also show their certificate. */
+  private static boolean isForwarded(ServerRequest request) {
+    return request.headers().contains(HeaderNames.X_FORWARDED_FOR)
+        || request.headers().contains(HeaderNames.FORWARDED);
   }
 
   private static boolean hasTokenElsewhere(ServerRequest request) {

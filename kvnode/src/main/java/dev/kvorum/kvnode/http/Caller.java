@@ -31,27 +31,27 @@ final class Caller {
 
   /** Comes before all else, so that no answer tells whether the keyspace exists. */
   void requireSomeRight(String keyspace) {
-    if (isRefused(principal.mayUse(keyspace))) {
+    if (!passes(principal.mayUse(keyspace))) {
       throw forbidden("").asException();
     }
   }
 
   void require(Right right, String keyspace, byte[] key) {
-    if (isRefused(principal.may(right, keyspace, key))) {
+    if (!passes(principal.may(right, keyspace, key))) {
       throw forbidden("").asException();
     }
   }
 
   /** A range is refused as a whole, never filtered (safety rule S8). */
   void requireRead(String keyspace, KeyRange range) {
-    if (isRefused(principal.mayRead(keyspace, range))) {
+    if (!passes(principal.mayRead(keyspace, range))) {
       throw forbidden(" A scan or a watch has to stay within one prefix that it may read.")
           .asException();
     }
   }
 
   void requireAdmin(AdminLevel needed) {
-    if (isRefused(principal.mayAdminister(needed))) {
+    if (!passes(principal.mayAdminister(needed))) {
       throw Problem.of(
               ProblemType.FORBIDDEN,
               "%s This request needs the level %s."
@@ -63,13 +63,13 @@ final class Caller {
   /** Whether a line of a batch must not be carried out. */
   boolean isRefused(String keyspace, BatchLine line) {
     Right needed = line instanceof BatchLine.Write ? Right.WRITE : Right.READ;
-    return isRefused(principal.may(needed, keyspace, line.key()));
+    return !passes(principal.may(needed, keyspace, line.key()));
   }
 
   /** Whether the credential and the right of a running watch still hold (safety rule S9). */
   boolean mayStillRead(String keyspace, KeyRange range) {
     Optional<Principal> now = gate.reauthenticate(request);
-    return now.isPresent() && !isRefused(now.get().mayRead(keyspace, range));
+    return now.isPresent() && passes(now.get().mayRead(keyspace, range));
   }
 
   /**
@@ -79,11 +79,12 @@ final class Caller {
     return Problem.of(ProblemType.FORBIDDEN, principal.rightsOnKeys() + more);
   }
 
-  private boolean isRefused(boolean isAllowed) {
-    if (!isAllowed && !recorded) {
+  /** Records a missing right; the request still passes where access is only observed. */
+  private boolean passes(boolean hasRight) {
+    if (!hasRight && !recorded) {
       recorded = true;
       gate.recordForbidden(principal, request);
     }
-    return !isAllowed && gate.isEnforced();
+    return hasRight || !gate.isEnforced();
   }
 }

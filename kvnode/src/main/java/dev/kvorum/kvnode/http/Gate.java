@@ -52,6 +52,18 @@ final class Gate {
             : answer(service, request);
   }
 
+  /** For a port without TLS that must not serve this where access is enforced. */
+  Service guardPlain(Guarded service, HttpResponse refusal) {
+    return request -> {
+      if (mode != AccessMode.OPEN) {
+        record("plain-admin-port", "", request);
+      }
+      return isEnforced()
+          ? refusal
+          : service.answer(request, new Caller(this, Principal.ANONYMOUS, request));
+    };
+  }
+
   /** The principal that the credential of a running request proves now; empty if it is refused. */
   Optional<Principal> reauthenticate(ServerRequest request) {
     if (mode != AccessMode.ENFORCED) {

@@ -89,4 +89,23 @@ public record HttpLimits(
 
   /** For a body on the admin port. */
   static final int ADMIN_BODY_BYTES_MAX = 4 << 10;
+
+  /** Connections to the client port with TLS: at 80 KiB each they take a third of the heap. */
+  static final int TLS_CLIENTS_MAX = Concurrency.ofHeap(3 * (80 << 10));
+
+  /** Connections to the admin port with TLS. */
+  static final int TLS_ADMINS_MAX = 256;
+
+  HttpLimits withConnectionsUpTo(int max) {
+    return new HttpLimits(
+        keyBytesMax,
+        valueBytesMax,
+        scanRowsMax,
+        new Concurrency(
+            Math.min(max, requests.connectionsMax()),
+            requests.inFlightMax(),
+            requests.largeBytesMax(),
+            requests.gatheredBytesMax()),
+        timeouts);
+  }
 }

@@ -72,9 +72,21 @@ public final class HttpServers implements AutoCloseable {
           Optional.of(
               socket -> new TlsClientSocket(socket, ports.certificates(), services.audit()));
       var tlsClient = new ListenAddress("client-tls", options.host(), ports.clientPort(), tls);
-      clients.add(Listener.start(tlsClient, ofClients, services.tlsClient(), limits, metrics));
+      clients.add(
+          Listener.start(
+              tlsClient,
+              ofClients,
+              services.tlsClient(),
+              limits.withConnectionsUpTo(HttpLimits.TLS_CLIENTS_MAX),
+              metrics));
       var tlsAdmin = new ListenAddress("admin-tls", options.host(), ports.adminPort(), tls);
-      admins.add(Listener.start(tlsAdmin, ofAdmin, services.tlsAdmin(), limits, metrics));
+      admins.add(
+          Listener.start(
+              tlsAdmin,
+              ofAdmin,
+              services.tlsAdmin(),
+              limits.withConnectionsUpTo(HttpLimits.TLS_ADMINS_MAX),
+              metrics));
       metrics.watch(ports.certificates());
     }
     var admin = new ListenAddress("admin", options.host(), options.adminPort(), Optional.empty());

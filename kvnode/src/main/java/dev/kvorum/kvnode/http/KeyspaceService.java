@@ -56,26 +56,26 @@ final class KeyspaceService {
   }
 
   /** Empty for any other path. */
-  Optional<HttpResponse> answer(String path, ServerRequest request) {
+  Optional<HttpResponse> answer(String path, ServerRequest request, AuditEntry audit) {
     Matcher one = ONE.matcher(path);
     Matcher undrop = UNDROP.matcher(path);
     if (path.equals(ROOT)) {
       return Optional.of(AllowedMethods.read(request, () -> list(request)));
     }
     if (one.matches()) {
-      return Optional.of(one(one.group(1), request));
+      return Optional.of(one(one.group(1), request, audit));
     }
     return undrop.matches()
         ? Optional.of(AllowedMethods.only("POST", request, () -> undrop(undrop.group(1), request)))
         : Optional.empty();
   }
 
-  private HttpResponse one(String name, ServerRequest request) {
+  private HttpResponse one(String name, ServerRequest request, AuditEntry audit) {
     return AllowedMethods.by(
         request,
         Map.of(
             "GET", () -> show(name, request),
-            "PUT", () -> put(name, request),
+            "PUT", () -> put(name, request, audit),
             "DELETE", () -> drop(name, request)));
   }
 
@@ -97,11 +97,21 @@ final class KeyspaceService {
     return Json.answer(Status.OK_200, KeyspaceJson.of(keyspace, state, cluster.clusterView()));
   }
 
-  private HttpResponse put(String name, ServerRequest request) {
+  private HttpResponse put(String name, ServerRequest request, AuditEntry audit) {
     withoutParameters(request.prologue());
     boolean onlyMakes = isStar(request, HeaderNames.IF_NONE_MATCH);
     boolean onlyChanges = isStar(request, HeaderNames.IF_MATCH);
-    return put(name, KeyspaceBody.of(request), onlyMakes, onlyChanges);
+    KeyspaceBody body = KeyspaceBody.of(request);
+    Optional<Keyspace> before = find(state(), name);
+    HttpResponse response = put(name, body, onlyMakes, onlyChanges);
+    ClusterState now = state();
+    Optional<Keyspace> after = find(now, name);
+    after.ifPresent(
+        keyspace -> audit.add(KeyspaceJson.of(keyspace, now, Optional.empty()).toString()));
+    if (!after.equals(before)) {
+      audit.markChanged();
+    }
+    return response;
   }
 
   private HttpResponse put(String name, KeyspaceBody body, boolean onlyMakes, boolean onlyChanges) {

@@ -73,7 +73,7 @@ final class Listener {
                 false) // with one selector a connection is known before its first byte
             .addConnectionSelector(connections)
             .connectionOptions(SocketOptions.builder().tcpNoDelay(true).build())
-            .maxTcpConnections(connectionsMax(listenAddress, limits))
+            .maxTcpConnections(limits.requests().connectionsMax())
             .maxPayloadSize(HttpLimits.DISCARD_BYTES_MAX)
             .idleConnectionTimeout(NO_END)
             .directHandlers(new MalformedRequests(guard, limits, metrics).forAllEvents())
@@ -89,14 +89,6 @@ final class Listener {
     }
     metrics.watch(connections, listenAddress.name());
     return new Listener(connections, server, watch(listenAddress, connections, metrics));
-  }
-
-  /** Connections with TLS may take half of the heap at most. */
-  private static int connectionsMax(ListenAddress listenAddress, HttpLimits limits) {
-    int max = limits.requests().connectionsMax();
-    return listenAddress.tls().isPresent()
-        ? Math.clamp(Runtime.getRuntime().maxMemory() / 2 / TlsClientSocket.BYTES_MAX, 1, max)
-        : max;
   }
 
   private static ScheduledExecutorService watch(

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.PathRoutes.Route;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -25,9 +24,10 @@ final class PortServices {
   private final AtomicBoolean draining = new AtomicBoolean();
   private final AuditLog audit = new AuditLog();
   private final HttpSecurity security;
+  private final Gate gate;
   private final Service keys;
   private final Service watches;
-  private final Service admin;
+  private final AdminService admin;
   private final Service metricsService;
   private final HealthService clientHealth;
   private final HealthService adminHealth;
@@ -41,10 +41,10 @@ final class PortServices {
     security = options.security();
     var authenticator =
         new Authenticator(cluster::state, security.certificates(), InstantSource.system());
-    var gate = new Gate(security.access(), authenticator, audit, metrics);
+    gate = new Gate(security.access(), authenticator, audit, metrics);
     keys = gate.guard(new KvService(new MeteredStore(store, metrics), options.limits()));
     watches = gate.guard(new WatchService(store, options.limits(), draining::get, metrics));
-    admin = gate.guard(new AdminService(node, cluster, security, audit));
+    admin = new AdminService(node, cluster, security, audit);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
@@ -70,11 +70,11 @@ final class PortServices {
   }
 
   Service plainAdmin() {
-    return security.access() == AccessMode.ENFORCED ? admin(_ -> ADMIN_NEEDS_TLS) : tlsAdmin();
+    return admin(gate.guardPlain(admin, ADMIN_NEEDS_TLS));
   }
 
   Service tlsAdmin() {
-    return admin(admin);
+    return admin(gate.guard(admin));
   }
 
   private Service client(Service kv, Service watch) {

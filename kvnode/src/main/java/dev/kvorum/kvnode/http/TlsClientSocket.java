@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TlsClientSocket implements ClientSocket {
 
-  /** The memory that a connection may take for its buffers and its engine. */
-  static final int BYTES_MAX = 64 << 10;
-
   private static final System.Logger LOG = System.getLogger(TlsClientSocket.class.getName());
   private static final int READ_BYTES = 8 << 10;
 

@@ -10,6 +10,8 @@ import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.UserRequests;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.UserCommand;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
@@ -38,6 +40,8 @@ final class UserService {
   private static final Pattern PATH =
       Pattern.compile(
           "/admin/(?:users(?:/(?<user>[^/]+)(?<tokens>/tokens)?)?|tokens/(?<token>[^/]+))");
+
+  private static final String SILENT_NODES = "silentNodes";
 
   private final ClusterControl cluster;
 
@@ -143,27 +147,37 @@ final class UserService {
         now -> Json.answer(Status.OK_200, confirmed(json, now)));
   }
 
-  private static HttpResponse answer(
+  /** A user or token that is gone already may still work on a node that has not heard of that. */
+  private HttpResponse answer(
       UserRequests.Result result, ProblemType unknown, Function<ClusterState, HttpResponse> done) {
-    return result.outcome() instanceof AdminRequestOutcome.Done(ClusterState now)
-        ? done.apply(now)
-        : AdminRequestResponses.of(result.outcome(), _ -> Json.object(), unknown);
+    return switch (result.outcome()) {
+      case AdminRequestOutcome.Done(ClusterState now) -> done.apply(now);
+      case AdminRequestOutcome.Refused(RequestRefusal why)
+          when why.kind() == RequestRefusal.Kind.UNKNOWN ->
+          Problems.answer(
+              new Problem(
+                  unknown,
+                  AdminRequestResponses.problem(why, unknown).detail(),
+                  Map.of(SILENT_NODES, silentNodes(ClusterService.member(cluster.state())))));
+      default -> AdminRequestResponses.of(result.outcome(), _ -> Json.object(), unknown);
+    };
   }
 
-  /** Adds the nodes that have not confirmed a state. */
   private ObjectNode confirmed(ObjectNode json, ClusterState state) {
-    ArrayNode silent = json.putArray("silentNodes");
-    cluster
-        .users()
-        .silentNodes(state)
-        .forEach(
-            node ->
-                silent
-                    .addObject()
-                    .put("id", StatusJson.id(node.id()))
-                    .put("ordinal", node.ordinal())
-                    .put("address", node.address()));
-    return json;
+    return json.set(SILENT_NODES, silentNodes(state));
+  }
+
+  /** The nodes that have not confirmed a state. */
+  private ArrayNode silentNodes(ClusterState state) {
+    ArrayNode silent = Json.array();
+    for (NodeInfo node : cluster.users().silentNodes(state)) {
+      silent
+          .addObject()
+          .put("id", StatusJson.id(node.id()))
+          .put("ordinal", node.ordinal())
+          .put("address", node.address());
+    }
+    return silent;
   }
 
   private static User user(ClusterState state, String name) {

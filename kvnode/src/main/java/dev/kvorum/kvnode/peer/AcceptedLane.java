@@ -36,8 +36,17 @@ final class AcceptedLane {
     return hello;
   }
 
-  boolean isTlsOlder(long nowNanos, long ageNanos) {
-    return connection.channel().hasTls() && nowNanos - openedNanos > ageNanos;
+  boolean hasTls() {
+    return connection.channel().hasTls();
+  }
+
+  long ageNanos(long nowNanos) {
+    return nowNanos - openedNanos;
+  }
+
+  boolean isSameLane(AcceptedLane other) {
+    return hello.self().node() == other.hello.self().node()
+        && hello.purpose().lane() == other.hello.purpose().lane();
   }
 
   /**

@@ -23,10 +23,13 @@ final class InboundHandshakes {
 
   /** Does the TLS handshake, if the other side begins one. Empty if the connection is finished. */
   Optional<PeerChannel> open(SocketChannel socket) throws IOException {
+    long address = socket.socket().getInetAddress().hashCode();
     try {
-      return Optional.of(
+      PeerChannel channel =
           PeerChannel.accepted(
-              socket, local.tls().map(tls -> tls::acceptPeer), local.limits().handshake()));
+              socket, local.tls().map(tls -> tls::acceptPeer), local.limits().handshake());
+      byAddress.forget(address);
+      return Optional.of(channel);
     } catch (NoTlsException e) {
       var refusal = new PeerRefusal(PeerRefusal.Reason.PROTOCOL, String.valueOf(e.getMessage()));
       Handshake.send(PeerChannel.plain(socket), refusal);
@@ -34,7 +37,7 @@ final class InboundHandshakes {
     } catch (SSLException e) {
       local.counters().refusals.increment();
       var failure = new PeerRefusal(PeerRefusal.Reason.NEEDS_TLS, String.valueOf(e.getMessage()));
-      boolean isNews = byAddress.isNews(socket.socket().getInetAddress().hashCode(), failure);
+      boolean isNews = byAddress.isNews(address, failure);
       LOG.log(
           isNews ? Level.WARNING : Level.DEBUG,
           () -> line("TLS handshake on the peer port failed", socket.socket(), failure.because()));

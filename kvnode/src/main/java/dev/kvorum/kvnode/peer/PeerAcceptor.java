@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,8 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PeerAcceptor {
 
   private static final System.Logger LOG = System.getLogger(PeerAcceptor.class.getName());
-
-  private record Place(long node, Hello.Purpose purpose) {}
 
   /** The other nodes that this one knows. */
   interface Neighbours {
@@ -39,7 +38,6 @@ final class PeerAcceptor {
   private final UnknownConnections unknownConnections;
   private final ServerSocketChannel server;
   private final Set<SocketChannel> channels = ConcurrentHashMap.newKeySet();
-  private final Map<Place, AcceptedLane> newest = new ConcurrentHashMap<>();
 
   /** With those that a renewal has replaced, and that still send replies. */
   private final Set<AcceptedLane> lanes = ConcurrentHashMap.newKeySet();
@@ -115,7 +113,9 @@ final class PeerAcceptor {
   /** Closes connections with TLS that were not renewed, as their certificates are unchecked. */
   void closeExpired(long nowNanos) {
     long ageMax = 2 * local.limits().renewal().toNanos();
-    lanes.stream().filter(lane -> lane.isTlsOlder(nowNanos, ageMax)).forEach(AcceptedLane::close);
+    lanes.stream()
+        .filter(lane -> lane.hasTls() && lane.ageNanos(nowNanos) > ageMax)
+        .forEach(AcceptedLane::close);
   }
 
   /** Closes all connections from other nodes: a suspended node accepts nothing from them. */
@@ -185,23 +185,21 @@ final class PeerAcceptor {
     var sendQueue = new SendQueue(local.limits().valueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var lane = new AcceptedLane(hello, connection, local, handler);
-    var place = new Place(hello.self().node(), hello.purpose().lane());
-    lanes.add(lane);
-    Optional<AcceptedLane> former = Optional.ofNullable(newest.put(place, lane));
+    List<AcceptedLane> former = add(lane);
     String name = Thread.currentThread().getName() + "-replies";
     Thread.ofPlatform().daemon().name(name).start(lane::write);
     if (finishing) {
       lane.finish();
     } else if (local.membership().isSuspended()
         || !local.isSufficient(hello.level())
-        || forgotten.getOrDefault(place.node(), 0L) > begun) {
+        || forgotten.getOrDefault(hello.self().node(), 0L) > begun) {
       lane.close(); // what the handshake found has changed since
     }
     try {
-      former.ifPresent(lane::takeOverFrom);
+      former.forEach(lane::takeOverFrom);
       lane.read();
     } catch (RefusedException e) {
-      inboundHandshakes.refusedBy(place.node(), channel, e.refusal());
+      inboundHandshakes.refusedBy(hello.self().node(), channel, e.refusal());
     } catch (ProtocolException e) {
       local.counters().protocolErrors.increment();
       LOG.log(
@@ -210,10 +208,16 @@ final class PeerAcceptor {
               InboundHandshakes.line(
                   "peer sent invalid data", channel.socket(), String.valueOf(e.getMessage())));
     } finally {
-      newest.remove(place, lane);
       lanes.remove(lane);
       lane.close();
     }
+  }
+
+  /** Returns the earlier connections of the same lane that are still open. */
+  private synchronized List<AcceptedLane> add(AcceptedLane lane) {
+    List<AcceptedLane> former = lanes.stream().filter(lane::isSameLane).toList();
+    lanes.add(lane);
+    return former;
   }
 
   /** Reports the dialing node's address, which finds a moved node faster than discovery. */

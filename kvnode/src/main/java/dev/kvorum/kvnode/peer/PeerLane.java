@@ -26,6 +26,7 @@ final class PeerLane implements Runnable {
   private static final System.Logger LOG = System.getLogger(PeerLane.class.getName());
 
   private static final String SUSPENDED = "another node has refused this one";
+  private static final String NO_REPLY = "the lane was renewed, and no reply came";
   private static final String OLD_LEVEL = "the other node doesn't know the cluster's feature level";
 
   /** With the default, a failed renewal is tried again each hour. */
@@ -44,6 +45,9 @@ final class PeerLane implements Runnable {
     }
   }
 
+  /** A connection that was replaced, and waits for its last replies. */
+  private record Retired(LaneSession session, long sinceNanos) {}
+
   /** A permit ends the wait before the next attempt early: something has changed. */
   private final Semaphore news = new Semaphore(0);
 
@@ -52,12 +56,7 @@ final class PeerLane implements Runnable {
   private volatile LaneState state = new LaneState.Waiting();
   private volatile boolean stopped;
 
-  /** The connection that {@link #session} has replaced, while it waits for replies. */
-  private volatile Optional<LaneSession> retired = Optional.empty();
-
-  /** When the current connection was opened. */
-  private volatile long openedNanos;
-
+  private volatile Optional<Retired> retired = Optional.empty();
   private volatile long nextRenewalNanos;
 
   private int attempts;
@@ -137,14 +136,16 @@ final class PeerLane implements Runnable {
   /** Called at intervals: checks that the other node answers, and begins a due renewal. */
   void watch(long nowNanos) {
     session.ifPresent(open -> open.watch(nowNanos, local.limits().silence().toNanos()));
-    if (nowNanos - openedNanos > LaneSession.REPLIES_AFTER_RENEWAL.toNanos()
-        || session.filter(open -> !open.isOpen()).isPresent()) {
-      closeRetired();
+    retired
+        .filter(old -> nowNanos - old.sinceNanos() > LaneSession.REPLIES_AFTER_RENEWAL.toNanos())
+        .ifPresent(old -> old.session().close(NO_REPLY));
+    if (session.filter(open -> !open.isOpen()).isPresent()) {
+      closeRetired(); // the lane's thread may still be writing to it
     }
     Optional<LaneSession> due =
         session
             .filter(open -> open.hasTls() && nowNanos - nextRenewalNanos >= 0)
-            .filter(_ -> retired.filter(LaneSession::isOpen).isEmpty());
+            .filter(_ -> retired.filter(old -> old.session().isOpen()).isEmpty());
     if (due.isPresent() && state instanceof LaneState.Open open) {
       nextRenewalNanos = nowNanos + local.limits().renewal().toNanos() / RENEWAL_TRIES;
       Thread.ofPlatform()
@@ -232,7 +233,7 @@ final class PeerLane implements Runnable {
       return false;
     }
     session = Optional.of(open(channel));
-    retired = Optional.of(current);
+    retired = Optional.of(new Retired(current, System.nanoTime()));
     current.finish();
     return true;
   }
@@ -243,8 +244,7 @@ final class PeerLane implements Runnable {
         new SendQueue(purpose == Hello.Purpose.BULK ? limits.valueBytes() : limits.queueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var opened = new LaneSession(connection, local.counters());
-    openedNanos = System.nanoTime();
-    nextRenewalNanos = openedNanos + limits.renewal().toNanos();
+    nextRenewalNanos = System.nanoTime() + limits.renewal().toNanos();
     Thread.ofPlatform().daemon().name(threadName() + "-replies").start(opened::read);
     return opened;
   }
@@ -303,7 +303,7 @@ final class PeerLane implements Runnable {
   }
 
   private void closeRetired() {
-    retired.ifPresent(old -> old.close("the lane was renewed, and no reply came"));
+    retired.ifPresent(old -> old.session().close(NO_REPLY));
   }
 
   private void leave(LaneSession ended, LaneState.Open reached) {

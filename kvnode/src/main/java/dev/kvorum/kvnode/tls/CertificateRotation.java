@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.tls;
 
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,10 @@ record CertificateRotation(
   static CertificateRotation start(
       TlsSettings settings, NodeCertificates files, List<TrustedCa> remembered, Instant now) {
     List<TrustedCa> trusted = new ArrayList<>(remembered);
+    trusted.removeIf(
+        ca ->
+            !files.cas().contains(ca.certificate())
+                && ca.isReplacedFor(settings.oldCaTrust(), now));
     files.cas().stream()
         .distinct()
         .filter(ca -> remembered.stream().noneMatch(known -> known.certificate().equals(ca)))
@@ -49,9 +54,8 @@ record CertificateRotation(
         .distinct()
         .forEach(ca -> all.add(new TrustedCa(ca, trustedSince(ca).orElse(now), Optional.empty())));
     for (TrustedCa ca : trusted) {
-      Instant replacedAt = ca.replacedAt().orElse(now);
-      if (!files.cas().contains(ca.certificate())
-          && now.isBefore(replacedAt.plus(settings.oldCaTrust()))) {
+      if (!files.cas().contains(ca.certificate()) && !ca.isReplacedFor(overlap(), now)) {
+        Instant replacedAt = ca.replacedAt().orElse(now);
         all.add(new TrustedCa(ca.certificate(), ca.since(), Optional.of(replacedAt)));
       }
     }
@@ -68,6 +72,12 @@ record CertificateRotation(
 
   NodeTrust trust() {
     return new NodeTrust(trusted.stream().map(TrustedCa::certificate).toList(), settings.name());
+  }
+
+  /** Other nodes show certificates of a replaced CA for the delay, which begins later for some. */
+  private Duration overlap() {
+    Duration needed = settings.newCaDelay().multipliedBy(2);
+    return settings.oldCaTrust().compareTo(needed) > 0 ? settings.oldCaTrust() : needed;
   }
 
   private Optional<Instant> trustedSince(X509Certificate ca) {

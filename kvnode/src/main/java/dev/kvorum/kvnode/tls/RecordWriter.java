@@ -65,7 +65,11 @@ final class RecordWriter {
   void defer() throws SSLException {
     ByteBuffer record = ByteBuffer.allocate(packetBytes());
     synchronized (deferred) {
-      engine.wrap(NOTHING, record);
+      SSLEngineResult result = engine.wrap(NOTHING, record);
+      if (result.bytesProduced() == 0
+          && result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
+        throw new SSLException("the TLS connection can't go on: " + result.getStatus());
+      }
       deferred.write(record.array(), 0, record.position());
       if (deferred.size() > DEFERRED_BYTES_MAX) {
         throw new SSLException("the other side asks for more TLS messages than it reads");

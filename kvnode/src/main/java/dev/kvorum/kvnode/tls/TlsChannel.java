@@ -33,6 +33,9 @@ public final class TlsChannel implements ByteChannel {
 
   private static final int RECORD_HEADER_BYTES = 5;
 
+  /** After the header (RFC 5246 §6.2.3). */
+  private static final int RECORD_BYTES_MAX = (16 + 2) << 10;
+
   /** The buffer grows with the traffic, so that idle connections use little memory. */
   private static final int RECEIVED_BYTES_MIN = 2 << 10;
 
@@ -134,10 +137,7 @@ public final class TlsChannel implements ByteChannel {
 
   /** Whether a read would get on without the transport. */
   public boolean hasBufferedInput() {
-    return decrypted.hasRemaining()
-        || received.remaining() >= RECORD_HEADER_BYTES
-            && received.remaining() - RECORD_HEADER_BYTES
-                >= Short.toUnsignedInt(received.getShort(received.position() + 3));
+    return decrypted.hasRemaining() || hasWholeRecord();
   }
 
   /** Whether the other side has ended its output in order, and so may still be reading. */
@@ -179,9 +179,20 @@ public final class TlsChannel implements ByteChannel {
     return engine.getHandshakeStatus() != SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING;
   }
 
+  /** Also true for a header that is none of TLS: the engine then says what is wrong. */
+  private boolean hasWholeRecord() {
+    if (received.remaining() < RECORD_HEADER_BYTES) {
+      return false;
+    }
+    int bytes = Short.toUnsignedInt(received.getShort(received.position() + 3));
+    return received.remaining() - RECORD_HEADER_BYTES >= bytes
+        || received.get(received.position() + 1) != VERSION
+        || bytes > RECORD_BYTES_MAX;
+  }
+
   /** Decrypts the next record; false if it has not arrived whole. */
   private boolean unwrap(ByteBuffer into) throws IOException {
-    if (!received.hasRemaining()) {
+    if (!hasWholeRecord()) {
       return false;
     }
     SSLEngineResult result = engine.unwrap(received, into);
@@ -194,12 +205,16 @@ public final class TlsChannel implements ByteChannel {
         decrypted.flip();
       }
     }
+    if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW
+        || result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW) {
+      throw new SSLException("the other side sends a record that TLS doesn't allow");
+    }
     closedByPeer = result.getStatus() == SSLEngineResult.Status.CLOSED;
     if (!closedByPeer
         && result.getHandshakeStatus() != SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING) {
       proceed();
     }
-    return result.getStatus() != SSLEngineResult.Status.BUFFER_UNDERFLOW;
+    return true;
   }
 
   /** Does what the engine needs before it reads on. */

@@ -99,6 +99,7 @@ class ClosedClusterVerbsTest {
     assertTrue(
         run(7, administrator(), "tokens revoke " + id)
             .contains("127.0.0.1:7083 (ordinal 2) has not confirmed it"));
+    assertTrue(run(7, administrator(), "tokens revoke " + id).contains("127.0.0.1:7083"));
   }
 
   @Test

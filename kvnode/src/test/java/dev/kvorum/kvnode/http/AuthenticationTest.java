@@ -145,6 +145,8 @@ class AuthenticationTest {
   @Test
   void onlyTheNodesOwnValidCertificateMakesAnAdministrator() throws IOException {
     assertEquals(200, servers.administer("GET /admin/users", "").status());
+    assertEquals(
+        401, servers.administer("GET /admin/users\r\nX-Forwarded-For: 10.0.0.1", "").status());
     Map<String, TestCa.Issued> bad =
         Map.of(
             "is valid from", ClosedServers.CA.issueUntil(Instant.now().minusSeconds(60)),
@@ -218,7 +220,10 @@ class AuthenticationTest {
     assertEquals(201, servers.ports.client(PUT + ClosedServers.bearer(token)).status());
     assertTrue(metrics().contains("kvorum_access_would_refuse_total{reason=\"no-token\",} 1.0"));
     assertTrue(metrics().contains("kvorum_access_would_refuse_total{reason=\"forbidden\",} 1.0"));
-    assertEquals(2, audit.with("would refuse").size());
+    assertEquals(
+        200, servers.ports.admin("GET /admin/status" + ClosedServers.bearer(token)).status());
+    assertTrue(metrics().contains("_would_refuse_total{reason=\"plain-admin-port\",} 1.0"));
+    assertEquals(3, audit.with("would refuse").size());
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * A cluster of four nodes whose meta commits everything at once. Shard 1 has replicas on all nodes
@@ -54,6 +55,9 @@ public final class FakeCluster {
 
   /** If set, the outcome of the next commands, which then change nothing. */
   volatile Optional<Outcome.OfWrite> forcedOutcome = Optional.empty();
+
+  /** What others change before this node learns of a command. */
+  volatile UnaryOperator<ClusterState> afterCommit = state -> state;
 
   /** The delay until this node learns of a committed command. */
   volatile Duration learnDelay = Duration.ZERO;
@@ -143,7 +147,7 @@ public final class FakeCluster {
     if (command.featureLevel() > committed.orElseThrow().level()) {
       return new Outcome.FeatureNotEnabled();
     }
-    committed = command.applyTo(committed).map(FakeCluster::withSettledKeyspaces);
+    committed = command.applyTo(committed).map(FakeCluster::withSettledKeyspaces).map(afterCommit);
     ClusterState now = committed.orElseThrow();
     if (learnDelay.isZero()) {
       map.update(now);

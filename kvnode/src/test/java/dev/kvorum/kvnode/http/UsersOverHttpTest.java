@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.access.AccessState;
+import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -90,6 +91,18 @@ class UsersOverHttpTest {
     cluster.change(new UserCommand.AddToken(1, "orders", token));
     assertEquals(200, servers.admin("DELETE /admin/tokens/0123456789ab").status());
     assertEquals(3, cluster.state().access().revision());
+  }
+
+  @Test
+  void aChangeThatAnotherHasUndoneMeanwhileIsNotRepeated() throws IOException {
+    servers.admin("PUT /admin/users/orders", "{}");
+    cluster.afterCommit =
+        state ->
+            state.access().revision() == 2
+                ? new UserCommand.PutUser(2, "orders", List.of(), AdminLevel.NONE).next(state)
+                : state;
+    assertEquals(504, servers.admin("PUT /admin/users/orders", RIGHTS).status());
+    assertEquals(List.of(), cluster.state().access().user("orders").orElseThrow().grants());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -152,21 +151,36 @@ class PeerTlsTest {
         var two = TestPeer.start(2, TestPeer.LIMITS, holding, tls)) {
       one.reaches(two);
       long round = 0;
-      for (int renewals = 1; renewals <= 3; renewals++) {
+      for (int spanned = 0; spanned < 3; ) {
         var answer = new CompletableFuture<PeerResponse>();
+        int before = renewals(log);
         one.lanes().request(2, SECRET, answer::complete);
         Await.until("it is there, or was not sent", () -> !held.isEmpty() || answer.isDone());
-        while (renewals(log) < renewals) {
+        if (answer.isDone()) {
+          assertInstanceOf(PeerResponse.NotTaken.class, answer.get());
+          continue;
+        }
+        while (renewals(log) == before) {
           one.lanes().send(2, Messages.heartbeat(round++));
           LockSupport.parkNanos(200_000);
         }
-        Optional.ofNullable(held.poll()).ifPresent(reply -> reply.send(SECRET));
-        assertFalse(answer.get() instanceof PeerResponse.Lost, answer.get()::toString);
+        int replaced = renewals(log);
+        held.remove().send(SECRET);
+        assertInstanceOf(PeerResponse.Replied.class, answer.get());
+        Await.until(
+            "the old connection ends, and the next is renewed", () -> renewals(log) > replaced);
+        spanned++;
       }
       long last = round;
-      one.lanes().send(2, Messages.heartbeat(last));
-      Await.until("all have arrived", () -> two.rounds().contains(last));
-      assertEquals(two.rounds().stream().sorted().toList(), two.rounds());
+      Await.until(
+          "all have arrived",
+          () -> {
+            one.lanes().send(2, Messages.heartbeat(last));
+            return two.rounds().contains(last);
+          });
+      List<Long> rounds = two.rounds();
+      assertEquals(rounds.stream().sorted().toList(), rounds);
+      assertTrue(last - rounds.indexOf(last) <= renewals(log), "more than one lost in a switch");
       assertEquals(List.of("booted 2 1", "opened 2"), one.events());
     }
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -39,17 +40,30 @@ class CertificateRotationTest {
   }
 
   @Test
-  void withoutTheDelayOrTheOldCaTheyAre() throws Exception {
+  void withoutTheDelayTheyAre() throws Exception {
     List<NodeCertificates> contents = contents();
-    Duration none = Duration.ZERO;
-    for (TlsSettings hasty :
-        List.of(
-            new TlsSettings(
-                SETTINGS.mode(), SETTINGS.files(), TestCa.NAME, none, SETTINGS.oldCaTrust()),
-            new TlsSettings(
-                SETTINGS.mode(), SETTINGS.files(), TestCa.NAME, SETTINGS.newCaDelay(), none))) {
-      assertTrue(LongStream.range(0, 20).anyMatch(seed -> run(seed, contents, hasty).isPresent()));
-    }
+    var hasty =
+        new TlsSettings(
+            SETTINGS.mode(), SETTINGS.files(), TestCa.NAME, Duration.ZERO, SETTINGS.oldCaTrust());
+    assertTrue(LongStream.range(0, 20).anyMatch(seed -> run(seed, contents, hasty).isPresent()));
+  }
+
+  @Test
+  void aShortTrustInOldCasCountsAtAStartAndCutsNoRunningNodeOff() throws Exception {
+    List<NodeCertificates> contents = contents();
+    var brief =
+        new TlsSettings(
+            SETTINGS.mode(),
+            SETTINGS.files(),
+            TestCa.NAME,
+            SETTINGS.newCaDelay(),
+            Duration.ofSeconds(1));
+    var late = CertificateRotation.start(brief, contents.get(0), List.of(), BEGIN);
+    Instant later = BEGIN.plusSeconds(700);
+    var early = late.next(contents.get(2), BEGIN).next(contents.get(2), later);
+    assertTrue(trusts(early, late));
+    assertFalse(
+        trusts(CertificateRotation.start(brief, contents.get(2), stored(early), later), late));
   }
 
   /** Two certificates of each CA: one with that CA alone, one with the next beside it. */

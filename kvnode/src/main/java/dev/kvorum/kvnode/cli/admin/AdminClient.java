@@ -147,6 +147,9 @@ public final class AdminClient {
   private static JsonNode understood(int status, byte[] body) {
     if (status >= 300) {
       ProblemDetail problemDetail = ProblemDetail.of(status, body);
+      if (problemDetail.isRefusal()) {
+        SilentNodes.refuseIfAny(problemDetail, json(body));
+      }
       throw switch (status) {
         case UNKNOWN_OUTCOME -> problemDetail.asFailure(ExitCode.UNKNOWN);
         case PRECONDITION_FAILED -> problemDetail.asFailure(ExitCode.NOT_FOUND);
@@ -156,6 +159,10 @@ public final class AdminClient {
                 : problemDetail.asFailure();
       };
     }
+    return json(body);
+  }
+
+  private static JsonNode json(byte[] body) {
     try {
       return JSON.readTree(body);
     } catch (IOException e) {

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.PrintableText;
 
@@ -27,5 +29,17 @@ final class SilentNodes {
               risk);
     }
     return silent.isEmpty() ? ExitCode.OK.number() : ExitCode.NOT_EVERYWHERE.number();
+  }
+
+  /** Fails where a user or a token doesn't exist any more, but some node may not know that. */
+  static void refuseIfAny(ProblemDetail problem, JsonNode document) {
+    JsonNode silent = document.path("silentNodes");
+    if (!silent.isEmpty()) {
+      throw new CommandFailedException(
+          ExitCode.NOT_EVERYWHERE,
+          problem.summary(),
+          "If there was one, these nodes may still take it until they hear the others: "
+              + String.join(", ", silent.findValuesAsText("address")));
+    }
   }
 }

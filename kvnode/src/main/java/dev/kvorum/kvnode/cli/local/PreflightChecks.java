@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.cli.shell.DiskFormatter;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -45,9 +46,23 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
       terminal.err().println("making a CA and a certificate in " + certificates.directory());
       certificates.create();
     }
+    warnIfOpened(localFile.read(), local);
     localFile.write(local);
     NodeEnvironment.of(terminal.environment()).write(folder);
     return new LocalCluster(folder, formed.cluster(), local);
+  }
+
+  /** Options and variables hold for one run. */
+  private void warnIfOpened(Optional<LocalSettingsFile> before, LocalSettingsFile now)
+      throws IOException {
+    String access = "KVORUM_ACCESS";
+    if (before.filter(LocalSettingsFile::tls).isPresent() && !now.tls()) {
+      terminal.err().println("this cluster last ran with --tls, and now runs WITHOUT TLS");
+    }
+    if (NodeEnvironment.in(folder, Map.of()).get(access, "").equals("enforced")
+        && !terminal.environment().containsKey(access)) {
+      terminal.err().println("this cluster last ran with " + access + "=enforced, and now is OPEN");
+    }
   }
 
   private void refuseIfRunning(int nodes) throws IOException {

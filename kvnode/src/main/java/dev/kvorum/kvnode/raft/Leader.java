@@ -24,6 +24,9 @@ final class Leader implements Role {
   /** Index of the entry with which this leadership began. */
   private final long firstIndex;
 
+  /** No command of an earlier leader comes after this index. */
+  private final long lastEarlierCommand;
+
   private long nextHeartbeat;
 
   Leader(ReplicaState replicaState) {
@@ -36,6 +39,7 @@ final class Leader implements Role {
     nextHeartbeat = replicaState.now();
     replication.followMembership();
     firstIndex = replicaState.log.lastIndex() + 1;
+    lastEarlierCommand = replicaState.log.lastPossibleCommand();
     replicaState.append(Entry.noop(firstIndex, replicaState.term()));
   }
 
@@ -96,6 +100,10 @@ final class Leader implements Role {
     return peers().isEmpty()
         && replicaState.isVoter()
         && applied >= Math.max(firstIndex, replicaState.memberships.currentSince());
+  }
+
+  boolean hasAppliedEarlierCommands(long applied) {
+    return applied >= lastEarlierCommand;
   }
 
   void read(long token) {

@@ -192,6 +192,11 @@ public final class RaftCore {
     return role instanceof Leader leader && leader.isOnlyMemberWithAllApplied(applied);
   }
 
+  /** Whether this replica leads, and has applied all commands of the leaders before it. */
+  public boolean leadsWithEarlierCommandsApplied() {
+    return role instanceof Leader leader && leader.hasAppliedEarlierCommands(applied);
+  }
+
   /** Begins a leadership transfer to a voter; does nothing if this replica does not lead. */
   public void transferLeadership(long to) {
     if (role instanceof Leader leader) {

@@ -150,6 +150,15 @@ final class RaftLog {
     return cache.bytes();
   }
 
+  /** No entry after this index is a command. One that is only on disk may be. */
+  long lastPossibleCommand() {
+    long index = last;
+    while (isCached(index) && cache.get(index).kind() != EntryKind.COMMAND) {
+      index--;
+    }
+    return index;
+  }
+
   boolean isCached(long index) {
     return index >= cache.first();
   }

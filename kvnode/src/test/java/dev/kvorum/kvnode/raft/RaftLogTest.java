@@ -16,6 +16,18 @@ class RaftLogTest {
 
   private final SplittableRandom random = new SplittableRandom(3);
 
+  @Test
+  void theLastPossibleCommandIsOneInTheCacheOrAnyEntryOnDisk() {
+    var log =
+        new RaftLog(
+            CoreDriver.restored(CoreDriver.ONE_TWO_THREE, new HardState(1, 0), 1, 1), CACHE_BYTES);
+    log.append(Entry.noop(3, 1));
+    assertEquals(2, log.lastPossibleCommand());
+    log.append(new Entry(4, 1, EntryKind.COMMAND, new byte[1]));
+    log.append(Entry.noop(5, 2));
+    assertEquals(4, log.lastPossibleCommand());
+  }
+
   /** A list of positions from the base on, and how many of them are on disk. */
   private static final class Twin {
     final List<LogPosition> positions = new ArrayList<>(List.of(LogPosition.ZERO));

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
+import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,8 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.WriteResult;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -113,6 +116,47 @@ class ShardTimeRulesTest {
     cluster.nodes().forEach(cluster::kill);
     cluster.nodes().forEach(cluster::boot);
     assertRemaining(key, 5_000, 30_000);
+  }
+
+  @Test
+  void ruleA9_aNewLeaderGoesOnFromAStampThatItAppliesOnlyAfterItsElection() {
+    SimNode heir = leaveAKeyToAnHeir();
+    cluster.untilConverged();
+    cluster.write(heir, deletionOfNothing());
+    assertRemaining(keyOf(donor), TTL_MILLIS - 1_000, TTL_MILLIS);
+  }
+
+  @Test
+  void ruleA9_aWriteMovesNoTimeBeforeItsLeaderHasAppliedEarlierTerms() {
+    SimNode heir = leaveAKeyToAnHeir();
+    cluster.offer(heir, donor, deletionOfNothing());
+    cluster.untilConverged();
+    assertRemaining(keyOf(donor), TTL_MILLIS - 1_000, TTL_MILLIS);
+  }
+
+  /**
+   * A leader whose date is behind acknowledges a key after a long rest, and dies before another
+   * replica applies it. Returns the next leader, which has yet to apply it.
+   */
+  private SimNode leaveAKeyToAnHeir() {
+    put(donor, OptionalLong.empty());
+    SimNode leader = cluster.leaderOf(donor);
+    leader.clock().jump(-HOUR_MILLIS);
+    cluster.pass(100_000);
+    long before = loggedMillis(donor);
+    List<WriteResult> ends =
+        cluster.offer(leader, donor, command(donor, OptionalLong.of(TTL_MILLIS)));
+    cluster.others(leader).forEach(other -> cluster.network().arriveLate(other, 20 * MILLI));
+    cluster.until("the key is acknowledged", () -> !ends.isEmpty());
+    cluster.kill(leader);
+    SimNode heir = cluster.leaderOf(donor);
+    assertEquals(before, loggedMillis(donor));
+    cluster.boot(leader);
+    return heir;
+  }
+
+  private Command deletionOfNothing() {
+    return new Command.Delete(keyOf(donor), new Condition.VersionIs(1), Optional.empty());
   }
 
   /** The first write of a shard gives it the date of its leader. */

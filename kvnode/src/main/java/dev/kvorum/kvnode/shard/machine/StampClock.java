@@ -46,6 +46,16 @@ public final class StampClock {
     }
   }
 
+  /**
+   * The shard's time goes on from this stamp now, even if this clock was ahead of it: an entry may
+   * just have given a key its life from this stamp (safety rule A9).
+   */
+  public void goOnFrom(long stampMillis, long nowNanos) {
+    appliedMillis = stampMillis;
+    appliedNanos = nowNanos;
+    goOnFromApplied();
+  }
+
   /** The state machine's time after an entry, from its time before and the entry's stamp. */
   static long after(long appliedMillis, long stamp) {
     boolean isFirst = stamp < 0;

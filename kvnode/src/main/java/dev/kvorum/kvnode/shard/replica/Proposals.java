@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
@@ -15,7 +17,7 @@ import java.util.OptionalLong;
  * The writes of one replica. A leader stamps and proposes them and keeps each until its outcome is
  * certain; a replica that doesn't lead answers with the leader's node. Used on the replica thread.
  */
-final class Proposals {
+final class Proposals implements StateMachine.Applied {
 
   private static final long EXPIRE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -29,6 +31,9 @@ final class Proposals {
   private final ExpirySchedule expirySchedule;
   private boolean logIsFull;
   private long openedInTerm;
+
+  /** Whether the batch that is being applied has a command whose stamp counts. */
+  private boolean isBatchStamped;
 
   Proposals(ReplicaOptions options, ReplicaContext context, StateMachine machine, RaftCore core) {
     this.options = options;
@@ -45,9 +50,15 @@ final class Proposals {
     return writes.size();
   }
 
-  /** Receives the outcomes when entries are applied. */
-  StateMachine.Applied ends() {
-    return writes;
+  @Override
+  public boolean wantsOutcomes() {
+    return writes.wantsOutcomes();
+  }
+
+  @Override
+  public void applied(Entry entry, WriteResult end) {
+    isBatchStamped |= entry.kind() == EntryKind.COMMAND && end instanceof WriteResult.Ended;
+    writes.applied(entry, end);
   }
 
   void take(PendingWrite write, long now) {
@@ -88,13 +99,31 @@ final class Proposals {
     if (write.isOfShard()) {
       return core.proposeForShard(write.command());
     }
+    holdTimeForEarlierTerms();
     machine.stamp(write.command(), stamp());
     return core.propose(write.command());
   }
 
+  /**
+   * The shard's time is that of its last applied entry, unless this replica leads and knows all
+   * stamps of the leaders before it (safety rule A9). Otherwise:
+   *
+   * <ol>
+   *   <li>A shard is idle, and each replica counts on from the last stamp. A counts less than B, as
+   *       it has restarted, or its date is behind.
+   *   <li>A stamps a lock, grants it, and dies before B learns that the entry is committed.
+   *   <li>B is elected and stamps by its own count. The time jumps, and the lock is free.
+   * </ol>
+   */
+  private void holdTimeForEarlierTerms() {
+    if (!core.leadsWithEarlierCommandsApplied()) {
+      stampClock.goOnFrom(machine.stampMillis(), runningNanos());
+    }
+  }
+
   /** Proposes to remove expired keys and old changes, if this replica leads and it is time. */
   void expireKeys(long now) {
-    if (expirySchedule.hasWork() && core.acceptsProposals() && expirySchedule.isDue(stamp(), now)) {
+    if (mayExpire() && core.acceptsProposals() && expirySchedule.isDue(stamp(), now)) {
       expirySchedule.begin(now);
       var write =
           new PendingWrite(
@@ -108,9 +137,13 @@ final class Proposals {
 
   /** When this replica needs a turn to remove something; empty unless it leads. */
   OptionalLong nextExpiryNanos() {
-    return expirySchedule.hasWork() && core.leads()
+    return mayExpire()
         ? expirySchedule.nextNanos(stamp(), context.clock().nanos())
         : OptionalLong.empty();
+  }
+
+  private boolean mayExpire() {
+    return expirySchedule.hasWork() && core.leadsWithEarlierCommandsApplied();
   }
 
   /** The stamp that an entry would get now; negative while the shard has none. */
@@ -129,18 +162,23 @@ final class Proposals {
   }
 
   /**
-   * Everything up to an index is applied.
+   * Everything up to an index is applied. Call this before the core learns it.
    *
    * @return whether the shard's time stood still until now
    */
   boolean applied(long last) {
     writes.passed(last);
+    if (isBatchStamped) {
+      isBatchStamped = false;
+      holdTimeForEarlierTerms();
+    }
     return observeStamp();
   }
 
   /** The state was replaced by a snapshot at an index. */
   void restored(long index) {
     writes.covered(index);
+    holdTimeForEarlierTerms();
     observeStamp();
   }
 

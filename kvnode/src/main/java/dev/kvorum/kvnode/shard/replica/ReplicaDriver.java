@@ -131,7 +131,7 @@ final class ReplicaDriver {
     if (inbox.isClosed() || !applier.canApply()) {
       return;
     }
-    OptionalLong applied = applier.applySome(core, proposals.ends());
+    OptionalLong applied = applier.applySome(core, proposals);
     if (applied.isEmpty()) {
       return;
     }

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
@@ -91,7 +92,8 @@ final class ObservationBuilder {
           new ReplicaSeen(
               report.isPresent(),
               0,
-              hasData ? 0 : ReplicaSeen.WITHOUT_DATA,
+              0,
+              hasData ? Awaited.NOTHING : Awaited.SWEEP,
               ownReport(place.replica())));
     }
     long done =
@@ -136,7 +138,8 @@ final class ObservationBuilder {
   }
 
   private ReplicaSeen member(long replica, MemberReport said) {
-    return new ReplicaSeen(said.heard(), said.match(), said.lag(), ownReport(replica));
+    return new ReplicaSeen(
+        said.heard(), said.match(), said.lag(), Awaited.NOTHING, ownReport(replica));
   }
 
   private static long comparedEpoch(ReplicaReport report) {

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
@@ -66,11 +67,11 @@ public record ObservedCluster(
   }
 
   static ReplicaSight sight(ReplicaSeen replica) {
-    boolean isWithoutData = replica.lag() == ReplicaSeen.WITHOUT_DATA;
     return new ReplicaSight(
         replica.heard(),
-        isWithoutData ? 0 : replica.lag(),
-        isWithoutData || replica.ownReport().filter(OwnReport::adopting).isPresent(),
+        replica.lag(),
+        replica.awaited() == Awaited.SWEEP
+            || replica.ownReport().filter(OwnReport::adopting).isPresent(),
         replica.ownReport().map(OwnReport::bytes).orElse(0L));
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSight;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class ObservedClusterTest {
 
   @Test
   void aNewLeaderlessReplicaIsShownAsCopyingAndWithoutALag() {
-    var seen = new ReplicaSeen(true, 0, ReplicaSeen.WITHOUT_DATA, Optional.empty());
+    var seen = new ReplicaSeen(true, 0, 0, Awaited.SWEEP, Optional.empty());
     assertEquals(new ReplicaSight(true, 0, true, 0), ObservedCluster.sight(seen));
   }
 }

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
@@ -198,7 +199,8 @@ final class BalancerContext {
 
   boolean isCaughtUp(ShardDescriptor shard, Placement place) {
     return seenOf(shard, place)
-        .filter(replica -> replica.heard() && replica.lag() <= balancerLimits.caughtUpEntries())
+        .filter(replica -> replica.heard() && replica.awaited() == Awaited.NOTHING)
+        .filter(replica -> replica.lag() <= balancerLimits.caughtUpEntries())
         .isPresent();
   }
 

@@ -81,10 +81,14 @@ public record ClusterObservation(
    * @param match the index up to which the leader knows its log to be the same, and on disk
    * @param lag entries that it lacks of the leader's log
    */
-  public record ReplicaSeen(boolean heard, long match, long lag, Optional<OwnReport> ownReport) {
+  public record ReplicaSeen(
+      boolean heard, long match, long lag, Awaited awaited, Optional<OwnReport> ownReport) {}
 
-    /** The lag of a new leaderless replica, until its first sweep has ended. */
-    public static final long WITHOUT_DATA = Long.MAX_VALUE;
+  /** The copy of its shard's data that a replica needs, however small its lag is. */
+  public enum Awaited {
+    NOTHING,
+    /** A new leaderless replica has not ended its first sweep. */
+    SWEEP
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
@@ -154,6 +155,7 @@ final class BalancerFixture {
               heard,
               lags ? 0 : FROZEN_AT,
               lags ? RULES.caughtUpEntries() + 1 : 0,
+              Awaited.NOTHING,
               Optional.of(
                       new OwnReport(
                           shard.epoch(),

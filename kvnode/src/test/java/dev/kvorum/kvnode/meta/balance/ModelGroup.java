@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
@@ -226,7 +227,9 @@ final class ModelGroup {
               heard
                   ? Optional.of(new OwnReport(replica.epoch, replica.adopting, 0, Optional.empty()))
                   : Optional.empty();
-          all.put(id, new ReplicaSeen(heard, END_OF_LOG - replica.lag, replica.lag, told));
+          all.put(
+              id,
+              new ReplicaSeen(heard, END_OF_LOG - replica.lag, replica.lag, Awaited.NOTHING, told));
         });
     return leaderNode().map(node -> new ShardSeen(node, reached, all, frozen));
   }

@@ -48,7 +48,8 @@ public record NodeReport(
 
   /**
    * @param heard by the leader, lately
-   * @param match up to where its log is the leader's, and on disk
+   * @param match up to where its log is the leader's, and on disk; 0 if the leader doesn't know
+   *     that, or no longer has the entries that follow
    * @param lag entries that it lacks
    */
   public record MemberReport(boolean heard, long match, long lag) {}

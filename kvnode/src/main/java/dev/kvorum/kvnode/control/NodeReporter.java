@@ -163,11 +163,14 @@ public final class NodeReporter {
   }
 
   /** A quiescent shard sends no heartbeats, and all its members have the whole log. */
-  private static MemberReport member(long member, RaftStatus status) {
+  static MemberReport member(long member, RaftStatus status) {
     if (status.quiet()) {
       return new MemberReport(true, status.last(), 0);
     }
     long match = status.matchOf(member);
-    return new MemberReport(status.isHeard(member), match, Math.max(0, status.last() - match));
+    return new MemberReport(
+        status.isHeard(member),
+        match < status.base() ? 0 : match,
+        Math.max(0, status.last() - match));
   }
 }

@@ -138,8 +138,8 @@ final class ObservationBuilder {
   }
 
   private ReplicaSeen member(long replica, MemberReport said) {
-    return new ReplicaSeen(
-        said.heard(), said.match(), said.lag(), Awaited.NOTHING, ownReport(replica));
+    Awaited awaited = said.match() == 0 ? Awaited.SNAPSHOT : Awaited.NOTHING;
+    return new ReplicaSeen(said.heard(), said.match(), said.lag(), awaited, ownReport(replica));
   }
 
   private static long comparedEpoch(ReplicaReport report) {

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.meta.NodeState;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -38,6 +39,28 @@ class CoordinatorTest {
       write(cluster, 10);
       cluster.untilConverged();
       assertTrue(cluster.readLocally(cluster.leader(), "k39") instanceof Outcome.Found);
+    }
+  }
+
+  @Test
+  void rule15_aDeadVoterStaysWhileItsSuccessorAwaitsTheSnapshotOfAShortLog() {
+    var shape = new Scenario.Shape(4, 1, 3, EngineKind.MEMORY);
+    try (var cluster = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL)) {
+      cluster.registerStart(cluster.node(0));
+      write(cluster, 10);
+      SimNode dead = cluster.leader();
+      cluster.kill(dead);
+      SimNode leader = cluster.leader();
+      leader.disk().faults().slowBackground(20 * EventQueue.SECOND);
+      cluster.until("a successor", () -> cluster.shards().getFirst().replicas().size() == 4);
+      cluster.pass(3_000);
+      RaftStatus status = cluster.replica(leader).status();
+      long successor = cluster.shards().getFirst().replicas().getLast().replica();
+      assertTrue(status.isHeard(successor) && status.matchOf(successor) == 0, status::toString);
+      assertEquals(3, status.members().voters().size());
+
+      leader.disk().faults().slowBackground(0);
+      cluster.until("nothing is left there", () -> !hasData(cluster.map(), dead));
     }
   }
 

@@ -87,6 +87,11 @@ public record ClusterObservation(
   /** The copy of its shard's data that a replica needs, however small its lag is. */
   public enum Awaited {
     NOTHING,
+    /**
+     * Its leader knows of no entry on it from which the log could go on. The lag says nothing then:
+     * a log of ten entries may begin with gigabytes (safety rule 15).
+     */
+    SNAPSHOT,
     /** A new leaderless replica has not ended its first sweep. */
     SWEEP
   }

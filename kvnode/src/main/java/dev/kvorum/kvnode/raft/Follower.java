@@ -178,7 +178,7 @@ final class Follower implements Role {
         fromLeader.route().from());
     leader = fromLeader.route().from();
     quiet = false;
-    replicaState.heardLeader();
+    replicaState.followsLeader();
     electionDeadline = replicaState.now() + replicaState.electionTimeoutNanos();
   }
 

@@ -361,7 +361,7 @@ public final class RaftCore {
     return role instanceof Leader;
   }
 
-  /** On a leader: for how long there was none before, as far as this replica knows. */
+  /** While a leader is known: for how long there was none before, as far as this replica knows. */
   public long leaderlessNanos() {
     return replicaState.leaderlessNanos();
   }

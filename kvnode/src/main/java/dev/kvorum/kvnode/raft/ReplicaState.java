@@ -41,6 +41,7 @@ final class ReplicaState {
   private long ledAt;
 
   private long leaderlessNanos;
+  private long followedInTerm;
 
   /**
    * This replica grants no vote before this time: a leader's lease may rely on it (safety rule 4).
@@ -203,6 +204,15 @@ final class ReplicaState {
     ledAt = now;
   }
 
+  /** A message of this term's leader has come. The first one ends a time without a leader. */
+  void followsLeader() {
+    if (followedInTerm != term()) {
+      followedInTerm = term();
+      leaderlessNanos = now - ledAt;
+    }
+    heardLeader();
+  }
+
   /** The node of a leader that sends no heartbeats was heard until about now. */
   void leaderFellSilent() {
     ledAt = Math.max(ledAt, now - options.electionMaxNanos());
@@ -257,7 +267,7 @@ final class ReplicaState {
     ledAt = now;
   }
 
-  /** For how long there was no leader before this replica became one, as far as it knows. */
+  /** For how long there was no leader before the present one, as far as this replica knows. */
   long leaderlessNanos() {
     return leaderlessNanos;
   }

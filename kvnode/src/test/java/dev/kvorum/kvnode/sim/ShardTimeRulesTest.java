@@ -134,6 +134,19 @@ class ShardTimeRulesTest {
     assertRemaining(keyOf(donor), TTL_MILLIS - 1_000, TTL_MILLIS);
   }
 
+  @Test
+  void ruleA9_aLeaderLeavesOutTheElectionsThatItHasSeenAsAFollower() {
+    byte[] key = put(receiver, OptionalLong.of(TTL_MILLIS));
+    cluster.pass(100);
+    cluster.nodes().forEach(cluster::isolate);
+    cluster.pass(5_000);
+    cluster.nodes().forEach(cluster::rejoin);
+    cluster.untilConverged();
+    cluster.transferLeadership(cluster.others(cluster.leader()).getFirst());
+    cluster.write(new Command.Delete(key, new Condition.Absent(), Optional.empty()));
+    assertRemaining(key, TTL_MILLIS - 3_000, TTL_MILLIS);
+  }
+
   /**
    * A leader whose date is behind acknowledges a key after a long rest, and dies before another
    * replica applies it. Returns the next leader, which has yet to apply it.

@@ -66,17 +66,16 @@ public final class StampClock {
   }
 
   /**
-   * This replica begins to lead. It goes on from the last stamp that was applied: the stamps that
-   * it would have given since it last led may be ahead of the shard's time.
+   * The shard has a new leader, here or elsewhere. The time goes on from the last stamp that was
+   * applied: the stamps that this replica would have given since may be ahead of the shard's time.
    *
    * @param leaderlessNanos for how long the shard had no leader. That time is left out, since
    *     nobody could prolong the life of a key
    * @param nowNanos as in {@link #observe}
    */
   public void beginTerm(long leaderlessNanos, long nowNanos) {
-    goOnFromApplied();
-    lastNanos =
-        Math.min(nowNanos, lastNanos + Math.clamp(leaderlessNanos, 0, LEADERLESS_NANOS_MAX));
+    long leftOut = Math.clamp(leaderlessNanos, 0, LEADERLESS_NANOS_MAX);
+    goOnFrom(appliedMillis, Math.min(nowNanos, appliedNanos + leftOut));
   }
 
   /**

@@ -32,6 +32,9 @@ final class Proposals implements StateMachine.Applied {
   private boolean logIsFull;
   private long openedInTerm;
 
+  /** The last term in which this replica has known a leader. */
+  private long ledInTerm;
+
   /** Whether the batch that is being applied has a command whose stamp counts. */
   private boolean isBatchStamped;
 
@@ -85,11 +88,17 @@ final class Proposals implements StateMachine.Applied {
     return logIsFull && write.diskSpace() == PendingWrite.DiskSpace.USED;
   }
 
-  /** Proposes the shard's first command, before any write of a new leader. */
+  /**
+   * Leaves the time before a new leader out of the shard's time, on followers too: one may lead
+   * before an entry has told it. Proposes the shard's first command, before any write of a leader.
+   */
   void openShard() {
+    if (ledInTerm != core.term() && core.leader() != HardState.NOBODY) {
+      ledInTerm = core.term();
+      stampClock.beginTerm(core.leaderlessNanos(), runningNanos());
+    }
     if (openedInTerm != core.term() && core.acceptsProposals()) {
       openedInTerm = core.term();
-      stampClock.beginTerm(core.leaderlessNanos(), runningNanos());
       machine.firstCommand().ifPresent(core::proposeForShard);
     }
   }

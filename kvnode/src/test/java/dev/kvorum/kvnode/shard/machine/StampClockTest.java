@@ -57,7 +57,7 @@ class StampClockTest {
     assertEquals(WALL + 300, stampClock.next(WALL + 300, 1_000 * MILLI));
     stampClock.beginTerm(3_600_000 * MILLI, 3_600_000 * MILLI);
     assertEquals(
-        WALL + 3_590_000, stampClock.next(WALL + 3_590_000, 3_600_000 * MILLI), "but no hour");
+        WALL + 3_589_300, stampClock.next(WALL + 3_589_300, 3_600_000 * MILLI), "but no hour");
   }
 
   @Test

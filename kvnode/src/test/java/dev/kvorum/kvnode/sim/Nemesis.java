@@ -4,6 +4,8 @@ import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
@@ -222,16 +224,27 @@ final class Nemesis {
    * voters, two of them gone for good, and the other two are no majority.
    */
   private boolean mayBeLost(SimNode victim) {
+    if (isNeeded(victim)) {
+      return false;
+    }
     return lost.contains(victim)
         ? isReplaced(victim)
-        : lost.size() < context.scenario().lostMax() && !isNeeded(victim) && lost.add(victim);
+        : lost.size() < context.scenario().lostMax() && lost.add(victim);
   }
 
-  /** Whether a shard is down to two voters, as while a dead one is replaced, and this is one. */
   private boolean isNeeded(SimNode victim) {
     return ConvergenceChecker.newest(nodes).stream()
         .flatMap(map -> map.shards().stream())
-        .anyMatch(shard -> shard.voters().size() <= 2 && shard.votingNodes().contains(victim.id()));
+        .anyMatch(shard -> isNeeded(shard, victim.id()));
+  }
+
+  /**
+   * Whether a shard is down to two voters, as while a dead one is replaced, and a node has a voter.
+   * The map shows a new voter before the shard has committed its vote.
+   */
+  static boolean isNeeded(ShardDescriptor shard, long node) {
+    int promised = shard.change() instanceof ShardChange.Promote ? 1 : 0;
+    return shard.voters().size() - promised <= 2 && shard.votingNodes().contains(node);
   }
 
   private boolean isReplaced(SimNode victim) {

@@ -1,0 +1,42 @@
+package dev.kvorum.kvnode.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.meta.DeletionBounds;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.ShardSettings;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The faults leave a cluster of which Kvorum promises something. */
+class NemesisTest {
+
+  @Test
+  void bothOtherVotersAreNeededUntilAThirdOneHasItsVote() {
+    assertFalse(Nemesis.isNeeded(threeVoters(ShardChange.NONE), 10));
+    assertTrue(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 10));
+    assertFalse(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 40));
+  }
+
+  private static ShardDescriptor threeVoters(ShardChange change) {
+    return new ShardDescriptor(
+        5,
+        "default",
+        HashRange.ALL,
+        1,
+        List.of(
+            new Placement(1, 10, IntendedRole.VOTER),
+            new Placement(2, 20, IntendedRole.VOTER),
+            new Placement(3, 30, IntendedRole.VOTER)),
+        change,
+        ShardPhase.ACTIVE,
+        ShardSettings.INITIAL,
+        DeletionBounds.NONE);
+  }
+}

@@ -224,12 +224,24 @@ final class Nemesis {
    * voters, two of them gone for good, and the other two are no majority.
    */
   private boolean mayBeLost(SimNode victim) {
-    if (isNeeded(victim)) {
+    if (isNeeded(victim) || awaitsKeyspace()) {
       return false;
     }
     return lost.contains(victim)
         ? isReplaced(victim)
         : lost.size() < context.scenario().lostMax() && lost.add(victim);
+  }
+
+  /**
+   * Whether the only keyspace that clients use is yet to be made. That needs a live node for each
+   * replica, and without it the run proves nothing.
+   */
+  private boolean awaitsKeyspace() {
+    return context.scenario().hasLeaderlessOnly()
+        && ConvergenceChecker.newest(nodes)
+            .filter(map -> map.keyspace(LeaderlessClients.NAME).isPresent())
+            .filter(map -> !map.isFounding(LeaderlessClients.NAME))
+            .isEmpty();
   }
 
   private boolean isNeeded(SimNode victim) {

@@ -24,6 +24,14 @@ class NemesisTest {
     assertFalse(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 40));
   }
 
+  /** In this seed faults begin before the level is raised, and one of three nodes loses power. */
+  @Test
+  void noNodeIsLostBeforeTheOnlyKeyspaceOfTheClientsIsMade() {
+    Scenario scenario = Scenario.of(Scenario.Kind.LEADERLESS, 7_403_003_271L, 10);
+    RunTotals totals = Simulation.run(scenario, Trace.SILENT).totals();
+    assertTrue(totals.counted("leaderless writes") > 0);
+  }
+
   private static ShardDescriptor threeVoters(ShardChange change) {
     return new ShardDescriptor(
         5,

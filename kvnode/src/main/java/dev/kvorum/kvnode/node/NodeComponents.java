@@ -142,7 +142,7 @@ public final class NodeComponents {
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
     deadlines = new DeadlineWatch(platform.clock());
     router = new Router(context, deadlines, retryStats, platform.requestThreads());
-    var coordination = new Coordination(context, deadlines, replicaService, versions);
+    var coordination = new Coordination(context, deadlines, replicaService, versions, movedBytes);
     stores =
         new KeyspaceStores(
             map, router, new LeaderlessStore(coordination, router, platform.requestThreads()));
@@ -368,6 +368,6 @@ public final class NodeComponents {
         retryStats.retried(),
         retryStats.failures(),
         TimeUnit.NANOSECONDS.toMillis(retryStats.longestNanosSince(since)),
-        movedBytes.sum() + local.sweeps().copiedBytes());
+        movedBytes.sum());
   }
 }

@@ -8,13 +8,23 @@ import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 
-/** The state that all requests share which this node coordinates. */
-public record Coordination(NodeContext node, ReplicaCalls calls, VersionClock versions) {
+/**
+ * The state that all requests share which this node coordinates.
+ *
+ * @param movedBytes the node's counter, to which sweeps add the keys and values that they fetch
+ */
+public record Coordination(
+    NodeContext node, ReplicaCalls calls, VersionClock versions, LongAdder movedBytes) {
 
   public Coordination(
-      NodeContext node, DeadlineWatch watch, ReplicaService here, VersionClock versions) {
-    this(node, new ReplicaCalls(node, watch, here), versions);
+      NodeContext node,
+      DeadlineWatch watch,
+      ReplicaService here,
+      VersionClock versions,
+      LongAdder movedBytes) {
+    this(node, new ReplicaCalls(node, watch, here), versions, movedBytes);
   }
 
   /** Then a request begins anew, maybe with a newer map: an answer may be lost. */

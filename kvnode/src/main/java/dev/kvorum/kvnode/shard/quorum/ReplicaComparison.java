@@ -196,7 +196,7 @@ final class ReplicaComparison {
       stored &= isStored(newer.get(i), replies.get(i).join());
     }
     long bytes = merged.newer().stream().mapToLong(RegisterPage.Row::bytes).sum();
-    coordination.node().local().sweeps().countCopied(bytes);
+    coordination.movedBytes().add(bytes);
     return stored ? Optional.of(merged.page()) : Optional.empty();
   }
 

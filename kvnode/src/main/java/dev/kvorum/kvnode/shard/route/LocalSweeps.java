@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The state of the sweeps of the leaderless replicas here, by replica. Thread-safe. */
 public final class LocalSweeps {
@@ -20,7 +19,6 @@ public final class LocalSweeps {
   private final Map<Long, Integer> requests = new ConcurrentHashMap<>();
   private volatile Set<Long> current = Set.of();
   private final Map<Long, Sweeps> sweeps = new ConcurrentHashMap<>();
-  private final LongAdder copiedBytes = new LongAdder();
 
   /**
    * The sweeps of a leaderless replica.
@@ -90,14 +88,5 @@ public final class LocalSweeps {
   void remove(long replica) {
     sweeps.remove(replica);
     requests.remove(replica);
-  }
-
-  public void countCopied(long bytes) {
-    copiedBytes.add(bytes);
-  }
-
-  /** Of the keys and values that sweeps have fetched from other nodes. */
-  public long copiedBytes() {
-    return copiedBytes.sum();
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 
 /**
  * The desired state of a shard.
@@ -86,6 +87,15 @@ public record ShardDescriptor(
 
   public List<Placement> voters() {
     return replicas.stream().filter(place -> place.standing() == IntendedRole.VOTER).toList();
+  }
+
+  public int majority() {
+    return voters().size() / 2 + 1;
+  }
+
+  /** How many voters beyond a majority are on some nodes; negative without a majority. */
+  public int spareVoters(LongPredicate isCounted) {
+    return (int) votingNodes().stream().filter(isCounted::test).count() - majority();
   }
 
   public boolean isMeta() {

@@ -198,10 +198,8 @@ public final class NodeView implements NodeControl {
 
   /** Of a leaderless shard: negative if this node reaches no majority. */
   private OptionalInt spareVoters(ShardDescriptor shard) {
-    List<Long> voters = shard.votingNodes();
-    int reached = (int) voters.stream().filter(this::isReachable).count();
-    int spare = reached - (voters.size() / 2 + 1);
-    return voters.size() > 1 ? OptionalInt.of(spare) : OptionalInt.empty();
+    int spare = shard.spareVoters(this::isReachable);
+    return shard.voters().size() > 1 ? OptionalInt.of(spare) : OptionalInt.empty();
   }
 
   private boolean isReachable(long node) {

@@ -43,17 +43,14 @@ final class StopSafetyCheck {
   /** Whether a majority of a leaderless shard's replicas is connected without a node. */
   static NodeControl.SafeToStop judgeLeaderless(
       ShardDescriptor shard, long stopping, long self, Set<Long> reachable) {
-    List<Long> voters = shard.votingNodes();
-    long left =
-        voters.stream()
-            .filter(node -> node != stopping && (node == self || reachable.contains(node)))
-            .count();
-    return left > voters.size() / 2
+    int spare =
+        shard.spareVoters(node -> node != stopping && (node == self || reachable.contains(node)));
+    return spare >= 0
         ? new NodeControl.SafeToStop(true, List.of())
         : unsafe(
             shard.id(),
             "only %d of its %d replicas would be left and connected, and %d are needed"
-                .formatted(left, voters.size(), voters.size() / 2 + 1));
+                .formatted(shard.majority() + spare, shard.voters().size(), shard.majority()));
   }
 
   private static boolean isReachable(OptionalLong node, Set<Long> reachable) {

@@ -55,8 +55,7 @@ final class LeaderlessClient {
     if (all.isStopped()) {
       return;
     }
-    List<SimNode> running =
-        all.nodes().stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> running = SimNode.thoseUp(all.nodes());
     if (running.isEmpty() || !all.exists()) {
       all.context().events().after(random.nextLong(100 * MILLI), this::next);
       return;

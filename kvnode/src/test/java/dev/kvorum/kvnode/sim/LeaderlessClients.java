@@ -148,8 +148,7 @@ final class LeaderlessClients {
 
   /** Reads all keys of a healed cluster, and checks what clients have seen. */
   void check(boolean hasLostNoNode) {
-    List<SimNode> serving =
-        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> serving = SimNode.thoseUp(nodes);
     for (String key : keys.withMajorities()) {
       for (SimNode node : serving) {
         Recorder.Call call = recorder.invoke(0, key, Input.get());

@@ -107,8 +107,7 @@ final class RunChecker {
 
   /** Writes and reads every key at every node, and adds that to the history. */
   private void readAll(Recorder recorder) {
-    List<SimNode> serving =
-        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> serving = SimNode.thoseUp(nodes);
     for (SimNode node : serving) {
       for (int i = 0; i < context.scenario().keys(); i++) {
         String key = SimClient.key(i);

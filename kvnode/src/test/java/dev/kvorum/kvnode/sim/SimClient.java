@@ -228,8 +228,7 @@ final class SimClient {
 
   /** Any running member: each finds the replica that can serve a request. */
   Optional<SimNode> pick() {
-    List<SimNode> running =
-        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> running = SimNode.thoseUp(nodes);
     return running.isEmpty()
         ? Optional.empty()
         : Optional.of(running.get(random.nextInt(running.size())));

@@ -442,6 +442,10 @@ final class SimNode {
     }
   }
 
+  static List<SimNode> thoseUp(List<SimNode> nodes) {
+    return nodes.stream().filter(node -> node.state == State.UP).toList();
+  }
+
   /** The node is a member of the cluster from now on. */
   void becameMember() {
     state = State.UP;

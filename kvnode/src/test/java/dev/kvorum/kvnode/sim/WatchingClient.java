@@ -77,8 +77,7 @@ final class WatchingClient {
 
   private void connect() {
     long number = ++connection;
-    List<SimNode> running =
-        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> running = SimNode.thoseUp(nodes);
     if (running.isEmpty()) {
       begin();
       return;

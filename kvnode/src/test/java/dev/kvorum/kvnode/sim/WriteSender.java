@@ -22,8 +22,7 @@ record WriteSender(
 
   /** The end is called once, with Unknown if no answer comes. */
   void write(Command command, Consumer<Outcome.OfWrite> end) {
-    List<SimNode> running =
-        nodes.stream().filter(node -> node.state() == SimNode.State.UP).toList();
+    List<SimNode> running = SimNode.thoseUp(nodes);
     boolean[] ended = new boolean[1];
     String what =
         command.getClass().getSimpleName()

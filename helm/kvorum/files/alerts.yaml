@@ -32,10 +32,12 @@ groups:
       description: 'Shards of {{ $labels.job }} without a leader for a minute: {{ $value }}. Requests for their keys fail.'
       runbook: docs/operations.md#alerts
 
+  # The node of a shard's only voter reports its replica, but no spare voters. Then the shard is well, whatever a node that is cut off says.
   - alert: KvorumShardWithoutMajority
     expr: |
       count by (cluster, namespace, job) (
         max by (cluster, namespace, job, shard) (kvorum_leaderless_spare_voters) < 0
+          unless max by (cluster, namespace, job, shard) (kvorum_leaderless_tombstones unless kvorum_leaderless_spare_voters)
       )
     for: 1m
     labels:

@@ -56,6 +56,8 @@ tests:
     values: 1x4 0x14 -1x9
   - series: kvorum_leaderless_spare_voters{job="carts", instance="10.0.0.4:9080", shard="5"}
     values: -2x29
+  - series: kvorum_leaderless_tombstones{job="carts", instance="10.0.0.1:9080", shard="5"}
+    values: 0x29
   promql_expr_test:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 14m
@@ -66,6 +68,22 @@ tests:
       value: 1
   - expr: ALERTS{alertstate="firing"}
     eval_time: 22m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumShardWithoutMajority", alertstate="firing", job="carts", severity="critical"}
+      value: 1
+
+- name: the only voter of a leaderless shard is up while another node is cut off, and then it is down
+  interval: 1m
+  input_series:
+  - series: kvorum_leaderless_tombstones{job="carts", instance="10.0.0.1:9080", shard="5"}
+    values: 0x14 stale
+  - series: kvorum_leaderless_spare_voters{job="carts", instance="10.0.0.4:9080", shard="5"}
+    values: -1x29
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 14m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 17m
     exp_samples:
     - labels: ALERTS{alertname="KvorumShardWithoutMajority", alertstate="firing", job="carts", severity="critical"}
       value: 1

@@ -80,7 +80,7 @@ public interface NodeControl {
    *     knows; empty on other nodes
    * @param spareVoters how many voters may fail before no caught-up majority is left, as the leader
    *     knows; empty on other nodes, and where there is only one voter. Of a leaderless shard each
-   *     node counts the voters that it reaches
+   *     node counts the voters that it reaches; an only voter that it doesn't reach makes -1
    */
   record ShardStatus(
       long id,

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** Collects a node's status, and forwards an operator's requests to the leaders of shards. */
@@ -192,14 +193,17 @@ public final class NodeView implements NodeControl {
             .leaderlessReplica(shard.id())
             .map(replica -> replica(replica, "replica", Optional.of(sweep(replica)))),
         Map.of(),
-        spareVoters(shard),
+        spareVoters(shard, this::isReachable),
         true);
   }
 
-  /** Of a leaderless shard: negative if this node reaches no majority. */
-  private OptionalInt spareVoters(ShardDescriptor shard) {
-    int spare = shard.spareVoters(this::isReachable);
-    return shard.voters().size() > 1 ? OptionalInt.of(spare) : OptionalInt.empty();
+  /**
+   * Of a leaderless shard: negative if this node reaches no majority. Empty if it reaches the only
+   * voter, as such a shard isn't meant to have one to spare.
+   */
+  static OptionalInt spareVoters(ShardDescriptor shard, LongPredicate isReachable) {
+    int spare = shard.spareVoters(isReachable);
+    return shard.voters().size() > 1 || spare < 0 ? OptionalInt.of(spare) : OptionalInt.empty();
   }
 
   private boolean isReachable(long node) {

@@ -1,0 +1,35 @@
+package dev.kvorum.kvnode.shard.route;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.meta.DeletionBounds;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.ShardSettings;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class NodeViewTest {
+
+  @Test
+  void aLeaderlessShardWithOneVoterHasSpareVotersOnlyWhenItLacksThatOne() {
+    var shard =
+        new ShardDescriptor(
+            5,
+            "carts",
+            HashRange.ALL,
+            1,
+            List.of(new Placement(1, 10, IntendedRole.VOTER)),
+            ShardChange.NONE,
+            ShardPhase.ACTIVE,
+            ShardSettings.INITIAL,
+            DeletionBounds.NONE);
+    assertEquals(OptionalInt.empty(), NodeView.spareVoters(shard, node -> node == 10));
+    assertEquals(OptionalInt.of(-1), NodeView.spareVoters(shard, node -> node != 10));
+  }
+}

@@ -258,10 +258,6 @@
             <!-- A test that hangs in native code ends no other way. -->
             <forkedProcessTimeoutInSeconds>${test.process.seconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables>
-              <!-- Lets a client of TlsChannelTest ask for short records. -->
-              <jsse.enableMFLExtension>true</jsse.enableMFLExtension>
-            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -80,10 +80,7 @@ final class KvClient {
       return endpoints.connect();
     } catch (Endpoints.NoneReachable nobody) {
       throw new CommandFailedException(
-          ExitCode.FAILED,
-          "no node can be reached (" + nobody.getMessage() + ")",
-          "Nothing was sent. Is a cluster running? 'kv local' starts one here; --endpoints or"
-              + " KVORUM_ENDPOINTS say where another one is.");
+          ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
     }
   }
 }

@@ -62,13 +62,23 @@ public record ProblemDetail(int status, String type, String title, String detail
     return type.equals("urn:kvorum:problem:not-ready");
   }
 
+  /** Whether the client lacks a credential or a right, or asks a port that doesn't serve it. */
+  public boolean isOfAccess() {
+    return isRefusal()
+        && type.matches(".*:(unauthenticated|forbidden|tls-required|path-not-found)");
+  }
+
   /** The failure of a request of which only this response is known. */
   public CommandFailedException asFailure() {
     return asFailure(status == BAD_REQUEST && isRefusal() ? ExitCode.USAGE : ExitCode.FAILED);
   }
 
   public CommandFailedException asFailure(ExitCode exitCode) {
-    return new CommandFailedException(exitCode, summary(), detail);
+    String hint =
+        type.endsWith(":unauthenticated")
+            ? "\nkv sends the token in the file that KVORUM_TOKEN_FILE names."
+            : "";
+    return new CommandFailedException(exitCode, summary(), detail + hint);
   }
 
   /** Title and status, without a period, so that more can follow. */

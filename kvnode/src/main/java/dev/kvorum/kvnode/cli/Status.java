@@ -73,6 +73,11 @@ final class Status implements Callable<Integer> {
       // An unreachable cluster doesn't end the watch: its return is what the user waits for.
       List<AdminResponse> answers = ports.ask();
       Optional<JsonNode> cluster = client.newest();
+      Optional<CommandFailedException> refusal =
+          cluster.isEmpty() ? client.refusal() : Optional.empty();
+      if (refusal.isPresent()) {
+        throw refusal.get();
+      }
       if (commandEnvironment.outIsScreen()) {
         commandEnvironment.out().print(CLEAR_SCREEN);
       }

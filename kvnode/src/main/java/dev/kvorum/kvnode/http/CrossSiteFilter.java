@@ -37,21 +37,23 @@ final class CrossSiteFilter {
   }
 
   private final Pages pages;
+  private final AuditLog audit;
   private final List<String> hosts;
   private final CrossOrigin crossOrigin;
 
-  private CrossSiteFilter(AllowedSites sites, Pages pages) {
+  private CrossSiteFilter(AllowedSites sites, Pages pages, AuditLog audit) {
+    this.audit = audit;
     this.pages = pages;
     hosts = sites.hosts().stream().map(host -> host.toLowerCase(Locale.ROOT)).toList();
     crossOrigin = new CrossOrigin(pages == Pages.NAMED ? sites.namedOrigins() : sites.origins());
   }
 
-  static CrossSiteFilter ofClients(AllowedSites sites) {
-    return new CrossSiteFilter(sites, sites.hosts().isEmpty() ? Pages.ANY : Pages.ALLOWED);
+  static CrossSiteFilter ofClients(AllowedSites sites, AuditLog audit) {
+    return new CrossSiteFilter(sites, sites.hosts().isEmpty() ? Pages.ANY : Pages.ALLOWED, audit);
   }
 
-  static CrossSiteFilter ofAdmin(AllowedSites sites) {
-    return new CrossSiteFilter(sites, Pages.NAMED);
+  static CrossSiteFilter ofAdmin(AllowedSites sites, AuditLog audit) {
+    return new CrossSiteFilter(sites, Pages.NAMED, audit);
   }
 
   /** A refusal or the response to a preflight; empty if the service is to handle the request. */
@@ -64,6 +66,7 @@ final class CrossSiteFilter {
     String host = headers.first(HeaderNames.HOST).orElse("");
     if (!hosts.isEmpty() && !isOwn(host)) {
       return refused(
+          request,
           "This node isn't called '"
               + QueryParameters.quoted(host)
               + "': use its IP address, or name the host in allowed-hosts.");
@@ -76,6 +79,7 @@ final class CrossSiteFilter {
     Optional<String> origin = headers.first(HeaderNames.ORIGIN);
     if (!forAll && isOfOtherSite(headers, origin, host)) {
       return refused(
+          request,
           "A page of "
               + origin.map(QueryParameters::quoted).orElse("another site")
               + " can't call this port: name its origin in allowed-origins.");
@@ -137,7 +141,8 @@ final class CrossSiteFilter {
         || CrossOrigin.normal("https://" + host).equals(CrossOrigin.normal(origin));
   }
 
-  private static Optional<HttpResponse> refused(String detail) {
+  private Optional<HttpResponse> refused(ServerRequest request, String detail) {
+    audit.refused("refused", ProblemType.CROSS_SITE.slug(), detail, request.remotePeer().address());
     return Optional.of(Problems.answer(ProblemType.CROSS_SITE, detail));
   }
 }

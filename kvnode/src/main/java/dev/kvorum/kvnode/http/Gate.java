@@ -130,7 +130,7 @@ final class Gate {
       case NO_TOKEN -> "Send a token in the header 'Authorization: Bearer kvt_…'.";
       case MISPLACED_TOKEN -> "A token counts only in the header 'Authorization: Bearer kvt_…'.";
       case DAMAGED_TOKEN ->
-          "The token is cut off or mistyped: a whole one begins with kvt_ and has 90 characters.";
+          "The token is cut off, mistyped or sent twice: one begins with kvt_ and has 90 characters.";
       case UNKNOWN_TOKEN, EXPIRED_TOKEN ->
           "The token is unknown to this cluster, has expired or was revoked.";
       case BAD_CERTIFICATE ->

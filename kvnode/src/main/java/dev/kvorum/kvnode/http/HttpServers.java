@@ -61,8 +61,8 @@ public final class HttpServers implements AutoCloseable {
 
   private void open(HttpOptions options, Metrics metrics) {
     HttpLimits limits = options.limits();
-    CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites());
-    CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites());
+    CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
+    CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites(), services.audit());
     var client =
         new ListenAddress("client", options.host(), options.clientPort(), Optional.empty());
     clients.add(Listener.start(client, ofClients, services.plainClient(), limits, metrics));

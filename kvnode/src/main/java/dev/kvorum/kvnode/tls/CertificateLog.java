@@ -18,6 +18,7 @@ final class CertificateLog {
   private List<X509Certificate> cas = List.of();
   private Optional<X509Certificate> shown = Optional.empty();
   private Optional<X509Certificate> waiting = Optional.empty();
+  private boolean wasValid = true;
   private Instant nextWarning = Instant.MIN;
 
   void update(CertificateRotation rotation, Instant now) {
@@ -49,6 +50,10 @@ final class CertificateLog {
 
   private void warn(X509Certificate certificate, Instant now) {
     boolean isValid = NodeTrust.isValidAt(certificate, now);
+    if (isValid != wasValid) {
+      wasValid = isValid;
+      nextWarning = Instant.MIN;
+    }
     if (now.isBefore(nextWarning)
         || isValid && NodeTrust.isValidAt(certificate, now.plus(WARN_BEFORE))) {
       return;
@@ -58,8 +63,8 @@ final class CertificateLog {
         Level.WARNING,
         isValid
             ? "certificate expires soon " + describe(certificate)
-            : "certificate is %s: nodes go on, but clients of the TLS ports refuse it"
-                .formatted(NodeTrust.validity(certificate)));
+            : "certificate %s: nodes go on, but clients of the TLS ports refuse it"
+                .formatted(NodeTrust.whyInvalid(certificate, now)));
   }
 
   /** As openssl prints it. */

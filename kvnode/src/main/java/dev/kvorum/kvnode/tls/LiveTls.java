@@ -118,7 +118,7 @@ public final class LiveTls {
     if (!files.identity().isValidAt(now) && rotation.shown().identity().isValidAt(now)) {
       throw new TlsFileException(
           content.certificate().path(),
-          "has a certificate that is " + NodeTrust.validity(files.identity().certificate()));
+          "has a certificate that " + NodeTrust.whyInvalid(files.identity().certificate(), now));
     }
     return files;
   }

@@ -39,7 +39,7 @@ record NodeTrust(List<X509Certificate> cas, String name) {
   void checkValid(List<X509Certificate> chain, Instant now) throws CertificateException {
     check(chain);
     if (!isValidAt(chain.getFirst(), now)) {
-      throw new CertificateException("the certificate is " + validity(chain.getFirst()));
+      throw new CertificateException("the certificate " + whyInvalid(chain.getFirst(), now));
     }
     checkAt(chain, now);
   }
@@ -49,13 +49,18 @@ record NodeTrust(List<X509Certificate> cas, String name) {
         && !time.isAfter(certificate.getNotAfter().toInstant());
   }
 
-  static String validity(X509Certificate certificate) {
-    return "valid from %s until %s"
-        .formatted(certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+  static String whyInvalid(X509Certificate certificate, Instant now) {
+    Instant end = certificate.getNotAfter().toInstant();
+    return now.isAfter(end)
+        ? "has expired at " + end
+        : "is not valid before " + certificate.getNotBefore().toInstant();
   }
 
   private X509Certificate checkAt(List<X509Certificate> chain, Instant time)
       throws CertificateException {
+    if (!isValidAt(chain.getFirst(), time)) {
+      throw new CertificateException("the certificate ends before it begins");
+    }
     X509Certificate ca = issuer(chain, time);
     List<String> names = names(chain.getFirst());
     if (names.stream().noneMatch(name::equalsIgnoreCase)) {

@@ -7,12 +7,20 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.ECFieldFp;
+import java.security.spec.EllipticCurve;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
+import java.util.Set;
 
 /** Decodes private keys. The JDK reads PKCS #8 only; cert-manager writes the older forms. */
 final class PrivateKeys {
 
+  private static final int RSA_BITS_MIN = 2048;
+  private static final Set<Integer> NIST_BITS = Set.of(256, 384, 521);
   private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;
   private static final int LONG_FORM = 0x80;
@@ -38,6 +46,22 @@ final class PrivateKeys {
         Arrays.copyOfRange(info, algorithmAt, algorithmAt + 2 + (info[algorithmAt + 1] & 0xff)));
     content.writeBytes(element(OCTET_STRING, der));
     return ofPkcs8(element(SEQUENCE, content.toByteArray()), publicKey);
+  }
+
+  /** Whether TLS 1.3 can sign with a key of this kind, and common clients accept it. */
+  static boolean isAcceptedKind(PublicKey key) {
+    return switch (key) {
+      case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= RSA_BITS_MIN;
+      case ECPublicKey ec -> isNistCurve(ec.getParams().getCurve());
+      default -> key instanceof EdECPublicKey;
+    };
+  }
+
+  /** Unlike other curves of their sizes, they have the coefficient a = -3. */
+  private static boolean isNistCurve(EllipticCurve curve) {
+    return curve.getField() instanceof ECFieldFp field
+        && NIST_BITS.contains(field.getFieldSize())
+        && field.getP().subtract(curve.getA()).equals(BigInteger.valueOf(3));
   }
 
   /** Whether the public key verifies what the private one signs. */

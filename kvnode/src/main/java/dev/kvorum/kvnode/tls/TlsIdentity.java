@@ -32,6 +32,12 @@ final class TlsIdentity extends X509ExtendedKeyManager {
   static TlsIdentity of(PemFile certificateFile, PemFile keyFile) throws TlsFileException {
     List<X509Certificate> chain = certificateFile.certificates();
     PublicKey publicKey = chain.getFirst().getPublicKey();
+    if (!PrivateKeys.isAcceptedKind(publicKey)) {
+      throw new TlsFileException(
+          certificateFile.path(),
+          "has a key that clients refuse: use RSA from 2048 bits on, EC with P-256, P-384 or P-521,"
+              + " or Ed25519");
+    }
     String mismatch = "is not the key of the first certificate in " + certificateFile.path();
     try {
       PrivateKey key = keyFile.privateKey(publicKey);

@@ -88,6 +88,9 @@ class ClosedClusterVerbsTest {
     run(0, administrator(), "tokens revoke " + id);
     assertTrue(run(3, holderOf(token), "get a:b/1").contains("was revoked"));
     run(1, administrator(), "tokens revoke " + id);
+    assertTrue(run(3, stranger(), "get a:b/1").contains("KVORUM_TOKEN_FILE"));
+    assertTrue(
+        run(0, administrator(), "users add orders").contains("replaces default:a:b/:read,write"));
     run(0, administrator(), "users remove orders");
     run(1, administrator(), "tokens create orders");
   }
@@ -125,6 +128,8 @@ class ClosedClusterVerbsTest {
               .contains("has other names"),
           verb);
     }
+    assertFalse(
+        run(3, stranger().and("KVORUM_CA", other.toString()), "get a").contains("kv local"));
     run(1, administrator().and("KVORUM_TLS_NAME", TestCa.NAME), "get a");
     String plain = servers.ports.adminUrl();
     assertTrue(run(3, stranger(), "users list --admin " + plain).contains("needs https://"));

@@ -104,6 +104,14 @@ class AuthenticationTest {
   }
 
   @Test
+  void aPageOfAnotherSiteIsRefusedAndLoggedThoughItsBrowserHasACertificate() throws IOException {
+    assertEquals(
+        403, servers.administer("GET /admin/users\r\nOrigin: https://other.example", "").status());
+    assertEquals(1, audit.with("reason=cross-site").size());
+    assertTrue(audit.lines().getFirst().contains("https://other.example"));
+  }
+
+  @Test
   void aTokenInAUrlIsNeitherTakenNorRepeated() throws IOException {
     String secret = token.text().substring(20, 40);
     assertEquals(
@@ -149,7 +157,7 @@ class AuthenticationTest {
         401, servers.administer("GET /admin/users\r\nX-Forwarded-For: 10.0.0.1", "").status());
     Map<String, TestCa.Issued> bad =
         Map.of(
-            "is valid from", ClosedServers.CA.issueUntil(Instant.now().minusSeconds(60)),
+            "has expired at", ClosedServers.CA.issueUntil(Instant.now().minusSeconds(60)),
             "no trusted CA", new TestCa("cluster").issue(),
             "a node's needs", ClosedServers.CA.issue("shop.test.svc"));
     for (var each : bad.entrySet()) {

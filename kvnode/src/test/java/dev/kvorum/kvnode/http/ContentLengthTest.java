@@ -58,7 +58,7 @@ class ContentLengthTest {
       Listener listener =
           Listener.start(
               new Listener.ListenAddress("test", "127.0.0.1", 0, Optional.empty()),
-              CrossSiteFilter.ofClients(AllowedSites.DEFAULT),
+              CrossSiteFilter.ofClients(AllowedSites.DEFAULT, new AuditLog()),
               _ -> stream,
               HttpLimits.DEFAULT,
               servers.metrics);

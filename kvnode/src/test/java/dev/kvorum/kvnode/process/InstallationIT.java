@@ -148,6 +148,23 @@ class InstallationIT {
             work);
     assertTrue(verified.contains("TLSv1.3") && verified.contains("Verification: OK"), verified);
     run(List.of("/bin/sh", "-c", "! " + handshake.formatted(port, "")), work);
+    kv("local", "stop");
+    run(
+        as(
+            List.of(
+                "env",
+                "KVORUM_ACCESS=enforced",
+                kv.toString(),
+                "local",
+                "--detach",
+                "--ready-timeout=5m")),
+        work);
+    kv("local", "stop");
+    kv("local", "--detach", "--ready-timeout=5m");
+    String get = "curl -sS --cacert data/tls/ca.crt https://127.0.0.1:%d/kv/default/greeting";
+    assertTrue(
+        run(List.of("/bin/sh", "-c", get.formatted(port)), work).contains(":unauthenticated"),
+        "it stays closed");
     assertEquals(
         "rw-------",
         PosixFilePermissions.toString(

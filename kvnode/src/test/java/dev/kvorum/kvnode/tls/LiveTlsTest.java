@@ -88,7 +88,7 @@ class LiveTlsTest {
             "is not the key", () -> TestCa.write(folder, next.chainPem(), FIRST.keyPem(), CA.pem()),
             "is empty", () -> TestCa.write(folder, next.chainPem(), next.keyPem(), ""),
             "no trusted CA", () -> CA.write(folder, foreign),
-            "is valid from", () -> CA.write(folder, expired));
+            "has expired at", () -> CA.write(folder, expired));
     for (var fault : faults.entrySet()) {
       try (var log = new CapturedLog(LiveTls.class.getName())) {
         fault.getValue().run();
@@ -118,6 +118,17 @@ class LiveTlsTest {
       CA.write(folder, next);
       tls.reload();
       assertShows(next, tls);
+    }
+  }
+
+  @Test
+  void theExpiryIsLoggedWhenItHappens() throws Exception {
+    try (var log = new CapturedLog(CertificateLog.class.getName())) {
+      LiveTls tls = start(CA.write(folder, CA.issueUntil(now.plusSeconds(25))));
+      pass(Duration.ofSeconds(10), tls);
+      pass(Duration.ofSeconds(20), tls);
+      assertEquals(1, log.with("expires soon").size());
+      assertEquals(1, log.with("has expired").size());
     }
   }
 

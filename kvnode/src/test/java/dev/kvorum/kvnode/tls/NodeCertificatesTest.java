@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,6 +77,15 @@ class NodeCertificatesTest {
       String said = refusal(NODE.chainPem(), key, CA.pem());
       assertTrue(said.endsWith("is not the key of the first certificate in tls.crt"), said);
     }
+  }
+
+  @Test
+  void aKeyThatClientsRefuseAsWeakIsRefused() throws Exception {
+    var generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(1024);
+    TestCa.Issued weak =
+        CA.issue(TestCa.NAME, generator.generateKeyPair(), later, TestCa.bothUsages());
+    assertTrue(refusal(weak.chainPem(), weak.keyPem(), CA.pem()).contains("from 2048 bits on"));
   }
 
   @Test

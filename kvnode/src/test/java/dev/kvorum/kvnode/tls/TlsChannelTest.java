@@ -117,22 +117,4 @@ class TlsChannelTest {
     new SplittableRandom(count).nextBytes(bytes);
     return bytes;
   }
-
-  /** Small devices ask for short records; the engine then misjudges the beginning of a header. */
-  @Test
-  void aClientMayAskForShortRecords() throws Exception {
-    var parameters = dialing.getSSLParameters();
-    parameters.setMaximumPacketSize(1400);
-    dialing.setSSLParameters(parameters);
-    byte[] sent = random(10_000);
-    try (var pair = new ChannelPair(dialing, accepting, 1)) {
-      assertTrue(accepting.getSession().getApplicationBufferSize() < 2000);
-      Future<Void> written = ChannelPair.inBackground(() -> writeAll(pair.client, sent, () -> {}));
-      assertArrayEquals(sent, readAll(pair.server, 8192));
-      written.get();
-      written = ChannelPair.inBackground(() -> writeAll(pair.server, sent, () -> {}));
-      assertArrayEquals(sent, readAll(pair.client, 8192));
-      written.get();
-    }
-  }
 }

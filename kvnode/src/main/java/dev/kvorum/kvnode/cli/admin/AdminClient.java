@@ -26,8 +26,6 @@ import java.util.Optional;
 public final class AdminClient {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int BAD_REQUEST = 400;
-  private static final int INTERNAL_ERROR = 500;
   private static final int PRECONDITION_FAILED = 412;
   private static final int UNKNOWN_OUTCOME = 504;
 
@@ -82,11 +80,9 @@ public final class AdminClient {
     try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
       Response response = connection.exchange(Request.get("/admin/cluster"));
       byte[] body = response.bytes();
-      if (response.status() >= BAD_REQUEST && response.status() < INTERNAL_ERROR) {
-        refusal =
-            Optional.of(ProblemDetail.of(response.status(), body))
-                .filter(ProblemDetail::isRefusal)
-                .map(ProblemDetail::asFailure);
+      if (response.status() != 200) {
+        ProblemDetail problem = ProblemDetail.of(response.status(), body);
+        refusal = problem.isOfAccess() ? Optional.of(problem.asFailure()) : refusal;
       }
       return response.status() == 200
           ? Optional.of(JSON.readTree(body)).filter(told -> told.has("operations"))

@@ -63,8 +63,25 @@ final class UsersAdd implements Callable<Integer> {
     level.ifPresent(text -> body.put("admin", text));
     refuseLevelAsUrl();
     String path = Users.path(name);
-    JsonNode user = target.newestClient(commandEnvironment).send("PUT", path, body);
+    AdminClient client = target.newestClient(commandEnvironment);
+    Optional<String> before =
+        client
+            .get(Users.PATH)
+            .path("users")
+            .valueStream()
+            .filter(known -> known.path("name").asText().equals(name))
+            .map(UsersAdd::rights)
+            .findFirst();
+    JsonNode user = client.send("PUT", path, body);
     commandEnvironment.out().println(output.isJson() ? user.toString() : summary(user));
+    before
+        .filter(former -> !former.equals(rights(user)))
+        .ifPresent(former -> commandEnvironment.err().println("this replaces " + former));
+    if (all.findValuesAsText("prefix").stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+      commandEnvironment
+          .err()
+          .println("a * in a prefix is no wildcard: only keys that have it match");
+    }
     return SilentNodes.report(user, "may still go by the former rights", commandEnvironment);
   }
 
@@ -81,17 +98,21 @@ final class UsersAdd implements Callable<Integer> {
   }
 
   private String summary(JsonNode user) {
+    return "user %s has %s%s"
+        .formatted(
+            name,
+            rights(user),
+            user.path("tokens").isEmpty()
+                ? "; 'kv tokens create %s' gives it a token".formatted(name)
+                : "");
+  }
+
+  private static String rights(JsonNode user) {
     List<String> rights = new ArrayList<>();
     user.path("grants").forEach(grant -> rights.add(PrintableText.escaped(GrantText.of(grant))));
     if (user.has("admin")) {
       rights.add("the admin level " + user.path("admin").asText());
     }
-    return "user %s has %s%s"
-        .formatted(
-            name,
-            rights.isEmpty() ? "no rights" : String.join(" and ", rights),
-            user.path("tokens").isEmpty()
-                ? "; 'kv tokens create %s' gives it a token".formatted(name)
-                : "");
+    return rights.isEmpty() ? "no rights" : String.join(" and ", rights);
   }
 }

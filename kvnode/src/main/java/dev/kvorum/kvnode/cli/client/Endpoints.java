@@ -35,8 +35,19 @@ public record Endpoints(List<Endpoint> all, Duration timeout) {
 
     private static final long serialVersionUID = 1;
 
+    private final boolean isOfTls;
+
     NoneReachable(List<ConnectFailedException> failures) {
       super(failures.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
+      isOfTls = failures.stream().anyMatch(ConnectFailedException::isOfTls);
+    }
+
+    /** For a command that has failed by it. */
+    public String advice() {
+      return isOfTls
+          ? "Nothing was sent."
+          : "Nothing was sent. Is a cluster running? 'kv local' starts one here; --endpoints or"
+              + " KVORUM_ENDPOINTS say where another one is.";
     }
   }
 }

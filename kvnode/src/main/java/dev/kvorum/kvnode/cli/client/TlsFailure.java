@@ -26,7 +26,7 @@ final class TlsFailure {
       return "no trusted CA has signed its certificate: KVORUM_CA names the file of the cluster's";
     }
     if (isCausedBy(failure, CertificateException.class)) {
-      return "its certificate has other names: use one of them as the host, or as KVORUM_TLS_NAME";
+      return "its certificate has other names: use the nodes' tls-name as the host, or as KVORUM_TLS_NAME";
     }
     return "TLS has failed (%s): is this a port with TLS?".formatted(failure.getMessage());
   }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 record NodeEnvironment(Map<String, String> variables) {
 
   private static final String PREFIX = "KVORUM_";
+  private static final String ACCESS = "KVORUM_ACCESS";
 
   static NodeEnvironment of(Map<String, String> environment) {
     var variables = new TreeMap<String, String>();
@@ -33,6 +34,16 @@ record NodeEnvironment(Map<String, String> variables) {
     file(clusterFolder).read().ifPresent(before -> all.putAll(before.variables()));
     all.putAll(of(now).variables());
     return new NodeEnvironment(all);
+  }
+
+  /**
+   * Those that are set now. Only the access mode stays, so that no start opens a closed cluster.
+   */
+  static NodeEnvironment ofNewStart(ClusterFolder clusterFolder, Map<String, String> now)
+      throws IOException {
+    var kept = new TreeMap<String, String>(in(clusterFolder, now).variables());
+    kept.keySet().removeIf(name -> !now.containsKey(name) && !name.equals(ACCESS));
+    return new NodeEnvironment(kept);
   }
 
   void write(ClusterFolder clusterFolder) throws IOException {

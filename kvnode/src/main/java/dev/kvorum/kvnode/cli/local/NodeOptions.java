@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,10 +40,11 @@ final class NodeOptions {
 
   @Option(
       names = "--tls",
+      negatable = true,
       description =
           "Use TLS on all ports, with a CA that is made in FOLDER/tls. With KVORUM_ACCESS=enforced"
-              + " clients need a token, too.")
-  private boolean tls;
+              + " clients need a token, too. Later starts keep both.")
+  private Optional<Boolean> tls = Optional.empty();
 
   void check() {
     if (!SYNCS.contains(sync)) {
@@ -71,7 +73,8 @@ final class NodeOptions {
     return heap;
   }
 
-  boolean hasTls() {
+  /** Empty if it is to stay as it was. */
+  Optional<Boolean> tls() {
     return tls;
   }
 }

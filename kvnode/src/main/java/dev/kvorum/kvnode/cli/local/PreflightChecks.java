@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.cli.shell.DiskFormatter;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -29,7 +28,8 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
         recorded
             .map(cluster -> Math.max(cluster.nodes().size(), folder.highestNode()))
             .orElse(requested.cluster().nodesToForm());
-    Ports ports = requested.ports().settle(recorded, localFile.read(), nodes);
+    Optional<LocalSettingsFile> last = localFile.read();
+    Ports ports = requested.ports().settle(recorded, last, nodes);
     refuseIfRunning(nodes);
     PortCheck.allFree(ports, nodes);
     LocalBootstrap.Formed formed = localBootstrap.form(requested.cluster(), ports.peer());
@@ -40,29 +40,15 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
             ports,
             requested.options().sync(),
             requested.options().heap(),
-            requested.options().hasTls());
+            requested.options().tls().orElse(last.filter(LocalSettingsFile::tls).isPresent()));
     LocalCertificates certificates = LocalCertificates.in(folder);
     if (local.tls() && certificates.areNeeded()) {
       terminal.err().println("making a CA and a certificate in " + certificates.directory());
       certificates.create();
     }
-    warnIfOpened(localFile.read(), local);
     localFile.write(local);
-    NodeEnvironment.of(terminal.environment()).write(folder);
+    NodeEnvironment.ofNewStart(folder, terminal.environment()).write(folder);
     return new LocalCluster(folder, formed.cluster(), local);
-  }
-
-  /** Options and variables hold for one run. */
-  private void warnIfOpened(Optional<LocalSettingsFile> before, LocalSettingsFile now)
-      throws IOException {
-    String access = "KVORUM_ACCESS";
-    if (before.filter(LocalSettingsFile::tls).isPresent() && !now.tls()) {
-      terminal.err().println("this cluster last ran with --tls, and now runs WITHOUT TLS");
-    }
-    if (NodeEnvironment.in(folder, Map.of()).get(access, "").equals("enforced")
-        && !terminal.environment().containsKey(access)) {
-      terminal.err().println("this cluster last ran with " + access + "=enforced, and now is OPEN");
-    }
   }
 
   private void refuseIfRunning(int nodes) throws IOException {

@@ -54,10 +54,7 @@ public final class EndpointOptions {
       return nodes;
     } catch (Endpoints.NoneReachable nobody) {
       throw new CommandFailedException(
-          ExitCode.FAILED,
-          "no node can be reached (" + nobody.getMessage() + ")",
-          "Is a cluster running? 'kv local' starts one here; --endpoints or KVORUM_ENDPOINTS say"
-              + " where another one is.");
+          ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
     }
   }
 }

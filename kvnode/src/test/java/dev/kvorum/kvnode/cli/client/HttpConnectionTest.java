@@ -70,6 +70,7 @@ class HttpConnectionTest {
 
   @Test
   void endpointsAreHostsWithOrWithoutPorts() {
+    assertEquals("https://a:443", Endpoint.parse("https://a").toString());
     assertEquals(new Endpoint("my_host", 8081), Endpoint.parse("http://my_host:8081/"));
     assertEquals(new Endpoint("kv_1.stores", 80), Endpoint.parse("kv_1.stores"));
     assertEquals(new Endpoint("[::1]", 8081), Endpoint.parse("[::1]:8081"));
@@ -85,7 +86,7 @@ class HttpConnectionTest {
             "http://",
             "a b",
             "::1",
-            "https://a")) {
+            "ftp://a")) {
       assertThrows(IllegalArgumentException.class, () -> Endpoint.parse(wrong), wrong);
     }
   }

@@ -45,6 +45,21 @@ spec:
           spec:
             description: "The desired state of the cluster."
             properties:
+              access:
+                description: "Whether requests need a token and a right."
+                properties:
+                  mode:
+                    default: "Open"
+                    description: "Open: everybody may do everything. Observe: the\
+                      \ same, and nodes count what Enforced would refuse. Enforced:\
+                      \ a request needs the token of a user who has the right; it\
+                      \ needs tls.nodes: Required."
+                    enum:
+                    - "Enforced"
+                    - "Observe"
+                    - "Open"
+                    type: "string"
+                type: "object"
               admin:
                 description: "The clients that the NetworkPolicy lets reach the nodes'\
                   \ admin port."
@@ -639,6 +654,42 @@ spec:
                 x-kubernetes-validations:
                 - message: "storage.size must be a quantity, as 10Gi"
                   rule: "isQuantity(self.size)"
+              tls:
+                description: "Encryption, and the nodes' certificate."
+                properties:
+                  clients:
+                    default: "Optional"
+                    description: "Required: port 8080 answers /health only, and clients\
+                      \ use 8443."
+                    enum:
+                    - "Optional"
+                    - "Required"
+                    type: "string"
+                  nodes:
+                    default: "Disabled"
+                    description: "Required: nodes talk to each other by mutual TLS\
+                      \ only. Preferred: they take plain connections, too. Both open\
+                      \ ports 8443 and 9443. A running cluster goes from Disabled\
+                      \ over Preferred to Required, and back the same way."
+                    enum:
+                    - "Disabled"
+                    - "Preferred"
+                    - "Required"
+                    type: "string"
+                  secretName:
+                    description: "A Secret with tls.crt, tls.key and ca.crt that somebody\
+                      \ else renews, for the name NAME-peers.NAMESPACE.svc. Without:\
+                      \ the operator has a CA of its own, and writes the Secret NAME-tls."
+                    maxLength: 253
+                    type: "string"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "tls.clients: Required needs tls.nodes: Preferred or Required,\
+                    \ which open port 8443"
+                  rule: "self.clients != 'Required' || self.nodes != 'Disabled'"
+                - message: "tls.secretName must be the name of a Secret in the cluster's\
+                    \ namespace"
+                  rule: "!has(self.secretName) || self.secretName.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')"
               topologySpread:
                 description: "How nodes are spread over what fails together."
                 properties:
@@ -679,12 +730,12 @@ spec:
                 \ || self.storage.class == oldSelf.storage.class)"
             - message: "config may set sync, sync-interval, request-timeout, drain-timeout,\
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
-                \ block-cache, write-buffers and allowed-origins; the rest is the\
-                \ operator's"
+                \ block-cache, write-buffers, allowed-origins and tls-new-ca-delay;\
+                \ the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
-                \ 'allowed-origins'])"
+                \ 'allowed-origins', 'tls-new-ca-delay'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -702,11 +753,11 @@ spec:
               rule: "!has(self.config) || !('sync' in self.config) || self.config['sync']\
                 \ in ['always', 'interval', 'never']"
             - message: "config: sync-interval, request-timeout, drain-timeout, idle-timeout,\
-                \ sweep-interval and dead-after must be durations above zero and up\
-                \ to a day, with their unit, as 500ms, 30s or 2m"
+                \ sweep-interval, tls-new-ca-delay and dead-after must be durations\
+                \ above zero and up to a day, with their unit, as 500ms, 30s or 2m"
               rule: "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout',\
-                \ 'idle-timeout', 'sweep-interval', 'dead-after'].all(name, !(name\
-                \ in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
+                \ 'idle-timeout', 'sweep-interval', 'tls-new-ca-delay', 'dead-after'].all(name,\
+                \ !(name in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
                 \ && duration(self.config[name]) > duration('0s') && duration(self.config[name])\
                 \ <= duration('24h')))"
             - message: "config: block-cache and write-buffers must be sizes, as 64Mi\
@@ -718,6 +769,23 @@ spec:
               rule: "!has(self.config) || !('allowed-origins' in self.config) || self.config['allowed-origins'].split(',').all(origin,\
                 \ origin.matches('^ *([*]|https?://([A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?|[[][0-9A-Fa-f:.]+[]])(:[0-9]{1,5})?)\
                 \ *$'))"
+            - message: "tls.nodes can't go from Disabled to Required at once, as restarted\
+                \ nodes wouldn't reach the others: set Preferred first"
+              rule: "!has(self.tls) || self.tls.nodes != 'Required' || (has(oldSelf.tls)\
+                \ && oldSelf.tls.nodes != 'Disabled')"
+            - message: "tls.nodes can't go from Required to Disabled at once, as restarted\
+                \ nodes wouldn't reach the others: set Preferred first"
+              rule: "!has(oldSelf.tls) || oldSelf.tls.nodes != 'Required' || (has(self.tls)\
+                \ && self.tls.nodes != 'Disabled')"
+            - message: "access.mode: Enforced needs tls.nodes: Required, or a client\
+                \ that is refused reads everything on the nodes' own port"
+              rule: "!has(self.access) || self.access.mode != 'Enforced' || (has(self.tls)\
+                \ && self.tls.nodes == 'Required')"
+            - message: "tls, access and config.tls-new-ca-delay need an image from\
+                \ 0.2.0 on: a node of 0.1.0 doesn't start with them"
+              rule: "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) ||\
+                \ self.tls.nodes == 'Disabled') && (!has(self.access) || self.access.mode\
+                \ == 'Open') && (!has(self.config) || !('tls-new-ca-delay' in self.config)))"
           status:
             description: "The last observed state, and the operator's current step\
               \ or wait."
@@ -725,7 +793,8 @@ spec:
               clusterId:
                 type: "string"
               conditions:
-                description: "Ready, Progressing, Degraded, Accepted and DisruptionAllowed."
+                description: "Ready, Progressing, Degraded, Accepted, DisruptionAllowed,\
+                  \ Secured, and with TLS CertificatesValid."
                 items:
                   properties:
                     lastTransitionTime:

@@ -44,10 +44,11 @@ import java.util.Map;
     value =
         "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',"
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
-            + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins'])",
+            + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
+            + " 'tls-new-ca-delay'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
-            + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers and allowed-origins; the"
+            + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins and tls-new-ca-delay; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -74,12 +75,12 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout', 'idle-timeout',"
-            + " 'sweep-interval', 'dead-after'].all(name, !(name in self.config) ||"
+            + " 'sweep-interval', 'tls-new-ca-delay', 'dead-after'].all(name, !(name in self.config) ||"
             + " (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$') &&"
             + " duration(self.config[name]) > duration('0s') &&"
             + " duration(self.config[name]) <= duration('24h')))",
     message =
-        "config: sync-interval, request-timeout, drain-timeout, idle-timeout, sweep-interval and dead-after must be"
+        "config: sync-interval, request-timeout, drain-timeout, idle-timeout, sweep-interval, tls-new-ca-delay and dead-after must be"
             + " durations above zero and up to a day, with their unit, as 500ms, 30s or 2m")
 @ValidationRule(
     value =
@@ -95,6 +96,35 @@ import java.util.Map;
     message =
         "config.allowed-origins must be a list of origins, as"
             + " https://app.example,http://localhost:3000, or * for all")
+@ValidationRule(
+    value =
+        "!has(self.tls) || self.tls.nodes != 'Required' ||"
+            + " (has(oldSelf.tls) && oldSelf.tls.nodes != 'Disabled')",
+    message =
+        "tls.nodes can't go from Disabled to Required at once, as restarted nodes wouldn't reach"
+            + " the others: set Preferred first")
+@ValidationRule(
+    value =
+        "!has(oldSelf.tls) || oldSelf.tls.nodes != 'Required' ||"
+            + " (has(self.tls) && self.tls.nodes != 'Disabled')",
+    message =
+        "tls.nodes can't go from Required to Disabled at once, as restarted nodes wouldn't reach"
+            + " the others: set Preferred first")
+@ValidationRule(
+    value =
+        "!has(self.access) || self.access.mode != 'Enforced' ||"
+            + " (has(self.tls) && self.tls.nodes == 'Required')",
+    message =
+        "access.mode: Enforced needs tls.nodes: Required, or a client that is refused reads"
+            + " everything on the nodes' own port")
+@ValidationRule(
+    value =
+        "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) || self.tls.nodes =="
+            + " 'Disabled') && (!has(self.access) || self.access.mode == 'Open') &&"
+            + " (!has(self.config) || !('tls-new-ca-delay' in self.config)))",
+    message =
+        "tls, access and config.tls-new-ca-delay need an image from 0.2.0 on: a node of 0.1.0"
+            + " doesn't start with them")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterSpec(
     @JsonPropertyDescription("Nodes, each a pod with a volume. kubectl scale changes it.")
@@ -122,6 +152,8 @@ public record KVClusterSpec(
     @JsonPropertyDescription("The collection of metrics.") Metrics metrics,
     @JsonPropertyDescription("The clients that the NetworkPolicy lets reach the nodes' admin port.")
         AdminAccess admin,
+    @JsonPropertyDescription("Encryption, and the nodes' certificate.") Tls tls,
+    @JsonPropertyDescription("Whether requests need a token and a right.") Access access,
     @JsonPropertyDescription("The operator takes no step while this is true.") @Default("false")
         Boolean pause,
     @JsonPropertyDescription("Stop all nodes and keep their data; false starts them again.")
@@ -153,5 +185,29 @@ public record KVClusterSpec(
     hibernate = hibernate != null && hibernate;
     allowInterruption = allowInterruption != null && allowInterruption;
     config = config == null ? Map.of() : config;
+  }
+
+  /** This spec with other settings of TLS and access. */
+  public KVClusterSpec withSecurity(Tls otherTls, Access otherAccess) {
+    return new KVClusterSpec(
+        replicas,
+        shards,
+        replicationFactor,
+        engine,
+        storage,
+        image,
+        resources,
+        topologySpread,
+        ingress,
+        httpRoute,
+        metrics,
+        admin,
+        otherTls,
+        otherAccess,
+        pause,
+        hibernate,
+        allowInterruption,
+        config,
+        pod);
   }
 }

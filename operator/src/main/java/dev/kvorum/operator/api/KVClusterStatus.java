@@ -15,7 +15,8 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterStatus(
     Long observedGeneration,
-    @JsonPropertyDescription("Ready, Progressing, Degraded, Accepted and DisruptionAllowed.")
+    @JsonPropertyDescription(
+            "Ready, Progressing, Degraded, Accepted, DisruptionAllowed, Secured, and with TLS CertificatesValid.")
         List<Condition> conditions,
     @JsonPropertyDescription("Pods that are there.") @StatusReplicas Integer replicas,
     @JsonPropertyDescription("For the scale subresource: which pods are the cluster's.")

@@ -33,7 +33,8 @@ public final class ClusterIngress {
             .withNewService()
             .withName(name)
             .withNewPort()
-            .withName("client")
+            .withName(
+                NodeSecurity.refusesPlainClients(cluster.getSpec()) ? ObjectNames.HTTPS : "client")
             .endPort()
             .endService()
             .endBackend()

@@ -25,24 +25,27 @@ public final class GatewayRoute {
       return Optional.empty();
     }
     String name = cluster.getMetadata().getName();
+    int port =
+        NodeSecurity.refusesPlainClients(cluster.getSpec())
+            ? ObjectNames.CLIENT_TLS_PORT
+            : ObjectNames.CLIENT_PORT;
     return Optional.of(
         new GenericKubernetesResourceBuilder()
             .withApiVersion(API_VERSION)
             .withKind(KIND)
             .withMetadata(ObjectNames.owned(cluster, name))
-            .addToAdditionalProperties("spec", spec(name, access))
+            .addToAdditionalProperties("spec", spec(name, port, access))
             .build());
   }
 
   /** Uses sorted maps, so that the text is always the same. */
-  private static SortedMap<String, Object> spec(String name, RouteAccess access) {
+  private static SortedMap<String, Object> spec(String name, int port, RouteAccess access) {
     SortedMap<String, Object> gateway = new TreeMap<>(Map.of("name", access.gateway()));
     putIfGiven(gateway, "namespace", access.gatewayNamespace());
     putIfGiven(gateway, "sectionName", access.sectionName());
     SortedMap<String, Object> path =
         new TreeMap<>(Map.of("type", "PathPrefix", "value", access.path()));
-    SortedMap<String, Object> backend =
-        new TreeMap<>(Map.of("name", name, "port", ObjectNames.CLIENT_PORT));
+    SortedMap<String, Object> backend = new TreeMap<>(Map.of("name", name, "port", port));
     SortedMap<String, Object> rule =
         new TreeMap<>(
             Map.of("matches", List.of(Map.of("path", path)), "backendRefs", List.of(backend)));

@@ -8,13 +8,15 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The NetworkPolicy. The client port is open to all. The peer and admin ports have no
+ * The NetworkPolicy. The client ports are open to all. The peer and admin ports may have no
  * authentication: only nodes reach the peer port; nodes, the operator, and pods labelled {@value
  * #ADMIN_LABEL}{@code : "true"}, such as Prometheus, reach the admin port. Kubelet's probes need no
  * rule: a pod's own machine always reaches it.
@@ -50,6 +52,7 @@ public final class NetworkPolicies {
         .addNewPort()
         .withNewPort(ObjectNames.CLIENT_PORT)
         .endPort()
+        .addAllToPorts(tlsPort(cluster, ObjectNames.CLIENT_TLS_PORT))
         .endIngress()
         .addNewIngress()
         .addNewFrom()
@@ -63,15 +66,23 @@ public final class NetworkPolicies {
         .addNewPort()
         .withNewPort(ObjectNames.ADMIN_PORT)
         .endPort()
+        .addAllToPorts(tlsPort(cluster, ObjectNames.ADMIN_TLS_PORT))
         .endIngress()
         .addNewIngress()
         .withFrom(administrators(cluster, operatorNamespace))
         .addNewPort()
         .withNewPort(ObjectNames.ADMIN_PORT)
         .endPort()
+        .addAllToPorts(tlsPort(cluster, ObjectNames.ADMIN_TLS_PORT))
         .endIngress()
         .endSpec()
         .build();
+  }
+
+  private static List<NetworkPolicyPort> tlsPort(KVCluster cluster, int port) {
+    return NodeSecurity.usesTls(cluster.getSpec())
+        ? List.of(new NetworkPolicyPortBuilder().withNewPort(port).build())
+        : List.of();
   }
 
   private static List<NetworkPolicyPeer> administrators(

@@ -88,22 +88,26 @@ final class NodePod {
         .endSecurityContext()
         .withInitContainers(
             spec.storage().chown() ? List.of(VolumePermissions.of(spec)) : List.of())
-        .withContainers(container(name, spec))
+        .withContainers(container(cluster))
         .addNewVolume()
         .withName("tmp")
         .withNewEmptyDir()
         .endEmptyDir()
         .endVolume()
+        .addAllToVolumes(PodSecurity.volumes(cluster))
         .endSpec()
         .build();
   }
 
-  private static Container container(String name, KVClusterSpec spec) {
+  private static Container container(KVCluster cluster) {
+    String name = cluster.getMetadata().getName();
+    KVClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
         .withName(CONTAINER)
         .withImage(spec.image())
         .withEnv(environment(name))
         .addAllToEnv(NodeEnvironment.of(spec))
+        .addAllToEnv(PodSecurity.environment(cluster))
         .addNewPort()
         .withName("client")
         .withContainerPort(ObjectNames.CLIENT_PORT)
@@ -116,6 +120,7 @@ final class NodePod {
         .withName("peer")
         .withContainerPort(ObjectNames.PEER_PORT)
         .endPort()
+        .addAllToPorts(PodSecurity.ports(spec))
         .withResources(resources(spec.resources()))
         .withNewLifecycle()
         .withNewPreStop()
@@ -137,6 +142,7 @@ final class NodePod {
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount()
+        .addAllToVolumeMounts(PodSecurity.mounts(spec))
         .build();
   }
 

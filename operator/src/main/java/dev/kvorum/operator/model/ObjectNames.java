@@ -27,6 +27,22 @@ public final class ObjectNames {
   public static final int CLIENT_PORT = 8080;
   public static final int ADMIN_PORT = 9080;
   public static final int PEER_PORT = 7080;
+  public static final int CLIENT_TLS_PORT = 8443;
+  public static final int ADMIN_TLS_PORT = 9443;
+
+  /** The keys of a Secret with a certificate, as Kubernetes and cert-manager name them. */
+  public static final String CERTIFICATE_KEY = "tls.crt";
+
+  public static final String PRIVATE_KEY = "tls.key";
+  public static final String CA_KEY = "ca.crt";
+
+  /** The note of the tokens that the operator has made for KVUsers. It revokes no others. */
+  public static final String TOKEN_NOTE = "kvorum-operator: KVUser";
+
+  /** The name of the clients' TLS port. Some ingress controllers choose the protocol by it. */
+  static final String HTTPS = "https";
+
+  static final String ADMIN_HTTPS = "https-admin";
 
   private static final String VOLUME = "data";
 
@@ -42,6 +58,28 @@ public final class ObjectNames {
 
   public static String view(String cluster) {
     return cluster + "-view";
+  }
+
+  public static String caSecret(String cluster) {
+    return cluster + "-ca";
+  }
+
+  public static String tlsSecret(String cluster) {
+    return cluster + "-tls";
+  }
+
+  public static String trust(String cluster) {
+    return cluster + "-trust";
+  }
+
+  public static String userSecret(String cluster, String user) {
+    return cluster + "-user-" + user;
+  }
+
+  /** The DNS name that makes a certificate that of this cluster's nodes. */
+  public static String tlsName(KVCluster cluster) {
+    var metadata = cluster.getMetadata();
+    return "%s.%s.svc".formatted(peers(metadata.getName()), metadata.getNamespace());
   }
 
   public static String pod(String cluster, int ordinal) {

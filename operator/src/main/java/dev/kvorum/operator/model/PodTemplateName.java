@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.KVClusterSpec;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -42,6 +43,8 @@ public final class PodTemplateName {
     put(parts, "config", spec.config().isEmpty() ? null : spec.config());
     put(parts, "pod", spec.pod());
     put(parts, "chown", spec.storage().chown() ? true : null);
+    put(parts, "tls", NodeSecurity.usesTls(spec) ? spec.tls() : null);
+    put(parts, "access", NodeSecurity.access(spec) == Access.Mode.OPEN ? null : spec.access());
     return HexFormat.of().formatHex(digest(parts.toString()), 0, BYTES);
   }
 

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import java.util.List;
@@ -69,6 +71,8 @@ public final class SupportingObjects {
         .withPort(ObjectNames.ADMIN_PORT)
         .withNewTargetPort("admin")
         .endPort()
+        .addAllToPorts(tlsPort(cluster, ObjectNames.HTTPS, ObjectNames.CLIENT_TLS_PORT))
+        .addAllToPorts(tlsPort(cluster, ObjectNames.ADMIN_HTTPS, ObjectNames.ADMIN_TLS_PORT))
         .endSpec()
         .build();
   }
@@ -85,7 +89,21 @@ public final class SupportingObjects {
         .withPort(ObjectNames.CLIENT_PORT)
         .withNewTargetPort("client")
         .endPort()
+        .addAllToPorts(tlsPort(cluster, ObjectNames.HTTPS, ObjectNames.CLIENT_TLS_PORT))
         .endSpec()
         .build();
+  }
+
+  /** The target is a name, so that the port leads only to pods that have TLS already. */
+  private static List<ServicePort> tlsPort(KVCluster cluster, String name, int port) {
+    return NodeSecurity.usesTls(cluster.getSpec())
+        ? List.of(
+            new ServicePortBuilder()
+                .withName(name)
+                .withPort(port)
+                .withNewTargetPort(name)
+                .withAppProtocol("https")
+                .build())
+        : List.of();
   }
 }

@@ -48,6 +48,16 @@ public enum Reason {
   APPLY_REFUSED("ApplyRefused"),
   /** An object couldn't be applied; the operator tries again. */
   APPLY_FAILED("ApplyFailed"),
+  /** The nodes' certificate is missing, or no node could start with it. */
+  CERTIFICATE_UNUSABLE("CertificateUnusable"),
+  /** The operator couldn't issue or renew the nodes' certificate. */
+  CERTIFICATE_NOT_ISSUED("CertificateNotIssued"),
+  /** The API server doesn't let the operator read or write a Secret. */
+  SECRET_FORBIDDEN("SecretForbidden"),
+  /** The spec names another Secret than the one that running nodes use. */
+  SECRET_IN_USE("SecretInUse"),
+  /** Pods go to the spec's TLS and access in stages, and one is still to come. */
+  NEXT_STAGE("NextStage"),
   /** Volumes are smaller than in the spec, and may not grow. */
   GROWTH_REFUSED("GrowthRefused"),
   /** Volumes may still grow beyond the spec's size, and their claims may not request less. */

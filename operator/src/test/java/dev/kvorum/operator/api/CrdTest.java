@@ -34,6 +34,7 @@ class CrdTest {
   void committedCrdsAreWhatTheClassesSay() throws IOException {
     check("crd.yaml", crd());
     check("keyspace-crd.yaml", crd(KVKeyspace.class, KVKeyspaceSpec.class, KVKeyspaceStatus.class));
+    check("user-crd.yaml", crd(KVUser.class, KVUserSpec.class, KVUserStatus.class));
   }
 
   private static void check(String file, CustomResourceDefinition crd) throws IOException {

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares all objects of three clusters with golden YAML. {@code -Dtest=ModelTest -Drecord=true}
+ * Compares all objects of four clusters with golden YAML. {@code -Dtest=ModelTest -Drecord=true}
  * writes it again.
  */
 class ModelTest {
@@ -41,6 +41,11 @@ class ModelTest {
   @Test
   void clusterWhoseVolumesChangeHandsGivesTheCommittedObjects() throws IOException {
     compare("chown");
+  }
+
+  @Test
+  void closedClusterGivesTheCommittedObjects() throws IOException {
+    compare("closed");
   }
 
   /** The API server has written the default image of that release into each resource. */

@@ -14,6 +14,9 @@ ENV JAVA_TOOL_OPTIONS="-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -Xms8m -XX:
 
 COPY --from=program /opt/kvorum /opt/kvorum
 
+# The operator's CA issues certificates with it.
+RUN test -x "$JAVA_HOME/bin/keytool"
+
 # The AOT cache works only with the Java runtime that created it.
 RUN java -Xmx256m -XX:AOTCacheOutput=/opt/kvorum/operator.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTReplayTraining \
       -cp /opt/kvorum/operator.jar dev.kvorum.operator.StartupTraining \
@@ -21,7 +24,7 @@ RUN java -Xmx256m -XX:AOTCacheOutput=/opt/kvorum/operator.aot -XX:+UnlockDiagnos
  && chmod a+r /opt/kvorum/operator.aot \
  && rm -rf /tmp/hsperfdata_* /opt/kvorum/operator.aot.config
 
-# A user without an account in any image. The operator writes no files, so the root filesystem may be read-only.
+# A user without an account in any image. The operator writes only to /tmp, so the root filesystem may be read-only.
 USER 65532:65532
 EXPOSE 8081
 ENTRYPOINT ["java", "-XX:AOTCache=/opt/kvorum/operator.aot", "-jar", "/opt/kvorum/operator.jar"]

@@ -1,0 +1,25 @@
+package dev.kvorum.operator.tls;
+
+import dev.kvorum.operator.plan.Step;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What one reconciliation has found out about the nodes' certificate. */
+public sealed interface CertificateState {
+
+  /** No pod has TLS, or is about to. */
+  record Unused() implements CertificateState {}
+
+  /**
+   * Nodes can start with the certificate.
+   *
+   * @param upkeep why the operator can't renew it, or can't publish its CAs
+   */
+  record Usable(Expiry expiry, Optional<Step.Refuse> upkeep) implements CertificateState {}
+
+  /** No node could start with the Secret, or the operator can't read it. */
+  record Unusable(Step.Refuse why) implements CertificateState {}
+
+  /** When the certificate and its CA expire. */
+  record Expiry(Instant certificate, Instant ca) {}
+}

@@ -1,0 +1,194 @@
+package dev.kvorum.operator.tls;
+
+import static dev.kvorum.operator.Samples.TLS_NAME;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.operator.Samples;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.plan.Step;
+import dev.kvorum.operator.tls.OpenSsl.KeyFormat;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnableKubernetesMockClient(https = false, crud = true)
+class ClusterCertificatesTest {
+
+  private static final String OWN = "tls: {nodes: Required}";
+  private static final String GIVEN = "tls: {nodes: Required, secretName: kv-tls}";
+
+  KubernetesMockServer api;
+  KubernetesClient client;
+  @TempDir Path scratch;
+
+  @Test
+  void ownCertificateIsIssuedOnceAndRenewedAfterEightMonths() throws Exception {
+    usable(OWN, Duration.ZERO);
+    X509Certificate first = certificate();
+    List<X509Certificate> cas = trusted();
+    String names = first.getSubjectAlternativeNames().toString();
+    for (String name : List.of(TLS_NAME, "kv.shop.svc", "kv", "localhost", "*." + TLS_NAME)) {
+      assertTrue(names.contains("[2, " + name + "]"), names);
+    }
+    assertEquals(List.of(), secret("kv-ca").get().getMetadata().getOwnerReferences());
+    String version = version("kv-tls");
+    usable(OWN, Duration.ofDays(243));
+    assertEquals(version, version("kv-tls"));
+    usable(OWN, Duration.ofDays(244));
+    assertNotEquals(first.getPublicKey(), certificate().getPublicKey());
+    assertEquals(cas, trusted());
+    usable(OWN, Duration.ofDays(2000)); // an operator that was away until it had expired
+  }
+
+  @Test
+  void newCaIsTrustedBeforeItIsUsedAndTheOldOneForADay() throws Exception {
+    usable(OWN, Duration.ZERO);
+    X509Certificate first = certificate();
+    X509Certificate oldCa = inSecret().getFirst();
+    secret("kv-ca").delete();
+    usable(OWN, Duration.ZERO);
+    X509Certificate newCa = inSecret().getFirst();
+    assertEquals(List.of(newCa, oldCa), inSecret());
+    assertEquals(List.of(newCa, oldCa), trusted());
+    usable(OWN, Duration.ofMinutes(1));
+    assertEquals(first, certificate());
+    usable(OWN, Duration.ofMinutes(3));
+    certificate().verify(newCa.getPublicKey());
+    usable(OWN, Duration.ofHours(23));
+    assertEquals(List.of(newCa, oldCa), inSecret());
+    usable(OWN, Duration.ofHours(25));
+    assertEquals(List.of(newCa), inSecret());
+  }
+
+  @Test
+  void formerCaOfAGivenSecretIsPublishedForADay() throws Exception {
+    give();
+    usable(GIVEN, Duration.ZERO);
+    X509Certificate oldCa = inSecret().getFirst();
+    give();
+    String version = version("kv-tls");
+    usable(GIVEN, Duration.ZERO);
+    usable(GIVEN, Duration.ofHours(23));
+    assertEquals(List.of(inSecret().getFirst(), oldCa), trusted());
+    usable(GIVEN, Duration.ofHours(25));
+    assertEquals(inSecret(), trusted());
+    assertEquals(version, version("kv-tls"));
+    assertNull(secret("kv-ca").get());
+  }
+
+  @Test
+  void secretsOfOthersAreNeverWritten() throws Exception {
+    client.resource(OpenSsl.secret("shop", "kv-ca", Map.of("tls.crt", "theirs"))).create();
+    String version = version("kv-ca");
+    assertEquals(Reason.NAME_TAKEN, unusable(OWN).reason());
+    assertEquals(version, version("kv-ca"));
+    secret("kv-ca").delete();
+
+    usable(OWN, Duration.ZERO);
+    Secret takenOver = secret("kv-tls").get(); // it keeps the operator's labels
+    takenOver.setData(issued().getData());
+    client.resource(takenOver).update();
+    version = version("kv-tls");
+    assertEquals(Reason.NAME_TAKEN, upkeep(OWN).orElseThrow().reason());
+    usable(GIVEN, Duration.ZERO);
+    assertEquals(version, version("kv-tls"));
+  }
+
+  @Test
+  void configMapOfOthersIsNeverWritten() throws Exception {
+    give();
+    var map = new ConfigMapBuilder().withNewMetadata().withName("kv-trust").endMetadata().build();
+    client.resource(map).inNamespace("shop").create();
+    assertEquals(Reason.NAME_TAKEN, upkeep(GIVEN).orElseThrow().reason());
+    assertEquals(Map.of(), client.resource(map).inNamespace("shop").get().getData());
+  }
+
+  @Test
+  void missingSecretAndMissingRightAreToldApart() {
+    assertEquals("there is no Secret kv-tls", unusable(GIVEN).because());
+    assertEquals("there is no Secret kv-tls", unusable(OWN + ", pause: true").because());
+    api.expect()
+        .get()
+        .withPath("/api/v1/namespaces/shop/secrets/kv-tls")
+        .andReturn(403, "")
+        .always();
+    Step.Refuse forbidden = unusable(OWN);
+    assertEquals(Reason.SECRET_FORBIDDEN, forbidden.reason());
+    assertTrue(forbidden.because().contains("kvorum-operator-secrets"), forbidden.because());
+  }
+
+  @Test
+  void secretsGoWithAClusterThatDeletesItsData() {
+    usable(OWN, Duration.ZERO);
+    usable(OWN + ", storage: {size: 1Gi, retain: Delete}", Duration.ZERO);
+    assertTrue(secret("kv-ca").get().hasOwnerReferenceFor("1"));
+    assertTrue(secret("kv-tls").get().hasOwnerReferenceFor("1"));
+  }
+
+  private CertificateState reconcile(String spec, Duration later) {
+    return new ClusterCertificates(client)
+        .reconcile(Samples.cluster(spec), "kv-tls", Instant.now().plus(later));
+  }
+
+  private void usable(String spec, Duration later) {
+    CertificateState state = reconcile(spec, later);
+    assertEquals(
+        Optional.empty(),
+        assertInstanceOf(CertificateState.Usable.class, state, state::toString).upkeep());
+  }
+
+  private Optional<Step.Refuse> upkeep(String spec) {
+    return assertInstanceOf(CertificateState.Usable.class, reconcile(spec, Duration.ZERO)).upkeep();
+  }
+
+  private Step.Refuse unusable(String spec) {
+    return assertInstanceOf(CertificateState.Unusable.class, reconcile(spec, Duration.ZERO)).why();
+  }
+
+  private void give() throws Exception {
+    secret("kv-tls").delete();
+    client.resource(issued()).create();
+  }
+
+  private Secret issued() throws Exception {
+    return OpenSsl.secret(
+        "shop", "kv-tls", new OpenSsl(scratch).issue(TLS_NAME, KeyFormat.P256_SEC1, 30));
+  }
+
+  private Resource<Secret> secret(String name) {
+    return client.secrets().inNamespace("shop").withName(name);
+  }
+
+  private String version(String name) {
+    return secret(name).get().getMetadata().getResourceVersion();
+  }
+
+  private X509Certificate certificate() throws CertificateProblem {
+    return CertifiedKey.of(StoredFiles.of(secret("kv-tls").get()).files()).certificate();
+  }
+
+  private List<X509Certificate> inSecret() {
+    return TrustBundle.of(StoredFiles.of(secret("kv-tls").get())).cas();
+  }
+
+  private List<X509Certificate> trusted() {
+    var map = client.configMaps().inNamespace("shop").withName("kv-trust").get();
+    return TrustBundle.of(StoredFiles.of(map)).cas();
+  }
+}

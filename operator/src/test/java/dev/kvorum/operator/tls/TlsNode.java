@@ -1,0 +1,64 @@
+package dev.kvorum.operator.tls;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.KeyStore;
+import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** An admin port on loopback that needs a client's certificate, and answers {@code {}}. */
+public final class TlsNode implements AutoCloseable {
+
+  private final HttpsServer server;
+
+  /**
+   * @param shown the files of the certificate that it shows
+   * @param trusted the CAs of its clients, as PEM
+   */
+  public TlsNode(Map<String, String> shown, String trusted) throws Exception {
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(CertifiedKey.of(shown).keyStore("node", new char[0]), new char[0]);
+    KeyStore cas = KeyStore.getInstance("PKCS12");
+    cas.load(null, null);
+    for (var ca : Pem.certificates("ca.crt", trusted)) {
+      cas.setCertificateEntry(TrustBundle.fingerprint(ca), ca);
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(cas);
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(context) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            var parameters = context.getDefaultSSLParameters();
+            parameters.setNeedClientAuth(true);
+            connection.setSSLParameters(parameters);
+          }
+        });
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write(new byte[] {'{', '}'});
+          }
+        });
+    server.start();
+  }
+
+  public String address() {
+    return "127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

@@ -89,13 +89,13 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
 
   private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
     String path = path(desired.name());
-    AdminResponse current = nodes.ask(cluster, (admin, address) -> admin.get(address, path));
+    AdminResponse current = nodes.ask(cluster, (admin, node) -> admin.get(node, path));
     boolean isThere = current.isSuccess() && desired.isMetBy(current.body());
     if (isThere || !current.isSuccess() && current.status() != NOT_FOUND) {
       return KeyspaceState.of(current);
     }
     AdminResponse changed =
-        nodes.ask(cluster, (admin, address) -> admin.put(address, path, desired.body().toString()));
+        nodes.ask(cluster, (admin, node) -> admin.put(node, path, desired.body().toString()));
     LOG.log(
         Level.INFO,
         "keyspace {0} of {1}: asked for {2}: HTTP {3}",
@@ -113,8 +113,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
       String name = keyspace.keyspace();
       String path = path(name) + "?confirm=" + name;
       try {
-        AdminResponse end =
-            nodes.ask(cluster.get(), (admin, address) -> admin.delete(address, path));
+        AdminResponse end = nodes.ask(cluster.get(), (admin, node) -> admin.delete(node, path));
         if (!end.isSuccess() && end.status() != NOT_FOUND && end.status() != CONFLICT) {
           return stillThere(keyspace, end.why());
         }

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +10,12 @@ public record AdminResponse(int status, JsonNode body) {
 
   public boolean isSuccess() {
     return status / 100 == 2;
+  }
+
+  /** Whether the node's build, or the cluster's feature level, lacks what was asked for. */
+  public boolean isNotAvailable() {
+    return status == HttpURLConnection.HTTP_NOT_IMPLEMENTED
+        || body.path("type").asText().endsWith("path-not-found");
   }
 
   /** The node's reasons for refusing the request. */

@@ -2,9 +2,11 @@ package dev.kvorum.operator.observe;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.tls.CertificateProblem;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,40 +14,48 @@ import java.util.Optional;
 public final class ClusterNodes {
   private final KubernetesClient client;
   private final NodeAdminClient admin;
+  private final AdminEndpoints endpoints;
 
   public ClusterNodes(KubernetesClient client, NodeAdminClient admin) {
     this.client = client;
     this.admin = admin;
+    this.endpoints = new AdminEndpoints(client);
   }
 
   /** A request to one node. */
   @FunctionalInterface
   public interface NodeRequest {
-    AdminResponse send(NodeAdminClient admin, String address) throws IOException;
+    AdminResponse send(NodeAdminClient admin, AdminEndpoint node) throws IOException;
   }
 
   /** Throws {@link IOException} if no node answers. */
   public AdminResponse ask(KVCluster cluster, NodeRequest request) throws IOException {
     IOException last = new IOException("no node runs");
     for (Pod pod : pods(cluster)) {
-      Optional<String> address = Observer.admin(pod);
-      if (PodState.runs(pod) && address.isPresent()) {
-        try {
-          return request.send(admin, address.get());
-        } catch (IOException e) {
-          last = e;
+      try {
+        Optional<AdminEndpoint> node = endpoints.of(cluster, pod);
+        if (node.isPresent()) {
+          return request.send(admin, node.get());
         }
+      } catch (IOException e) {
+        last = e;
+      } catch (CertificateProblem e) {
+        last = new IOException(e.getMessage(), e);
       }
     }
     throw last;
   }
 
+  /** Ready pods come first: a node that is cut off answers, but can change nothing. */
   private List<Pod> pods(KVCluster cluster) {
     return client
         .pods()
         .inNamespace(cluster.getMetadata().getNamespace())
         .withLabels(ObjectNames.selector(cluster.getMetadata().getName()))
         .list()
-        .getItems();
+        .getItems()
+        .stream()
+        .sorted(Comparator.comparing(pod -> !PodState.isReady(pod)))
+        .toList();
   }
 }

@@ -1,9 +1,9 @@
 package dev.kvorum.operator.observe;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
@@ -42,43 +42,47 @@ public final class NodeAdminClient {
   }
 
   /**
-   * @param http the client for connections to nodes
+   * @param http the client for nodes without TLS
    */
   public NodeAdminClient(HttpClient http) {
     this.http = http;
   }
 
-  /**
-   * @param address {@code host:port}
-   */
-  public AdminResponse get(String address, String path) throws IOException {
-    return ask("GET", address, path, BodyPublishers.noBody(), READ);
+  public AdminResponse get(AdminEndpoint node, String path) throws IOException {
+    return ask("GET", node, path, BodyPublishers.noBody(), READ);
   }
 
-  public AdminResponse post(String address, String path) throws IOException {
-    return ask("POST", address, path, BodyPublishers.noBody(), CHANGE);
+  public AdminResponse post(AdminEndpoint node, String path) throws IOException {
+    return ask("POST", node, path, BodyPublishers.noBody(), CHANGE);
   }
 
-  public AdminResponse put(String address, String path, String body) throws IOException {
-    return ask("PUT", address, path, BodyPublishers.ofString(body), CHANGE);
+  public AdminResponse post(AdminEndpoint node, String path, String body) throws IOException {
+    return ask("POST", node, path, BodyPublishers.ofString(body), CHANGE);
   }
 
-  public AdminResponse delete(String address, String path) throws IOException {
-    return ask("DELETE", address, path, BodyPublishers.noBody(), CHANGE);
+  public AdminResponse put(AdminEndpoint node, String path, String body) throws IOException {
+    return ask("PUT", node, path, BodyPublishers.ofString(body), CHANGE);
+  }
+
+  public AdminResponse delete(AdminEndpoint node, String path) throws IOException {
+    return ask("DELETE", node, path, BodyPublishers.noBody(), CHANGE);
   }
 
   private AdminResponse ask(
-      String method, String address, String path, BodyPublisher body, Duration deadline)
+      String method, AdminEndpoint node, String path, BodyPublisher body, Duration deadline)
       throws IOException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + address + path)).method(method, body).build();
+    String address = node.address();
+    HttpRequest request = HttpRequest.newBuilder(node.uri(path)).method(method, body).build();
     // The request's own timeout covers only the time until the response begins. If the machine
     // failed in the middle of one, the wait would never end.
-    var answer = http.sendAsync(request, BodyHandlers.ofByteArray());
+    var answer = node.tls().orElse(http).sendAsync(request, BodyHandlers.ofByteArray());
     try {
       var response = answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
       JsonNode json = JSON.readTree(response.body());
       return new AdminResponse(response.statusCode(), json == null ? JSON.nullNode() : json);
+    } catch (JsonProcessingException _) {
+      // The parser's message quotes the answer, which may be a token.
+      throw new IOException(address + " has not answered with JSON");
     } catch (TimeoutException e) {
       throw new IOException("%s has not answered within %s".formatted(address, deadline), e);
     } catch (ExecutionException e) {

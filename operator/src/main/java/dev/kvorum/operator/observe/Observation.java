@@ -16,7 +16,8 @@ import java.util.SortedMap;
  * @param record the bootstrap record, with the operator's journal
  * @param statuses the {@code /admin/status} of each node that answered
  * @param cluster the {@code /admin/cluster} of the node with the most recent view
- * @param contact the admin address of that node, to which changes are sent
+ * @param contact the admin port of that node, to which changes are sent
+ * @param unverified why TLS with a node that runs has failed
  */
 public record Observation(
     ObservedState observed,
@@ -26,4 +27,5 @@ public record Observation(
     SortedMap<Integer, PersistentVolumeClaim> claims,
     SortedMap<Integer, JsonNode> statuses,
     Optional<JsonNode> cluster,
-    Optional<String> contact) {}
+    Optional<AdminEndpoint> contact,
+    SortedMap<Integer, String> unverified) {}

@@ -9,6 +9,7 @@ import dev.kvorum.operator.plan.ObservedState.Claim;
 import dev.kvorum.operator.plan.ObservedState.Journal;
 import dev.kvorum.operator.plan.ObservedState.NodeStatus;
 import dev.kvorum.operator.plan.ObservedState.Volume;
+import dev.kvorum.operator.tls.CertificateProblem;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -33,9 +34,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
 /** Reads the state of a cluster. Throws {@code KubernetesClientException} as the client does. */
@@ -47,11 +45,13 @@ public final class Observer {
   private final KubernetesClient client;
   private final NodeAdminClient admin;
   private final ExpansionRefusals refusals;
+  private final AdminEndpoints endpoints;
 
   public Observer(KubernetesClient client, NodeAdminClient admin, ExpansionRefusals refusals) {
     this.client = client;
     this.admin = admin;
     this.refusals = refusals;
+    this.endpoints = new AdminEndpoints(client);
   }
 
   /**
@@ -92,7 +92,18 @@ public final class Observer {
                 .withLabels(ObjectNames.selector(name))
                 .list()
                 .getItems());
-    SortedMap<Integer, JsonNode> statuses = ask(pods, "/admin/status");
+    SortedMap<Integer, AdminEndpoint> running = new TreeMap<>();
+    SortedMap<Integer, String> unverified = new TreeMap<>();
+    for (var pod : pods.entrySet()) {
+      try {
+        endpoints.of(cluster, pod.getValue()).ifPresent(node -> running.put(pod.getKey(), node));
+      } catch (CertificateProblem e) {
+        unverified.put(pod.getKey(), String.valueOf(e.getMessage()));
+      }
+    }
+    NodePoll poll = NodePoll.of(admin, running, "/admin/status");
+    unverified.putAll(poll.unverified());
+    SortedMap<Integer, JsonNode> statuses = poll.answers();
     Optional<ConfigMap> record =
         Optional.ofNullable(
             client.configMaps().inNamespace(namespace).withName(ObjectNames.record(name)).get());
@@ -102,10 +113,10 @@ public final class Observer {
             journal.map(Journal::nodes).orElse(0),
             set.map(each -> each.getSpec().getReplicas()).orElse(0));
     SortedMap<Integer, PersistentVolumeClaim> claims = claims(namespace, name, nodes);
-    SortedMap<Integer, Pod> joined = new TreeMap<>(pods);
+    SortedMap<Integer, AdminEndpoint> joined = new TreeMap<>(running);
     joined.keySet().removeIf(each -> !statuses.containsKey(each));
     joined.keySet().removeIf(each -> !Objects.requireNonNull(statuses.get(each)).has("clusterId"));
-    SortedMap<Integer, JsonNode> clusters = ask(joined, "/admin/cluster");
+    SortedMap<Integer, JsonNode> clusters = NodePoll.of(admin, joined, "/admin/cluster").answers();
     Optional<Integer> best = best(clusters);
     ObservedState observedState =
         new ObservedState(
@@ -124,7 +135,8 @@ public final class Observer {
         claims,
         statuses,
         best.map(clusters::get),
-        best.flatMap(ordinal -> admin(Objects.requireNonNull(pods.get(ordinal)))));
+        best.map(running::get),
+        unverified);
   }
 
   /** Why missing pods couldn't be created. Only messages depend on this, no decision. */
@@ -170,40 +182,9 @@ public final class Observer {
     return claims;
   }
 
-  /** The admin address of a pod. */
-  static Optional<String> admin(Pod pod) {
-    return PodState.address(pod).map(host -> host + ":" + ObjectNames.ADMIN_PORT);
-  }
-
   /** The peer address of a pod. */
   public static Optional<String> peer(Pod pod) {
     return PodState.address(pod).map(host -> host + ":" + ObjectNames.PEER_PORT);
-  }
-
-  private SortedMap<Integer, JsonNode> ask(SortedMap<Integer, Pod> pods, String path) {
-    SortedMap<Integer, JsonNode> answers = new ConcurrentSkipListMap<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      pods.forEach(
-          (ordinal, pod) -> {
-            if (PodState.runs(pod)) {
-              admin(pod).ifPresent(to -> threads.execute(() -> ask(to, path, ordinal, answers)));
-            }
-          });
-    }
-    return answers;
-  }
-
-  private void ask(String address, String path, int ordinal, SortedMap<Integer, JsonNode> answers) {
-    try {
-      AdminResponse answer = admin.get(address, path);
-      if (answer.isSuccess()) {
-        answers.put(ordinal, answer.body());
-      } else {
-        LOG.log(Level.DEBUG, "{0}{1}: {2}", address, path, answer.why());
-      }
-    } catch (IOException e) {
-      LOG.log(Level.DEBUG, "{0}{1}: {2}", address, path, e.toString());
-    }
   }
 
   /** Prefers a node that hears the coordinator, then the one with the newest cluster state. */

@@ -27,11 +27,15 @@ final class PodState {
         Optional.ofNullable(pod.getMetadata().getLabels().get(ObjectNames.TEMPLATE_LABEL))
             .orElse(""),
         runs(pod),
-        condition(pod, "Ready").filter(ready -> ready.getStatus().equals("True")).isPresent(),
+        isReady(pod),
         pod.getMetadata().getDeletionTimestamp() != null,
         stranded,
         trouble(pod),
         told);
+  }
+
+  static boolean isReady(Pod pod) {
+    return condition(pod, "Ready").filter(ready -> ready.getStatus().equals("True")).isPresent();
   }
 
   static boolean runs(Pod pod) {

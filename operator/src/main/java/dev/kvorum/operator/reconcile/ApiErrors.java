@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Set;
 
 /** Classifies the API server's errors. */
-final class ApiErrors {
+public final class ApiErrors {
 
   /** Bad request; forbidden by RBAC, a quota or a webhook; refused by the kind's validation. */
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 422);
@@ -19,12 +19,12 @@ final class ApiErrors {
   }
 
   /** Whether the same request would fail again until somebody changes something. */
-  static boolean isRefusal(KubernetesClientException e) {
+  public static boolean isRefusal(KubernetesClientException e) {
     return REFUSALS.contains(e.getCode());
   }
 
   /** The API server's message if there is one, otherwise the client's. */
-  static String message(KubernetesClientException e) {
+  public static String message(KubernetesClientException e) {
     return e.getStatus() == null || e.getStatus().getMessage() == null
         ? String.valueOf(e.getMessage())
         : e.getStatus().getMessage();

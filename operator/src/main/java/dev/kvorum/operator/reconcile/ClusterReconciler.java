@@ -1,19 +1,24 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.api.KVClusterStatus.ReceiptView;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.model.SecurityRollout;
 import dev.kvorum.operator.model.SupportingObjects;
 import dev.kvorum.operator.observe.ExpansionRefusals;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.observe.Observer;
+import dev.kvorum.operator.observe.SecurityRollouts;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
 import dev.kvorum.operator.plan.Planner;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
+import dev.kvorum.operator.tls.CertificateState;
+import dev.kvorum.operator.tls.ClusterCertificates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -67,6 +72,8 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private final StepExecutor stepExecutor;
   private final DataRetention dataRetention;
   private final LastOperation lastOperation;
+  private final ClusterCertificates certificates;
+  private final OrphanedTokens orphanedTokens;
   private final InstalledCrd crd;
   private final EventPublisher eventPublisher;
   private final OperatorMetrics metrics;
@@ -82,6 +89,8 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     this.stepExecutor = new StepExecutor(client, admin, serverSideApply, refusals);
     this.dataRetention = new DataRetention(client);
     this.lastOperation = new LastOperation(admin);
+    this.certificates = new ClusterCertificates(client);
+    this.orphanedTokens = new OrphanedTokens(client, admin);
     this.crd = new InstalledCrd(client, System::nanoTime);
     this.eventPublisher = new EventPublisher(client, identity);
     this.metrics = metrics;
@@ -123,15 +132,36 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
 
   private UpdateControl<KVCluster> reconcile(KVCluster cluster) {
     long begun = System.nanoTime();
-    DesiredState desiredState = DesiredStates.of(cluster);
     Observation observation = observer.observe(cluster);
-    StepOutcome stepOutcome = step(cluster, desiredState, observation);
+    Optional<StepOutcome> conflict =
+        Ownership.findConflict(cluster, observation)
+            .or(() -> RetainedData.of(cluster, observation));
+    SecurityRollout rollout = SecurityRollouts.of(cluster, observation);
+    CertificateState certificate =
+        rollout
+            .surroundings()
+            .secret()
+            .filter(_ -> conflict.isEmpty())
+            .map(secret -> certificates.reconcile(cluster, secret, Instant.now()))
+            .orElseGet(CertificateState.Unused::new);
+    SecurityStage stage = new SecurityStage(cluster, rollout, certificate);
+    DesiredState desiredState = DesiredStates.of(stage.forPods());
+    StepOutcome stepOutcome = conflict.orElseGet(() -> step(stage, desiredState, observation));
     eventPublisher.publish(cluster, stepOutcome);
+    var security = new SecurityConditions(cluster, rollout, certificate, observation);
+    security
+        .expiring(Instant.now())
+        .ifPresent(warning -> eventPublisher.warn(cluster, "CertificateExpiring", warning));
+    if (conflict.isEmpty()
+        && !desiredState.pause()
+        && rollout.wanted().access() != Access.Mode.OPEN) {
+      observation.contact().ifPresent(node -> orphanedTokens.revoke(cluster, node));
+    }
     metrics.reconciled(stepOutcome, System.nanoTime() - begun);
     boolean rests = stepOutcome.phase() == StepOutcome.Phase.IDLE;
     Optional<ReceiptView> receipt = rests ? lastOperation.last(observation) : Optional.empty();
     KVClusterStatus status =
-        StatusView.of(cluster, desiredState, observation, stepOutcome, receipt, Instant.now());
+        StatusView.of(security, desiredState, stepOutcome, receipt, Instant.now());
     return UpdateControl.patchStatus(only(cluster, crd.withKnownFields(status)))
         .rescheduleAfter(nextDelay(stepOutcome));
   }
@@ -163,15 +193,11 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     return patch;
   }
 
-  private StepOutcome step(KVCluster cluster, DesiredState desiredState, Observation observation) {
-    Optional<StepOutcome> conflict =
-        Ownership.findConflict(cluster, observation)
-            .or(() -> RetainedData.of(cluster, observation));
-    if (conflict.isPresent()) {
-      return conflict.get();
-    }
-    Step step = Planner.next(desiredState, observation.observed());
-    List<Step.Refuse> unmet = new ArrayList<>();
+  private StepOutcome step(
+      SecurityStage stage, DesiredState desiredState, Observation observation) {
+    KVCluster cluster = stage.forPods();
+    Step step = stage.unlessUnfinished(Planner.next(desiredState, observation.observed()));
+    List<Step.Refuse> unmet = new ArrayList<>(stage.unmet());
     Planner.unmet(desiredState, observation.observed()).ifPresent(unmet::add);
     observation
         .set()
@@ -187,7 +213,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       // cluster next.
       dataRetention.updateOwners(cluster, observation);
       Optional<Step.Refuse> refused =
-          desiredState.pause() ? Optional.empty() : needed(cluster, step, observation);
+          desiredState.pause() ? Optional.empty() : needed(stage, step, observation);
       if (refused.isPresent()) {
         return StepOutcome.refused(refused.get()).withUnmet(unmet);
       }
@@ -202,16 +228,18 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       return stepOutcome.withUnmet(unmet);
     }
     if (!desiredState.pause()) {
-      unmet.addAll(optionalObjects.reconcile(cluster));
+      unmet.addAll(optionalObjects.reconcile(stage.forSurroundings()));
     }
     return stepExecutor.execute(step, cluster, observation).withUnmet(unmet);
   }
 
   /** Applies the objects without which pods can't run. If one is refused, no step is taken. */
-  private Optional<Step.Refuse> needed(KVCluster cluster, Step step, Observation observation) {
+  private Optional<Step.Refuse> needed(SecurityStage stage, Step step, Observation observation) {
+    KVCluster cluster = stage.forSurroundings();
     return SupportingObjects.needed(cluster).stream()
         .flatMap(each -> serverSideApply.applyUnlessRecent(cluster, each).stream())
         .findFirst()
+        .or(stage::blocker)
         // The NetworkPolicy must exist before the first pods do.
         .or(
             () ->
@@ -220,7 +248,11 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
                     : Optional.empty())
         // A Scale writes the whole StatefulSet for the version that was observed; a write before it
         // would change that version.
-        .or(() -> step instanceof Step.Scale ? Optional.empty() : refreshed(cluster, observation));
+        .or(
+            () ->
+                step instanceof Step.Scale
+                    ? Optional.empty()
+                    : refreshed(stage.forPods(), observation));
   }
 
   private Optional<Step.Refuse> refreshed(KVCluster cluster, Observation observation) {

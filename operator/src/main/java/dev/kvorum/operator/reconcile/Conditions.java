@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The five conditions, from an observation and the outcome of its step. Nothing else writes them.
+ * The five conditions, from an observation and the outcome of its step. {@link SecurityConditions}
+ * has two more.
  *
  * <ul>
  *   <li>{@code Ready}: all desired nodes serve

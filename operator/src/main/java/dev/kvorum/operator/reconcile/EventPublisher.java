@@ -16,17 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * Publishes the outcome of steps as Events of the cluster's resource and in the log, once until it
  * changes. {@code kubectl describe kv} shows them.
  */
-final class EventPublisher {
+public final class EventPublisher {
 
   private static final Logger LOG = System.getLogger(EventPublisher.class.getName());
 
   private final KubernetesClient client;
   private final String identity;
 
-  /** The last published text by the resource's uid. */
+  /** The last published text by the resource's uid, and for warnings by uid and reason. */
   private final Map<String, String> said = new ConcurrentHashMap<>();
 
-  EventPublisher(KubernetesClient client, String identity) {
+  public EventPublisher(KubernetesClient client, String identity) {
     this.client = client;
     this.identity = identity;
   }
@@ -50,21 +50,29 @@ final class EventPublisher {
           case REFUSED, FAILED -> true;
           case IDLE, DONE, WAITING -> false;
         };
+    publish(
+        cluster, warning ? Level.WARNING : Level.INFO, stepOutcome.reason(), stepOutcome.message());
+  }
+
+  /** Publishes a warning that is not the outcome of a step, once until its message changes. */
+  public void warn(KVCluster cluster, String reason, String message) {
+    if (!message.equals(said.put(cluster.getMetadata().getUid() + " " + reason, message))) {
+      publish(cluster, Level.WARNING, reason, message);
+    }
+  }
+
+  private void publish(KVCluster cluster, Level level, String reason, String message) {
+    var metadata = cluster.getMetadata();
     LOG.log(
-        warning ? Level.WARNING : Level.INFO,
-        "{0}/{1}: {2}: {3}",
-        metadata.getNamespace(),
-        metadata.getName(),
-        stepOutcome.reason(),
-        stepOutcome.message());
+        level, "{0}/{1}: {2}: {3}", metadata.getNamespace(), metadata.getName(), reason, message);
     try {
-      event(cluster, warning ? "Warning" : "Normal", stepOutcome);
+      event(cluster, level == Level.WARNING ? "Warning" : "Normal", reason, message);
     } catch (KubernetesClientException e) {
       LOG.log(Level.WARNING, "could not write an Event: {0}", e.getMessage());
     }
   }
 
-  private void event(KVCluster cluster, String type, StepOutcome stepOutcome) {
+  private void event(KVCluster cluster, String type, String reason, String message) {
     var metadata = cluster.getMetadata();
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     client
@@ -75,8 +83,8 @@ final class EventPublisher {
                 .withNamespace(metadata.getNamespace())
                 .endMetadata()
                 .withType(type)
-                .withReason(stepOutcome.reason())
-                .withMessage(stepOutcome.message())
+                .withReason(reason)
+                .withMessage(message)
                 .withFirstTimestamp(now)
                 .withLastTimestamp(now)
                 .withCount(1)

@@ -14,6 +14,7 @@ import dev.kvorum.operator.observe.VolumeExpansion;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.ObservedState;
 import dev.kvorum.operator.plan.ObservedState.Member;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -52,13 +53,13 @@ final class StatusView {
   }
 
   static KVClusterStatus of(
-      KVCluster resource,
+      SecurityConditions security,
       DesiredState desiredState,
-      Observation observation,
       StepOutcome stepOutcome,
       Optional<ReceiptView> receipt,
       Instant now) {
-    return new StatusView(resource, desiredState, observation).whole(stepOutcome, receipt, now);
+    return new StatusView(security.cluster(), desiredState, security.observation())
+        .whole(security, stepOutcome, receipt, now);
   }
 
   /** After a failed observation: the previous status, with conditions that report the failure. */
@@ -81,13 +82,20 @@ final class StatusView {
   }
 
   private KVClusterStatus whole(
-      StepOutcome stepOutcome, Optional<ReceiptView> receipt, Instant now) {
+      SecurityConditions security,
+      StepOutcome stepOutcome,
+      Optional<ReceiptView> receipt,
+      Instant now) {
     Optional<OperationView> before =
         Optional.ofNullable(resource.getStatus()).map(KVClusterStatus::operation);
     ObservedState seen = observation.observed();
+    ConditionMetadata metadata = ConditionMetadata.of(resource, now);
+    List<Condition> conditions =
+        new ArrayList<>(new Conditions(desiredState, seen, stepOutcome, metadata).all());
+    conditions.addAll(security.all(metadata));
     return new KVClusterStatus(
         resource.getMetadata().getGeneration(),
-        new Conditions(desiredState, seen, stepOutcome, ConditionMetadata.of(resource, now)).all(),
+        conditions,
         observation.pods().size(),
         selector(),
         observation.cluster().map(json -> json.path("clusterId").asText()).orElse(null),

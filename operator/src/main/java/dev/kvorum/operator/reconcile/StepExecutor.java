@@ -4,6 +4,7 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BootstrapRecordObject;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ExpansionRefusals;
 import dev.kvorum.operator.observe.NodeAdminClient;
@@ -309,8 +310,8 @@ final class StepExecutor {
     return answer.isSuccess() ? StepOutcome.done(step) : StepOutcome.failed(step, answer.why());
   }
 
-  private static String contact(Observation observation) throws IOException {
-    Optional<String> contact = observation.contact();
+  private static AdminEndpoint contact(Observation observation) throws IOException {
+    Optional<AdminEndpoint> contact = observation.contact();
     return contact.orElseThrow(() -> new IOException("no node of the cluster answers"));
   }
 }

@@ -75,7 +75,8 @@ class VolumeExpansionTest {
             claims,
             new TreeMap<>(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            new TreeMap<>());
     return VolumeExpansion.minStorageSize(observation, 3).map(Quantity::toString).orElse("none");
   }
 

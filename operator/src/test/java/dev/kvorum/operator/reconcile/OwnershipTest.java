@@ -121,7 +121,8 @@ class OwnershipTest {
             new TreeMap<>(),
             new TreeMap<>(),
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            new TreeMap<>()));
   }
 
   private static HasMetadata service(String metadata) {

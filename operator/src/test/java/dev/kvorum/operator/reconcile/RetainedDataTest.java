@@ -61,7 +61,8 @@ class RetainedDataTest {
             new TreeMap<>(Map.of(0, claim)),
             new TreeMap<>(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            new TreeMap<>());
     return RetainedData.of(cluster, observation).map(StepOutcome::reason).orElse("");
   }
 

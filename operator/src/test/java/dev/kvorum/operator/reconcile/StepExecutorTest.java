@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.NodeStatefulSet;
+import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.ExpansionRefusals;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
@@ -269,7 +270,8 @@ class StepExecutorTest {
             new TreeMap<>(Map.of(0, claim(0), 1, claim(1))),
             new TreeMap<>(),
             Optional.empty(),
-            Optional.of("127.0.0.1:" + node.getAddress().getPort()));
+            Optional.of(AdminEndpoint.plain("127.0.0.1:" + node.getAddress().getPort())),
+            new TreeMap<>());
     return new StepExecutor(client, new NodeAdminClient(), new ServerSideApply(client), refusals)
         .execute(step, cluster(), observation);
   }

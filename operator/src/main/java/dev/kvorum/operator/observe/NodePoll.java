@@ -1,0 +1,62 @@
+package dev.kvorum.operator.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.HttpURLConnection;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+/**
+ * The answers of all nodes to one request, by ordinal.
+ *
+ * @param unverified why the operator and a node that runs don't trust each other. Such a node is
+ *     unknown, and not down: its pod keeps the state that Kubernetes reports
+ */
+record NodePoll(SortedMap<Integer, JsonNode> answers, SortedMap<Integer, String> unverified) {
+
+  private static final Logger LOG = System.getLogger(NodePoll.class.getName());
+
+  /** Asks all nodes at once, and waits for them. */
+  static NodePoll of(NodeAdminClient admin, SortedMap<Integer, AdminEndpoint> nodes, String path) {
+    NodePoll poll = new NodePoll(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      nodes.forEach((ordinal, node) -> threads.execute(() -> poll.ask(admin, ordinal, node, path)));
+    }
+    return poll;
+  }
+
+  private void ask(NodeAdminClient admin, int ordinal, AdminEndpoint node, String path) {
+    try {
+      AdminResponse answer = admin.get(node, path);
+      if (answer.isSuccess()) {
+        answers.put(ordinal, answer.body());
+        return;
+      }
+      if (answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
+        unverified.put(ordinal, "it doesn't take the operator's certificate");
+      }
+      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), path, answer.why());
+    } catch (IOException e) {
+      distrust(e).ifPresent(why -> unverified.put(ordinal, why));
+      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), path, e.toString());
+    }
+  }
+
+  /** Tells a refused certificate from a connection that broke, as when a node stops. */
+  private static Optional<String> distrust(IOException failure) {
+    return Stream.<Throwable>iterate(failure, cause -> cause != null, Throwable::getCause)
+        .filter(
+            cause ->
+                cause instanceof CertificateException
+                    || String.valueOf(cause.getMessage()).contains("Received fatal alert"))
+        .reduce((_, deeper) -> deeper)
+        .map(cause -> String.valueOf(cause.getMessage()));
+  }
+}

@@ -1,0 +1,44 @@
+package dev.kvorum.operator.observe;
+
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.NodeSecurity;
+import dev.kvorum.operator.model.PodSecurity;
+import dev.kvorum.operator.model.SecurityRollout;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Reads how far a cluster's pods are on their way to the spec's TLS and access. */
+public final class SecurityRollouts {
+
+  private SecurityRollouts() {}
+
+  /** Pods without a StatefulSet don't count: they are of a deleted cluster, and about to end. */
+  public static SecurityRollout of(KVCluster cluster, Observation observation) {
+    NodeSecurity wanted = NodeSecurity.of(cluster);
+    Collection<Pod> pods = observation.pods().values();
+    Optional<StatefulSet> used =
+        observation.set().filter(set -> set.getSpec().getReplicas() > 0 || !pods.isEmpty());
+    if (used.isEmpty()) {
+      return new SecurityRollout(wanted, List.of(), List.of(), Optional.empty());
+    }
+    NodeSecurity template = PodSecurity.of(used.get().getSpec().getTemplate().getSpec());
+    List<NodeSecurity> present = new ArrayList<>(List.of(template));
+    pods.forEach(pod -> present.add(PodSecurity.of(pod.getSpec())));
+    return new SecurityRollout(
+        wanted,
+        present,
+        pods.stream().filter(PodState::runs).map(pod -> PodSecurity.of(pod.getSpec())).toList(),
+        isSeen(used.get()) ? Optional.empty() : Optional.of(template));
+  }
+
+  private static boolean isSeen(StatefulSet set) {
+    return set.getStatus() != null
+        && Objects.equals(
+            set.getStatus().getObservedGeneration(), set.getMetadata().getGeneration());
+  }
+}

@@ -1,0 +1,88 @@
+package dev.kvorum.operator.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.AdminEndpoint;
+import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.NodeAdminClient;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Revokes the operator's tokens whose KVUser is gone. The finalizer alone misses some:
+ *
+ * <ol>
+ *   <li>A KVCluster is deleted, and its volumes stay.
+ *   <li>A KVUser is deleted, and there is no node to tell.
+ *   <li>The cluster is applied again, and takes that user's token.
+ * </ol>
+ */
+final class OrphanedTokens {
+
+  private static final Logger LOG = System.getLogger(OrphanedTokens.class.getName());
+
+  private final KubernetesClient client;
+  private final NodeAdminClient admin;
+
+  OrphanedTokens(KubernetesClient client, NodeAdminClient admin) {
+    this.client = client;
+    this.admin = admin;
+  }
+
+  /** A failure is logged, and the next reconciliation tries again. */
+  void revoke(KVCluster cluster, AdminEndpoint node) {
+    String name = cluster.getMetadata().getName();
+    String namespace = cluster.getMetadata().getNamespace();
+    try {
+      // The tokens are read first: a KVUser exists before its token does.
+      Map<String, String> users = usersByToken(node);
+      if (users.isEmpty()) {
+        return;
+      }
+      client.resources(KVUser.class).inNamespace(namespace).list().getItems().stream()
+          .filter(user -> user.getSpec().cluster().equals(name))
+          .forEach(user -> users.values().removeIf(user.user()::equals));
+      for (var token : users.entrySet()) {
+        AdminResponse answer = admin.delete(node, "/admin/tokens/" + token.getKey());
+        LOG.log(
+            answer.isSuccess() ? Level.INFO : Level.WARNING,
+            "{0}/{1}: token {2} of user {3} has no KVUser: {4}",
+            namespace,
+            name,
+            token.getKey(),
+            token.getValue(),
+            answer.isSuccess() ? "revoked" : answer.why());
+      }
+    } catch (IOException | KubernetesClientException e) {
+      LOG.log(
+          e instanceof IOException ? Level.DEBUG : Level.WARNING, // a node stops in each roll
+          "{0}/{1}: tokens of deleted KVUsers can''t be revoked now: {2}",
+          namespace,
+          name,
+          e.getMessage());
+    }
+  }
+
+  private Map<String, String> usersByToken(AdminEndpoint node) throws IOException {
+    AdminResponse answer = admin.get(node, "/admin/users");
+    if (!answer.isSuccess() && !answer.isNotAvailable()) {
+      throw new IOException(answer.why());
+    }
+    Map<String, String> users = new TreeMap<>();
+    for (JsonNode user : answer.body().path("users")) {
+      for (JsonNode token : user.path("tokens")) {
+        if (token.path("note").asText().equals(ObjectNames.TOKEN_NOTE)) {
+          users.put(token.path("id").asText(), user.path("name").asText());
+        }
+      }
+    }
+    return users;
+  }
+}

@@ -7,8 +7,10 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     app.kubernetes.io/name: kvorum-operator
 rules:
+# A KVUser can be an administrator of its cluster. Kubernetes' roles edit and admin are that already: they read the nodes' key in its Secret,
+# and run commands in their pods. Give the right to write KVUsers to nobody else.
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvkeyspaces]
+  resources: [kvclusters, kvkeyspaces, kvusers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 # For kubectl scale.
 - apiGroups: [kvorum.dev]

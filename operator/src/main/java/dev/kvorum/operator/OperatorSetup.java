@@ -2,10 +2,13 @@ package dev.kvorum.operator;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
+import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.keyspace.KeyspaceReconciler;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterReconciler;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
+import dev.kvorum.operator.user.UserReconciler;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptions;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.Config;
@@ -71,31 +74,37 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
     operator.register(
         new ClusterReconciler(client, admin, name, metrics),
         controller -> setNamespaces(controller, open));
-    if (mayListKeyspaces(client, open)) {
+    if (mayList(client, KVKeyspace.class, open)) {
       operator.register(
           new KeyspaceReconciler(client, admin), controller -> setNamespaces(controller, open));
+    }
+    if (mayList(client, KVUser.class, open)) {
+      operator.register(
+          new UserReconciler(client, admin, name), controller -> setNamespaces(controller, open));
     }
     return operator;
   }
 
   /**
    * Where users apply manifests by hand, the CRD or the roles may still be those of an earlier
-   * operator, which knew no keyspaces. Watching them would keep this one from starting.
+   * operator, which knew no keyspaces or users. Watching them would keep this one from starting.
    */
-  private static boolean mayListKeyspaces(KubernetesClient client, Set<String> namespaces) {
-    var keyspaces = client.resources(KVKeyspace.class);
+  private static boolean mayList(
+      KubernetesClient client, Class<? extends HasMetadata> kind, Set<String> namespaces) {
+    var resources = client.resources(kind);
     ListOptions one = new ListOptionsBuilder().withLimit(1L).build();
     try {
       if (namespaces.isEmpty()) {
-        keyspaces.inAnyNamespace().list(one);
+        resources.inAnyNamespace().list(one);
       }
-      namespaces.forEach(namespace -> keyspaces.inNamespace(namespace).list(one));
+      namespaces.forEach(namespace -> resources.inNamespace(namespace).list(one));
       return true;
     } catch (KubernetesClientException e) {
       LOG.log(
           Level.WARNING,
-          "KVKeyspaces are not managed until their CRD and the operator''s role are applied, and"
-              + " the operator restarts: {0}",
+          "{0}s are not managed until their CRD and the operator''s role are applied, and"
+              + " the operator restarts: {1}",
+          kind.getSimpleName(),
           e.getMessage());
       return false;
     }

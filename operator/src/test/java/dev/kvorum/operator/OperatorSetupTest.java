@@ -1,7 +1,10 @@
 package dev.kvorum.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.observe.NodeAdminClient;
+import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -27,6 +30,20 @@ class OperatorSetupTest {
     answer("orders", 403);
     assertEquals(Set.of("orders"), open("orders"));
     assertEquals(Set.of(), open());
+  }
+
+  @Test
+  void kindWhoseCrdIsMissingIsLeftOut() {
+    api.expect()
+        .get()
+        .withPath("/apis/kvorum.dev/v1alpha1/kvkeyspaces?limit=1")
+        .andReturn(200, "{\"kind\":\"KVKeyspaceList\",\"apiVersion\":\"kvorum.dev/v1alpha1\"}")
+        .always();
+    var operator =
+        new OperatorSetup("operator", Set.of(), "")
+            .operator(client, new NodeAdminClient(), new OperatorMetrics());
+    assertTrue(operator.getRegisteredController("kvkeyspace").isPresent());
+    assertTrue(operator.getRegisteredController("kvuser").isEmpty());
   }
 
   private Set<String> open(String... namespaces) {

@@ -49,6 +49,7 @@ final class FakeNodes {
   private final Map<String, Boolean> running = new TreeMap<>();
   private final List<String> changes = new ArrayList<>();
   private final FakeKeyspaces keyspaces = new FakeKeyspaces();
+  private final FakeUsers users = new FakeUsers();
   private Optional<JsonNode> formed = Optional.empty();
   private int shardsWanted;
   private int looks;
@@ -88,6 +89,10 @@ final class FakeNodes {
     running.put(disk.node(), runs);
   }
 
+  FakeUsers users() {
+    return users;
+  }
+
   FakeKeyspaces keyspaces() {
     return keyspaces;
   }
@@ -101,6 +106,9 @@ final class FakeNodes {
     String[] words = path.substring(1).split("/");
     if (words[1].equals("keyspaces")) {
       return keyspaces.answer(method, words[2], body);
+    }
+    if (words[1].equals("users") || words[1].equals("tokens")) {
+      return users.answer(method, List.of(words).subList(1, words.length), body);
     }
     return switch (method + " " + words[1]) {
       case "GET status" -> new Answer(200, status(self));

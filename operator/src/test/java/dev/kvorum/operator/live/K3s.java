@@ -1,5 +1,6 @@
 package dev.kvorum.operator.live;
 
+import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
@@ -9,6 +10,8 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,8 +46,12 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
 
   private static final String DEFAULT_IMAGE = "rancher/k3s:v1.34.1-k3s1";
   private static final List<String> CRDS =
-      List.of("../manifests/00-crd.yaml", "../manifests/00-keyspace-crd.yaml");
+      List.of(
+          "../manifests/00-crd.yaml",
+          "../manifests/00-keyspace-crd.yaml",
+          "../manifests/00-user-crd.yaml");
   private static final String NAMESPACE = "live-";
+  private static final String NO_FINALIZERS = "{\"metadata\":{\"finalizers\":null}}";
 
   /** The deadline of a request, for a server that many tests use at the same time. */
   private static final int TIMEOUT_MILLIS = 120_000;
@@ -55,7 +62,8 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
           "../rbac/15-operator-machines-clusterrole.yaml",
           "../rbac/16-operator-machines-clusterrolebinding.yaml",
           "../rbac/17-view-clusterrole.yaml",
-          "../rbac/18-edit-clusterrole.yaml");
+          "../rbac/18-edit-clusterrole.yaml",
+          "../rbac/19-operator-secrets-clusterrole.yaml");
   private static final String OPERATOR = "system:serviceaccount:kvorum-system:kvorum-operator";
   private static final Map<String, String> INSTALLED =
       Map.of("app.kubernetes.io/name", "kvorum-operator");
@@ -161,6 +169,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
       client
           .resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build())
           .create();
+      bind(OPERATOR, "kvorum-operator-secrets", name);
       bind(OPERATOR, "kvorum-operator", name);
       try (KubernetesClient operator = as(OPERATOR)) {
         Eventually.that("the binding counts", () -> may(operator, "list", name), () -> name);
@@ -194,6 +203,12 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
     /** Deletes everything: other tests install an operator on this Kubernetes afterwards. */
     private void leaveNothing() {
       for (int number = 1; number <= namespaces.get(); number++) {
+        // No operator is left to remove the finalizers of users.
+        client
+            .resources(KVUser.class)
+            .inNamespace(NAMESPACE + number)
+            .resources()
+            .forEach(user -> user.patch(PatchContext.of(PatchType.JSON_MERGE), NO_FINALIZERS));
         client.namespaces().withName(NAMESPACE + number).delete();
       }
       ROLES.forEach(file -> client.resourceList(read(file)).delete());

@@ -1,0 +1,176 @@
+package dev.kvorum.operator.user;
+
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.ClusterNodes;
+import dev.kvorum.operator.observe.NodeAdminClient;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.reconcile.ApiErrors;
+import dev.kvorum.operator.reconcile.EventPublisher;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes users, keeps their rights and tokens, and removes a user with its resource. The operator
+ * may not watch Secrets, so it finds a deleted one at its next look.
+ */
+@ControllerConfiguration(
+    name = "kvuser",
+    fieldManager = ObjectNames.OPERATOR,
+    triggerReconcilerOnAllEvents = true)
+public final class UserReconciler implements Reconciler<KVUser> {
+
+  static final String FINALIZER = KVCluster.GROUP + "/revoke-tokens";
+
+  private static final Duration WAITING = Duration.ofSeconds(2);
+  private static final Duration IDLE = Duration.ofSeconds(15);
+
+  private final KubernetesClient client;
+  private final ClusterNodes nodes;
+  private final EventPublisher events;
+
+  /**
+   * @param identity the operator's name in Events
+   */
+  public UserReconciler(KubernetesClient client, NodeAdminClient admin, String identity) {
+    this.client = client;
+    this.nodes = new ClusterNodes(client, admin);
+    this.events = new EventPublisher(client, identity);
+  }
+
+  @Override
+  public UpdateControl<KVUser> reconcile(KVUser user, Context<KVUser> context) {
+    if (context.isPrimaryResourceDeleted()
+        || user.isMarkedForDeletion() && !user.hasFinalizer(FINALIZER)) {
+      return UpdateControl.noUpdate();
+    }
+    Optional<KVUser> older = olderRival(user, context);
+    if (user.isMarkedForDeletion()) {
+      Optional<String> obstacle = older.isPresent() ? Optional.empty() : remove(user);
+      if (obstacle.isPresent()) {
+        return status(
+            user,
+            UserState.waiting("NotRevoked", "its tokens can't be revoked yet: " + obstacle.get()));
+      }
+      PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
+      return UpdateControl.noUpdate();
+    }
+    if (!user.hasFinalizer(FINALIZER)) {
+      PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
+    }
+    return status(user, older.map(UserReconciler::nameTaken).orElseGet(() -> observe(user)));
+  }
+
+  private static UpdateControl<KVUser> status(KVUser user, UserState state) {
+    return UpdateControl.patchStatus(state.asStatusOf(user, Instant.now()))
+        .rescheduleAfter(state.rests() ? IDLE : WAITING);
+  }
+
+  private static UserState nameTaken(KVUser older) {
+    return UserState.refused(
+        Reason.NAME_TAKEN.word(),
+        "KVUser %s is older and of the same user".formatted(older.getMetadata().getName()));
+  }
+
+  private UserState observe(KVUser user) {
+    try {
+      Optional<KVCluster> cluster = clusterOf(user);
+      return cluster.isPresent()
+          ? sync(user, cluster.get())
+          : UserState.waiting(
+              "ClusterMissing", "there is no KVCluster " + user.getSpec().cluster());
+    } catch (IOException e) {
+      return UserState.waiting("NoNodeAnswers", String.valueOf(e.getMessage()));
+    } catch (KubernetesClientException e) {
+      return UserState.waiting(Reason.APPLY_FAILED.word(), ApiErrors.message(e));
+    }
+  }
+
+  private UserState sync(KVUser user, KVCluster cluster) throws IOException {
+    try {
+      TokenSecret secret = TokenSecret.read(client, user);
+      return secret.isForeign()
+          ? UserState.refused(
+              Reason.NAME_TAKEN.word(),
+              "Secret %s exists and doesn't belong to this KVUser, so it is left unchanged: give the user another name, or delete the Secret if it isn't needed"
+                  .formatted(TokenSecret.name(user)))
+          : new UserSync(request -> nodes.ask(cluster, request), user, secret).run();
+    } catch (KubernetesClientException e) {
+      if (!ApiErrors.isRefusal(e)) {
+        throw e;
+      }
+      return UserState.refused(
+          Reason.SECRET_FORBIDDEN.word(),
+          "the operator can't keep Secret %s, for which it needs the ClusterRole kvorum-operator-secrets: %s"
+              .formatted(TokenSecret.name(user), ApiErrors.message(e)));
+    }
+  }
+
+  /**
+   * Removes the user with all its tokens, unless its cluster is gone.
+   *
+   * @return why that isn't possible now
+   */
+  private Optional<String> remove(KVUser user) {
+    try {
+      Optional<KVCluster> cluster = clusterOf(user).filter(each -> !each.isMarkedForDeletion());
+      if (cluster.isEmpty()) {
+        return Optional.empty();
+      }
+      String path = DesiredUser.of(user).path();
+      AdminResponse end = nodes.ask(cluster.get(), (admin, node) -> admin.delete(node, path));
+      List<String> silent = UserState.silentNodes(user.getSpec().cluster(), end);
+      if (!silent.isEmpty()) {
+        events.warn(
+            cluster.get(),
+            "NodesSilent",
+            "user %s is removed, but these nodes may still take its tokens: %s"
+                .formatted(user.user(), String.join(", ", silent)));
+      }
+      return end.isSuccess()
+              || end.isNotAvailable()
+              || end.status() == HttpURLConnection.HTTP_NOT_FOUND
+          ? Optional.empty()
+          : Optional.of(end.why());
+    } catch (IOException | KubernetesClientException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Optional<KVCluster> clusterOf(KVUser user) {
+    return Optional.ofNullable(
+        client
+            .resources(KVCluster.class)
+            .inNamespace(user.getMetadata().getNamespace())
+            .withName(user.getSpec().cluster())
+            .get());
+  }
+
+  /** An older resource of the same user that is to stay, which counts in this one's place. */
+  private static Optional<KVUser> olderRival(KVUser user, Context<KVUser> context) {
+    Comparator<KVUser> byAge =
+        Comparator.comparing((KVUser each) -> each.getMetadata().getCreationTimestamp())
+            .thenComparing(each -> each.getMetadata().getUid());
+    return context
+        .getPrimaryCache()
+        .list(user.getMetadata().getNamespace())
+        .filter(each -> !each.isMarkedForDeletion())
+        .filter(each -> each.getSpec().cluster().equals(user.getSpec().cluster()))
+        .filter(each -> each.user().equals(user.user()) && byAge.compare(each, user) < 0)
+        .min(byAge);
+  }
+}

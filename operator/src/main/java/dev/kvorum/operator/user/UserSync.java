@@ -1,0 +1,112 @@
+package dev.kvorum.operator.user;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.ClusterNodes.NodeRequest;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.HttpURLConnection;
+import java.util.Optional;
+
+/** Gives one user its rights, and its Secret a valid token. */
+final class UserSync {
+
+  private static final Logger LOG = System.getLogger(UserSync.class.getName());
+
+  private static final String NEW_TOKEN =
+      JsonNodeFactory.instance.objectNode().put("note", ObjectNames.TOKEN_NOTE).toString();
+
+  /** Sends a request to a node of the user's cluster. */
+  interface Nodes {
+    AdminResponse ask(NodeRequest request) throws IOException;
+  }
+
+  private final Nodes nodes;
+  private final KVUser user;
+  private final DesiredUser desired;
+  private final TokenSecret secret;
+
+  UserSync(Nodes nodes, KVUser user, TokenSecret secret) {
+    this.nodes = nodes;
+    this.user = user;
+    this.desired = DesiredUser.of(user);
+    this.secret = secret;
+  }
+
+  /**
+   * A read only decides that nothing is to be done. Tokens are judged by the answer to a write,
+   * which no node gives from an old state. If they were judged by the read:
+   *
+   * <ol>
+   *   <li>A node is cut off, and a token is made meanwhile.
+   *   <li>The operator asks that node, which doesn't know the token.
+   *   <li>The operator replaces a valid token, and its clients get 401.
+   * </ol>
+   */
+  UserState run() throws IOException {
+    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
+    TokenPlan plan = TokenPlan.of(read.body(), secret.tokenId());
+    if (read.isSuccess()
+        && desired.isMetBy(read.body())
+        && plan.changesNothing()
+        && UserState.silentNodes(user).isEmpty()) {
+      return ready(plan.kept().orElseThrow(), read);
+    }
+    AdminResponse written =
+        nodes.ask((admin, node) -> admin.put(node, desired.path(), desired.body().toString()));
+    if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.body()))) {
+      log("has the rights " + desired.body());
+    }
+    return written.isSuccess() ? settleTokens(written) : UserState.of(written);
+  }
+
+  private UserState settleTokens(AdminResponse written) throws IOException {
+    TokenPlan plan = TokenPlan.of(written.body(), secret.tokenId());
+    AdminResponse last = written;
+    for (String id : plan.revoked()) {
+      AdminResponse revoked = nodes.ask((admin, node) -> admin.delete(node, "/admin/tokens/" + id));
+      if (revoked.isSuccess()) {
+        last = revoked;
+        log("has lost token " + id + ", which its Secret doesn't have");
+      } else if (revoked.status() != HttpURLConnection.HTTP_NOT_FOUND) {
+        return UserState.of(revoked);
+      }
+    }
+    Optional<String> kept = plan.kept();
+    return kept.isPresent() ? ready(kept.get(), last) : newToken();
+  }
+
+  /** A token that doesn't reach the Secret is revoked by the next reconciliation. */
+  private UserState newToken() throws IOException {
+    secret.checkWritable();
+    AdminResponse made =
+        nodes.ask((admin, node) -> admin.post(node, desired.path() + "/tokens", NEW_TOKEN));
+    if (!made.isSuccess()) {
+      return UserState.of(made);
+    }
+    secret.write(made.body().path("token").asText());
+    String id = made.body().path("id").asText();
+    log("has the new token " + id);
+    return ready(id, made);
+  }
+
+  /**
+   * @param last a node that has confirmed the last change has all before it, too
+   */
+  private UserState ready(String tokenId, AdminResponse last) {
+    return UserState.ready(tokenId, UserState.silentNodes(user.getSpec().cluster(), last));
+  }
+
+  private void log(String what) {
+    LOG.log(
+        Level.INFO,
+        "{0}/{1}: user {2} {3}",
+        user.getMetadata().getNamespace(),
+        user.getSpec().cluster(),
+        desired.name(),
+        what);
+  }
+}

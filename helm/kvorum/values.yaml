@@ -12,6 +12,8 @@ operator:
   # The namespaces whose clusters the operator manages, and the only ones in which it has rights; they must exist. None: all namespaces. Then
   # its token is as powerful as cluster-admin's, since it writes StatefulSets everywhere: better list them, as in [shop, orders].
   namespaces: []
+  # Lets the operator get, create and patch Secrets by name, in the namespaces that it manages. TLS and KVUsers need that.
+  secrets: true
   # FINE also logs which nodes don't answer.
   logLevel: INFO
   # A quarter of the memory limit is the heap.
@@ -54,7 +56,7 @@ dashboard:
   annotations: {}
 
 crd:
-  # If false, apply manifests/00-crd.yaml and 00-keyspace-crd.yaml yourself, also before each upgrade.
+  # If false, apply manifests/00-*.yaml yourself, also before each upgrade.
   install: true
 
 # An optional first cluster. Any number of others can be applied as KVCluster resources, at any time and in any namespace.
@@ -64,6 +66,11 @@ cluster:
   name: demo
   # Default: the release's. A namespace that enforces the Pod Security level "restricted" refuses pods with storage.chown.
   namespace: ""
+  # A cluster that the chart creates gets tls.nodes: Required and access.mode: Enforced unless its spec says otherwise, and keeps them in
+  # upgrades. A cluster that exists already stays as open as it is. helm template can't see which one it is: set false there for an open one.
+  closed: true
+  # The KVUser NAME-app, which may read and write the keyspace default. It comes with a cluster whose access.mode isn't Open.
+  user: true
   # The spec of the KVCluster; kubectl explain kv.spec describes it.
   spec:
     replicas: 3

@@ -148,6 +148,28 @@ groups:
       description: '{{ humanizePercentage $value }} of the requests to {{ $labels.job }} get 500, 503, 504 or 507.'
       runbook: docs/operations.md#alerts
 
+  - alert: KvorumCertificateExpiring
+    expr: |
+      min by (cluster, namespace, job, certificate) (kvorum_certificate_expiry_timestamp_seconds) - time() < 21 * 86400
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: A certificate of {{ $labels.job }} expires soon
+      description: The {{ $labels.certificate }} certificate of {{ $labels.job }} expires in {{ humanizeDuration $value }}. Then clients with TLS and the operator can't connect.
+      runbook: docs/operations.md#alerts
+
+  - alert: KvorumCertificateFilesUnusable
+    expr: |
+      min by (cluster, namespace, job) (kvorum_certificate_files_usable) == 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: Nodes of {{ $labels.job }} can't use their certificate files
+      description: Nodes of {{ $labels.job }} go on with their former certificate. A node that restarts doesn't start.
+      runbook: docs/operations.md#alerts
+
 - name: kvorum-operator
   rules:
   - alert: KvorumOperatorDown

@@ -16,7 +16,7 @@ it, and the values of that upgrade would be lost silently.
 {{- if and .Values.operator.namespaces (not (has $namespace .Values.operator.namespaces)) }}
   {{- fail (printf "\n\nthe cluster's namespace is '%s', and operator.namespaces has %s alone: the operator wouldn't manage it" $namespace (join ", " .Values.operator.namespaces)) }}
 {{- end }}
-{{- $spec := .Values.cluster.spec }}
+{{- $spec := include "kvorum.cluster.spec" . | fromYaml }}
 {{- $name := .Values.cluster.name }}
 {{- if or (gt (len $name) 52) (not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name)) }}
   {{- fail (printf "\n\ncluster.name is '%s', and must be of at most 52 lower-case letters, digits and dashes, a letter first: pods and Services are called after it" $name) }}
@@ -37,8 +37,15 @@ it, and the values of that upgrade would be lost silently.
 {{- if gt $factor $replicas }}
   {{- fail (printf "\n\ncluster.spec.replicationFactor is %d, and must not be over cluster.spec.replicas, which is %d: each replica of a shard needs a node of its own" $factor $replicas) }}
 {{- end }}
+{{- $tls := dig "tls" "nodes" "Disabled" $spec }}
+{{- if and (eq (dig "access" "mode" "Open" $spec) "Enforced") (ne $tls "Required") }}
+  {{- fail (printf "\n\ncluster.spec.tls.nodes is %s, and access.mode Enforced needs Required: to open the cluster, set cluster.spec.access.mode to Observe or Open as well" $tls) }}
+{{- end }}
+{{- if and (include "kvorum.cluster.hasUser" .) (not (.Capabilities.APIVersions.Has "kvorum.dev/v1alpha1/KVUser")) }}
+  {{- fail "\n\nthe cluster comes with a user, and KVUser is not known here yet: upgrade the release with its former values first, or set cluster.user=false (helm template needs --api-versions kvorum.dev/v1alpha1/KVUser)" }}
+{{- end }}
 {{- range $name, $value := ($spec.config | default dict) }}
-  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "sweep-interval" "block-cache" "write-buffers" "allowed-origins" }}
+  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "sweep-interval" "block-cache" "write-buffers" "allowed-origins" "tls-new-ca-delay" }}
   {{- if not (has $name $known) }}
     {{- fail (printf "\n\ncluster.spec.config may set %s, and not '%s': the rest is the operator's" (join ", " $known) $name) }}
   {{- end }}

@@ -9,6 +9,9 @@ metadata:
   annotations:
     # Helm never deletes the cluster, since its nodes and perhaps its data would be deleted with it: use kubectl delete.
     helm.sh/resource-policy: keep
+    {{- if include "kvorum.cluster.isClosed" . }}
+    kvorum.dev/closed-by-chart: "true"
+    {{- end }}
 spec:
-  {{- toYaml .Values.cluster.spec | nindent 2 }}
+  {{- include "kvorum.cluster.spec" . | nindent 2 }}
 {{- end }}

@@ -6,15 +6,15 @@ metadata:
     {{- include "kvorum.operator" . | nindent 4 }}
     {{- include "kvorum.release" . | nindent 4 }}
 rules:
-# The operator reconciles clusters and keyspaces. It writes only their status, and the finalizer of keyspaces that are to be dropped.
+# The operator reconciles clusters, keyspaces and users. It writes only their status, and the finalizers that drop keyspaces and revoke tokens.
 - apiGroups: [kvorum.dev]
   resources: [kvclusters]
   verbs: [get, list, watch]
 - apiGroups: [kvorum.dev]
-  resources: [kvkeyspaces]
+  resources: [kvkeyspaces, kvusers]
   verbs: [get, list, watch, patch]
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters/status, kvkeyspaces/status]
+  resources: [kvclusters/status, kvkeyspaces/status, kvusers/status]
   verbs: [get, patch, update]
 # Needed for owner references to a cluster where the API server checks them.
 - apiGroups: [kvorum.dev]
@@ -28,7 +28,7 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
-# The bootstrap record, which forms a cluster: created once; its annotations are the operator's journal.
+# The bootstrap record, which forms a cluster: created once; its annotations are the operator's journal. And the CAs that clients trust.
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [get, create, patch]

@@ -8,8 +8,10 @@ metadata:
     {{- include "kvorum.operator" . | nindent 4 }}
     {{- include "kvorum.release" . | nindent 4 }}
 rules:
+# A KVUser can be an administrator of its cluster. Kubernetes' roles edit and admin are that already: they read the nodes' key in its Secret,
+# and run commands in their pods. Give the right to write KVUsers to nobody else.
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvkeyspaces]
+  resources: [kvclusters, kvkeyspaces, kvusers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 # For kubectl scale.
 - apiGroups: [kvorum.dev]

@@ -9,5 +9,5 @@ metadata:
     {{- include "kvorum.release" . | nindent 4 }}
 rules:
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvkeyspaces]
+  resources: [kvclusters, kvkeyspaces, kvusers]
   verbs: [get, list, watch]

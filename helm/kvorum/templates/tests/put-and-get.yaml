@@ -1,10 +1,15 @@
 {{- if .Values.cluster.enabled }}
+{{- $name := .Values.cluster.name }}
+{{- $namespace := include "kvorum.cluster.namespace" . }}
+{{- $spec := include "kvorum.cluster.spec" . | fromYaml }}
+{{- $tls := ne (dig "tls" "nodes" "Disabled" $spec) "Disabled" }}
+{{- $user := include "kvorum.cluster.hasUser" . }}
+{{- if or $user (ne (dig "access" "mode" "Open" $spec) "Enforced") }}
 apiVersion: v1
 kind: Pod
 metadata:
   name: {{ .Values.cluster.name }}-put-and-get
-  # Not the cluster's namespace: helm test --logs looks for the pod in the release's namespace, and fails if it isn't there.
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ include "kvorum.test.namespace" . }}
   labels:
     app.kubernetes.io/name: kvorum-test
     {{- include "kvorum.release" . | nindent 4 }}
@@ -25,6 +30,7 @@ spec:
     runAsNonRoot: true
     runAsUser: 65532
     runAsGroup: 65532
+    fsGroup: 65532
     seccompProfile:
       type: RuntimeDefault
   containers:
@@ -33,7 +39,17 @@ spec:
     imagePullPolicy: IfNotPresent
     env:
     - name: KVORUM_ENDPOINTS
-      value: http://{{ .Values.cluster.name }}.{{ include "kvorum.cluster.namespace" . }}.svc:8080
+      value: {{ ternary "https" "http" $tls }}://{{ $name }}.{{ $namespace }}.svc:{{ ternary 8443 8080 $tls }}
+    {{- if $tls }}
+    - name: KVORUM_CA
+      value: /trust/ca.crt
+    - name: KVORUM_TLS_NAME
+      value: {{ $name }}-peers.{{ $namespace }}.svc
+    {{- end }}
+    {{- if $user }}
+    - name: KVORUM_TOKEN_FILE
+      value: /user/token
+    {{- end }}
     command: [/bin/sh, -c]
     args:
     - |
@@ -64,7 +80,27 @@ spec:
     volumeMounts:
     - name: tmp
       mountPath: /tmp
+    {{- if $tls }}
+    - name: trust
+      mountPath: /trust
+    {{- end }}
+    {{- if $user }}
+    - name: user
+      mountPath: /user
+    {{- end }}
   volumes:
   - name: tmp
     emptyDir: {}
+  {{- if $tls }}
+  - name: trust
+    configMap:
+      name: {{ $name }}-trust
+  {{- end }}
+  {{- if $user }}
+  - name: user
+    secret:
+      secretName: {{ $name }}-user-app
+      defaultMode: 288 # 0440
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -257,6 +257,29 @@ tests:
   - alertname: KvorumRequestsFail
     eval_time: 25m
 
+- name: a certificate comes within 21 days of its end, and is renewed after a Secret that was unusable
+  interval: 1m
+  input_series:
+  # 21 days and 10 minutes, then a year.
+  - series: kvorum_certificate_expiry_timestamp_seconds{job="shop/orders", pod="a", certificate="node"}
+    values: 1815000x40 31536000x20
+  - series: kvorum_certificate_expiry_timestamp_seconds{job="shop/orders", pod="a", certificate="ca"}
+    values: 315360000x61
+  - series: kvorum_certificate_files_usable{job="shop/orders", pod="a"}
+    values: 1x30 0x9 1x20
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 20m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 38m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumCertificateExpiring", alertstate="firing", job="shop/orders", certificate="node", severity="warning"}
+      value: 1
+    - labels: ALERTS{alertname="KvorumCertificateFilesUnusable", alertstate="firing", job="shop/orders", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 45m
+
 - name: a step of the operator fails each time for a while, and then both of its replicas are down
   interval: 1m
   input_series:

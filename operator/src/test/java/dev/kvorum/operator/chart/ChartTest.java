@@ -19,11 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The chart renders the same objects as manifests/ and rbac/, and refuses wrong values. */
 class ChartTest {
 
-  /** The files that match the chart's default values and a cluster. */
+  /** The files that match the chart's default values and an open cluster. */
   private static final List<String> PLAIN =
       List.of(
           "manifests/00-crd.yaml",
           "manifests/00-keyspace-crd.yaml",
+          "manifests/00-user-crd.yaml",
           "manifests/10-operator.yaml",
           "manifests/20-cluster.yaml",
           "rbac/10-operator-serviceaccount.yaml",
@@ -34,7 +35,9 @@ class ChartTest {
           "rbac/15-operator-machines-clusterrole.yaml",
           "rbac/16-operator-machines-clusterrolebinding.yaml",
           "rbac/17-view-clusterrole.yaml",
-          "rbac/18-edit-clusterrole.yaml");
+          "rbac/18-edit-clusterrole.yaml",
+          "rbac/19-operator-secrets-clusterrole.yaml",
+          "rbac/19-operator-secrets-clusterrolebinding.yaml");
 
   private static final List<String> RELEASE_LABELS =
       List.of("app.kubernetes.io/managed-by", "app.kubernetes.io/version", "helm.sh/chart");
@@ -44,7 +47,7 @@ class ChartTest {
   @Test
   void chartRendersWhatTheManifestsHave() throws Exception {
     Map<String, JsonNode> rendered = new TreeMap<>();
-    for (JsonNode object : rendered("cluster.enabled=true")) {
+    for (JsonNode object : rendered("cluster.enabled=true", "cluster.closed=false")) {
       if (!annotation(object, "helm.sh/hook").equals("test")) {
         rendered.put(name(object), withoutRelease(object));
       }
@@ -73,13 +76,39 @@ class ChartTest {
   }
 
   @Test
+  void newClusterIsTheClosedSample() throws Exception {
+    List<JsonNode> sample = Yaml.documents(Yaml.text("manifests/21-cluster-closed.yaml"));
+    List<JsonNode> objects = rendered("cluster.enabled=true", "cluster.namespace=shop");
+    assertEquals(one(sample, "KVCluster").path("spec"), one(objects, "KVCluster").path("spec"));
+    assertEquals(
+        one(sample, "KVUser").at("/spec/grants"), one(objects, "KVUser").at("/spec/grants"));
+    JsonNode test = one(objects, "Pod");
+    assertEquals("shop", test.at("/metadata/namespace").asText());
+    assertEquals(List.of("demo-user-app"), test.findValuesAsText("secretName"));
+  }
+
+  @Test
+  void rightToSecretsIsBoundWhereTheOthersAreAndCanBeLeftOut() throws Exception {
+    assertEquals(List.of("ClusterRoleBinding in "), bindingsOfSecrets());
+    assertEquals(List.of("RoleBinding in shop"), bindingsOfSecrets("operator.namespaces={shop}"));
+    assertEquals(List.of(), bindingsOfSecrets("operator.secrets=false"));
+  }
+
+  private List<String> bindingsOfSecrets(String... values) throws Exception {
+    return rendered(values).stream()
+        .filter(object -> object.at("/roleRef/name").asText().equals("kvorum-operator-secrets"))
+        .map(object -> kind(object) + " in " + object.at("/metadata/namespace").asText())
+        .toList();
+  }
+
+  @Test
   void uninstallKeepsTheCrds() throws Exception {
     List<String> policies =
         rendered().stream()
             .filter(object -> kind(object).equals("CustomResourceDefinition"))
             .map(crd -> annotation(crd, "helm.sh/resource-policy"))
             .toList();
-    assertEquals(List.of("keep", "keep"), policies);
+    assertEquals(List.of("keep", "keep", "keep"), policies);
   }
 
   @Test
@@ -101,6 +130,7 @@ class ChartTest {
         one(
             rendered(
                 "cluster.enabled=true",
+                "cluster.closed=false",
                 "cluster.name=store",
                 "cluster.namespace=shop",
                 "cluster.spec.image=example/kvnode:1"),
@@ -133,6 +163,8 @@ class ChartTest {
           cluster.spec.storage.size=null     | missing property 'size'
           cluster.spec.ingress.path=kv       | ingress.path is 'kv', and must begin with /
           cluster.spec.config.data=/tmp      | and not 'data': the rest is the operator's
+          cluster.spec.tls.nodes=Off         | 'Disabled', 'Preferred', 'Required'
+          cluster.spec.tls.nodes=Preferred   | is Preferred, and access.mode Enforced needs Required
           operator.namespaces={shop}         | operator.namespaces has shop alone
           cluster.name=Demo                  | name is 'Demo', and must be of at most 52 lower-case letters
           operator.image.pullPolicy=Sometimes | 'Always', 'IfNotPresent', 'Never'

@@ -28,7 +28,9 @@ public final class Helm {
    * name=value}. It doesn't connect to Kubernetes.
    */
   Program.Answer template(String... values) throws IOException, InterruptedException {
-    return template(List.of("--api-versions", "kvorum.dev/v1alpha1/KVCluster"), values);
+    return template(
+        List.of("--api-versions", "kvorum.dev/v1alpha1/KVCluster,kvorum.dev/v1alpha1/KVUser"),
+        values);
   }
 
   Program.Answer template(List<String> options, String... values)

@@ -1,8 +1,10 @@
 package dev.kvorum.operator.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.chart.Helm;
 import dev.kvorum.operator.chart.Program;
@@ -50,6 +52,7 @@ class ChartLiveTest {
     mindful.add("--reset-then-reuse-values");
     done(helm(server, namespace, mindful, shards));
     assertEquals(8, cluster(server, namespace).getSpec().shards());
+    assertEquals(Access.Mode.ENFORCED, cluster(server, namespace).getSpec().access().mode());
 
     done(helm(server, namespace, List.of("uninstall", "kvorum"), List.of()));
     assertEquals(8, cluster(server, namespace).getSpec().shards());
@@ -61,6 +64,24 @@ class ChartLiveTest {
     assertEquals(16, taken.getSpec().shards());
     assertEquals(cluster.getMetadata().getUid(), taken.getMetadata().getUid());
     done(helm(server, namespace, List.of("uninstall", "kvorum"), List.of()));
+  }
+
+  @Test
+  void openClusterStaysOpenWhereNewOnesAreClosed(K3s.Server server) throws Exception {
+    String namespace = server.namespace();
+    List<String> values =
+        List.of("operator.replicas=0", "crd.install=false", "cluster.enabled=true");
+    List<String> asBefore = new ArrayList<>(values);
+    asBefore.add("cluster.closed=false");
+    List<String> install = List.of("install", "kvorum", "../helm/kvorum", "--take-ownership");
+    done(helm(server, namespace, install, asBefore));
+    try {
+      done(helm(server, namespace, List.of("upgrade", "kvorum", "../helm/kvorum"), values));
+      assertNull(cluster(server, namespace).getSpec().tls());
+      assertNull(cluster(server, namespace).getSpec().access());
+    } finally {
+      done(helm(server, namespace, List.of("uninstall", "kvorum"), List.of()));
+    }
   }
 
   private static KVCluster cluster(K3s.Server server, String namespace) {

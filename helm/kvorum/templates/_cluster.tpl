@@ -1,0 +1,41 @@
+{{/*
+Not empty if the chart closes the cluster: it creates the cluster, or it has closed it when it did. A cluster that was deleted and has
+left its data is not new: it was open unless it has left its CAs, too.
+*/}}
+{{- define "kvorum.cluster.isClosed" -}}
+{{- if ne (toString .Values.cluster.closed) "false" }}
+  {{- $namespace := include "kvorum.cluster.namespace" . }}
+  {{- $name := .Values.cluster.name }}
+  {{- $found := lookup "kvorum.dev/v1alpha1" "KVCluster" $namespace $name }}
+  {{- if $found }}
+    {{- dig "metadata" "annotations" "kvorum.dev/closed-by-chart" "" $found }}
+  {{- else if or (not (lookup "v1" "ConfigMap" $namespace (print $name "-bootstrap"))) (lookup "v1" "ConfigMap" $namespace (print $name "-trust")) }}
+    {{- print "true" }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The cluster's spec: the values, over the defaults of a closed cluster. */}}
+{{- define "kvorum.cluster.spec" -}}
+{{- $defaults := dict }}
+{{- if include "kvorum.cluster.isClosed" . }}
+  {{- $defaults = dict "tls" (dict "nodes" "Required") "access" (dict "mode" "Enforced") }}
+{{- end }}
+{{- toYaml (mergeOverwrite $defaults (deepCopy .Values.cluster.spec)) }}
+{{- end }}
+
+{{/* Not empty if the cluster comes with the user app. */}}
+{{- define "kvorum.cluster.hasUser" -}}
+{{- if and .Values.cluster.enabled (ne (toString .Values.cluster.user) "false") }}
+  {{- if ne (dig "access" "mode" "Open" (include "kvorum.cluster.spec" . | fromYaml)) "Open" }}true{{ end }}
+{{- end }}
+{{- end }}
+
+{{/*
+helm test --logs looks for the test's pod in the release's namespace, and fails if it isn't there. But a pod that needs the cluster's CAs or
+a token has to be in the cluster's.
+*/}}
+{{- define "kvorum.test.namespace" -}}
+{{- $tls := ne (dig "tls" "nodes" "Disabled" (include "kvorum.cluster.spec" . | fromYaml)) "Disabled" }}
+{{- if or $tls (include "kvorum.cluster.hasUser" .) }}{{ include "kvorum.cluster.namespace" . }}{{ else }}{{ .Release.Namespace }}{{ end }}
+{{- end }}

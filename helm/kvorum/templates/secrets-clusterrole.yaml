@@ -1,0 +1,15 @@
+{{- if ne (toString .Values.operator.secrets) "false" }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: kvorum-operator-secrets
+  labels:
+    {{- include "kvorum.operator" . | nindent 4 }}
+    {{- include "kvorum.release" . | nindent 4 }}
+rules:
+# For clusters with TLS, and for KVUsers. The operator proves itself to nodes with their certificate, keeps its own CA, and writes the users'
+# tokens. It can't list or watch Secrets. Its pods could mount any Secret already, so a thief of its token gains nothing by this.
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [get, create, patch]
+{{- end }}

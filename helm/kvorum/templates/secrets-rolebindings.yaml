@@ -1,0 +1,21 @@
+{{- if ne (toString .Values.operator.secrets) "false" }}
+{{- range .Values.operator.namespaces | uniq }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: kvorum-operator-secrets
+  namespace: {{ . }}
+  labels:
+    {{- include "kvorum.operator" $ | nindent 4 }}
+    {{- include "kvorum.release" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: kvorum-operator-secrets
+subjects:
+- kind: ServiceAccount
+  name: kvorum-operator
+  namespace: {{ $.Release.Namespace }}
+{{- end }}
+{{- end }}

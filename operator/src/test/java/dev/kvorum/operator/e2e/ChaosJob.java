@@ -11,6 +11,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 final class ChaosJob {
 
   private static final String MANIFEST = "../manifests/30-chaos-job.yaml";
+  private static final String CLOSED = "../manifests/31-chaos-job-closed.yaml";
   private static final List<String> RIGHTS =
       List.of(
           "../rbac/30-chaos-serviceaccount.yaml",
@@ -49,12 +52,28 @@ final class ChaosJob {
    */
   static ChaosJob begin(TestCluster cluster, String name, Map<String, String> settings)
       throws IOException {
+    return begin(cluster, shipped(cluster, MANIFEST), name, settings);
+  }
+
+  /** Does the same for a closed cluster, with the user of that manifest. */
+  static ChaosJob beginClosed(TestCluster cluster, String name, Map<String, String> settings)
+      throws IOException {
+    String yaml = Files.readString(Path.of(CLOSED)).replace("demo", TestCluster.NAME);
+    List<HasMetadata> objects = cluster.client().resourceList(yaml).items();
+    objects.forEach(object -> object.getMetadata().setNamespace(cluster.namespace()));
+    cluster.client().resource(objects.getLast()).create();
+    return begin(cluster, objects.getFirst(), name, settings);
+  }
+
+  private static ChaosJob begin(
+      TestCluster cluster, HasMetadata shipped, String name, Map<String, String> settings)
+      throws IOException {
     for (String file : RIGHTS) {
       HasMetadata right = shipped(cluster, file);
       cluster.client().resource(right).serverSideApply();
     }
     var job = new ChaosJob(cluster, name);
-    cluster.client().resource(manifest(cluster, name, settings)).create();
+    cluster.client().resource(manifest(cluster, (Job) shipped, name, settings)).create();
     return job;
   }
 
@@ -140,9 +159,8 @@ final class ChaosJob {
     return !pod.getStatus().getPhase().equals("Pending");
   }
 
-  private static Job manifest(TestCluster cluster, String name, Map<String, String> settings)
-      throws IOException {
-    Job job = (Job) shipped(cluster, MANIFEST);
+  private static Job manifest(
+      TestCluster cluster, Job job, String name, Map<String, String> settings) {
     job.getMetadata().setName(name);
     var container = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
     container.setImage(cluster.settings().chaosImage());

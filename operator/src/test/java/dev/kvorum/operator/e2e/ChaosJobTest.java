@@ -58,6 +58,17 @@ class ChaosJobTest {
     cluster.figure("whole %d s after the last kill's load ended", whole.toSeconds());
   }
 
+  @Test
+  void nothingIsLostInAClosedCluster(TestCluster cluster) throws IOException {
+    cluster.apply(
+        "{'tls': {'nodes': 'Required', 'clients': 'Required'}, 'access': {'mode': 'Enforced'}}");
+    cluster.awaitSettled();
+    Duration duration = Duration.ofSeconds(cluster.settings().isLong() ? 300 : 75);
+    var job = ChaosJob.beginClosed(cluster, "closed", settings(cluster, duration, Map.of()));
+    passed(job, ended(cluster, job, duration, "a closed cluster"));
+    cluster.awaitSettled();
+  }
+
   /**
    * A job that kills chosen nodes, in chosen phases of an operation.
    *

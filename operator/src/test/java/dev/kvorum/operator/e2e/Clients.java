@@ -3,6 +3,7 @@ package dev.kvorum.operator.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.chaos.checker.LinearizabilityChecker;
 import dev.kvorum.chaos.checker.Verdict;
 import dev.kvorum.chaos.history.History;
@@ -16,7 +17,10 @@ import dev.kvorum.chaos.run.ChaosRun;
 import dev.kvorum.chaos.run.Load;
 import dev.kvorum.chaos.run.Traffic;
 import dev.kvorum.operator.OutOfTime;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +39,7 @@ final class Clients implements AutoCloseable {
   /** Enough keys for all shards, and few enough for several clients to use the same key. */
   private static final int KEYS = 40;
 
+  private static final int STEADY_PER_SECOND = 100;
   private static final int DENSE_KEYS = 6;
   private static final int DENSE_PER_SECOND = 150;
 
@@ -58,14 +63,21 @@ final class Clients implements AutoCloseable {
   private final Traffic traffic;
   private final long begun;
 
-  private Clients(
-      TestCluster cluster, String keyspace, List<URI> ways, int keys, int clients, int perSecond) {
+  /** Where the keys are, and how clients get there. */
+  private record Store(List<URI> ways, String keyspace, ClusterCredentials credentials) {
+
+    Store(List<URI> ways, String keyspace) {
+      this(ways, keyspace, ClusterCredentials.NONE);
+    }
+  }
+
+  private Clients(TestCluster cluster, Store store, int keys, int clients, int perSecond) {
     this.cluster = cluster;
     this.keys = keys;
     long run = System.currentTimeMillis();
     this.load =
         new Load(
-            ways,
+            store.ways(),
             clients,
             keys,
             perSecond,
@@ -73,7 +85,8 @@ final class Clients implements AutoCloseable {
             Load.Naming.HALF,
             "e2e/" + Long.toHexString(run) + "/",
             Optional.of(cluster.host()),
-            keyspace);
+            store.keyspace(),
+            store.credentials());
     this.traffic = new Traffic(load, run, recorder);
     awaitAnswers("before the clients began");
     this.begun = System.nanoTime();
@@ -91,14 +104,29 @@ final class Clients implements AutoCloseable {
 
   /** Like {@link #begin(TestCluster, int, int)}; each connection uses one of these endpoints. */
   static Clients begin(TestCluster cluster, List<URI> ways, int clients, int perSecond) {
-    return new Clients(cluster, Load.DEFAULT_KEYSPACE, ways, KEYS, clients, perSecond);
+    return new Clients(cluster, new Store(ways, Load.DEFAULT_KEYSPACE), KEYS, clients, perSecond);
+  }
+
+  /** {@link #MANY} clients with the user's token, at a rate that can be judged after an hour. */
+  static Clients as(TestUser user, Path scratch) throws IOException {
+    Path token = Files.writeString(scratch.resolve("token"), user.token());
+    var store =
+        new Store(
+            List.of(user.cluster().settings().ingress()),
+            Load.DEFAULT_KEYSPACE,
+            new ClusterCredentials(Optional.of(token), Optional.empty(), Optional.empty()));
+    return new Clients(user.cluster(), store, KEYS, MANY, STEADY_PER_SECOND);
   }
 
   /** {@link #MANY} clients of another keyspace than the first. */
   static Clients inKeyspace(TestCluster cluster, String keyspace) {
     RunSettings settings = cluster.settings();
     return new Clients(
-        cluster, keyspace, List.of(settings.ingress()), KEYS, MANY, settings.perSecond());
+        cluster,
+        new Store(List.of(settings.ingress()), keyspace),
+        KEYS,
+        MANY,
+        settings.perSecond());
   }
 
   /**
@@ -108,7 +136,8 @@ final class Clients implements AutoCloseable {
    * clients would only measure each other.
    */
   static Clients dense(TestCluster cluster, List<URI> ways) {
-    return new Clients(cluster, Load.DEFAULT_KEYSPACE, ways, DENSE_KEYS, MANY, DENSE_PER_SECOND);
+    return new Clients(
+        cluster, new Store(ways, Load.DEFAULT_KEYSPACE), DENSE_KEYS, MANY, DENSE_PER_SECOND);
   }
 
   /** Waits until there are enough answers for a meaningful check. */

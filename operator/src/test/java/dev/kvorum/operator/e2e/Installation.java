@@ -97,6 +97,18 @@ final class Installation implements AutoCloseable {
                     .findFirst());
   }
 
+  /** Sets the number of the operator's pods, waits for them, and returns the former number. */
+  int scaleOperator(int replicas) {
+    Deployment found = deployment(client).orElseThrow();
+    client.apps().deployments().resource(found).scale(replicas);
+    Await.until(
+        "the operator has %d pods".formatted(replicas),
+        Await.LONG,
+        () ->
+            Optional.of(operators().size()).filter(pods -> pods != replicas).map(String::valueOf));
+    return found.getSpec().getReplicas();
+  }
+
   /** Waits until all replicas are available. Fails at once if no operator is installed. */
   void awaitOperator() {
     Await.until(

@@ -61,7 +61,8 @@ class OperatorUpgradeTest {
       assertFalse(crd.isFormer(), "the chart's CRD has not come");
       assertEquals(crdBefore, crd.uid());
       operatorsAre(installation, runSettings.operatorImage());
-      String said = Release.test();
+      Release.test();
+      String said = cluster.kubectl("logs", "chart-put-and-get");
       assertTrue(said.contains("the value that was put was read"), said);
       cluster.figure("helm test of the chart's cluster: passed");
       cluster.change("{'shards': 6}");

@@ -34,9 +34,8 @@ final class Release {
         TIMEOUT);
   }
 
-  /** Runs the chart's tests and returns their output. */
-  static String test() throws IOException, InterruptedException {
-    return helm(List.of("test", NAME, "--logs"), TIMEOUT);
+  static void test() throws IOException, InterruptedException {
+    helm(List.of("test", NAME), TIMEOUT);
   }
 
   static void uninstall() throws IOException, InterruptedException {

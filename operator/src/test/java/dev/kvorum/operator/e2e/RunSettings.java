@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param operatorImage of the operator, unless one runs already
  * @param otherOperatorImage the same image by another tag
  * @param chaosImage of the chaos job
+ * @param captureInterface where tcpdump sees the traffic between machines; empty: nowhere
  * @param isLong whether suites run in their long forms instead of a few minutes
  */
 record RunSettings(
@@ -24,6 +25,7 @@ record RunSettings(
     String operatorImage,
     String otherOperatorImage,
     String chaosImage,
+    String captureInterface,
     boolean isLong) {
 
   /** An image that doesn't exist. Pulls fail at once, since nothing listens on this local port. */
@@ -38,6 +40,7 @@ record RunSettings(
         setting("operator.image", "docker.io/kvorum/operator:0.2.0"),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
         setting("chaos.image", "docker.io/kvorum/chaos:0.2.0"),
+        setting("capture", ""),
         !setting("long", "").isEmpty());
   }
 

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterSpec;
 import dev.kvorum.operator.api.KVClusterStatus;
+import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -25,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -138,6 +141,10 @@ final class TestCluster implements AutoCloseable {
         .orElseThrow(() -> new AssertionError(NAME + " is not there"));
   }
 
+  Resource<Secret> secret(String name) {
+    return client().secrets().inNamespace(namespace).withName(name);
+  }
+
   StatefulSet statefulSet() {
     return client().apps().statefulSets().inNamespace(namespace()).withName(NAME).get();
   }
@@ -249,6 +256,8 @@ final class TestCluster implements AutoCloseable {
         .withName(NAME)
         .withPropagationPolicy(DeletionPropagation.BACKGROUND)
         .delete();
+    // Their finalizers need an operator, which may be uninstalled next.
+    client.resources(KVUser.class).inNamespace(namespace).withTimeout(1, TimeUnit.MINUTES).delete();
     client.namespaces().withName(namespace).delete();
     client.pods().inNamespace(namespace).withGracePeriod(0).delete();
   }

@@ -29,8 +29,7 @@ class SecurityConditionsTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
   private final ObjectNode status = JsonNodeFactory.instance.objectNode();
-  private final ObjectNode security =
-      status.putObject("security");
+  private final ObjectNode security = status.putObject("security");
   private final SortedMap<Integer, String> unverified = new TreeMap<>();
   private CertificateState certificates = expiringIn(300, 3000);
 

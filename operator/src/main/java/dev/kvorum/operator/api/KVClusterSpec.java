@@ -45,10 +45,11 @@ import java.util.Map;
         "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',"
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
-            + " 'tls-new-ca-delay'])",
+            + " 'tls-new-ca-delay', 'tls-old-ca-trust'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
-            + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins and tls-new-ca-delay; the"
+            + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
+            + " tls-new-ca-delay and tls-old-ca-trust; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -75,12 +76,14 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout', 'idle-timeout',"
-            + " 'sweep-interval', 'tls-new-ca-delay', 'dead-after'].all(name, !(name in self.config) ||"
+            + " 'sweep-interval', 'tls-new-ca-delay',"
+            + " 'tls-old-ca-trust', 'dead-after'].all(name, !(name in self.config) ||"
             + " (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$') &&"
             + " duration(self.config[name]) > duration('0s') &&"
             + " duration(self.config[name]) <= duration('24h')))",
     message =
-        "config: sync-interval, request-timeout, drain-timeout, idle-timeout, sweep-interval, tls-new-ca-delay and dead-after must be"
+        "config: sync-interval, request-timeout, drain-timeout, idle-timeout, sweep-interval,"
+            + " tls-new-ca-delay, tls-old-ca-trust and dead-after must be"
             + " durations above zero and up to a day, with their unit, as 500ms, 30s or 2m")
 @ValidationRule(
     value =
@@ -121,9 +124,10 @@ import java.util.Map;
     value =
         "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) || self.tls.nodes =="
             + " 'Disabled') && (!has(self.access) || self.access.mode == 'Open') &&"
-            + " (!has(self.config) || !('tls-new-ca-delay' in self.config)))",
+            + " (!has(self.config) || !('tls-new-ca-delay' in self.config ||"
+            + " 'tls-old-ca-trust' in self.config)))",
     message =
-        "tls, access and config.tls-new-ca-delay need an image from 0.2.0 on: a node of 0.1.0"
+        "tls, access and config.tls-* need an image from 0.2.0 on: a node of 0.1.0"
             + " doesn't start with them")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterSpec(

@@ -730,12 +730,12 @@ spec:
                 \ || self.storage.class == oldSelf.storage.class)"
             - message: "config may set sync, sync-interval, request-timeout, drain-timeout,\
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
-                \ block-cache, write-buffers, allowed-origins and tls-new-ca-delay;\
-                \ the rest is the operator's"
+                \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay and\
+                \ tls-old-ca-trust; the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
-                \ 'allowed-origins', 'tls-new-ca-delay'])"
+                \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -753,11 +753,12 @@ spec:
               rule: "!has(self.config) || !('sync' in self.config) || self.config['sync']\
                 \ in ['always', 'interval', 'never']"
             - message: "config: sync-interval, request-timeout, drain-timeout, idle-timeout,\
-                \ sweep-interval, tls-new-ca-delay and dead-after must be durations\
-                \ above zero and up to a day, with their unit, as 500ms, 30s or 2m"
+                \ sweep-interval, tls-new-ca-delay, tls-old-ca-trust and dead-after\
+                \ must be durations above zero and up to a day, with their unit, as\
+                \ 500ms, 30s or 2m"
               rule: "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout',\
-                \ 'idle-timeout', 'sweep-interval', 'tls-new-ca-delay', 'dead-after'].all(name,\
-                \ !(name in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
+                \ 'idle-timeout', 'sweep-interval', 'tls-new-ca-delay', 'tls-old-ca-trust',\
+                \ 'dead-after'].all(name, !(name in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
                 \ && duration(self.config[name]) > duration('0s') && duration(self.config[name])\
                 \ <= duration('24h')))"
             - message: "config: block-cache and write-buffers must be sizes, as 64Mi\
@@ -781,11 +782,12 @@ spec:
                 \ that is refused reads everything on the nodes' own port"
               rule: "!has(self.access) || self.access.mode != 'Enforced' || (has(self.tls)\
                 \ && self.tls.nodes == 'Required')"
-            - message: "tls, access and config.tls-new-ca-delay need an image from\
-                \ 0.2.0 on: a node of 0.1.0 doesn't start with them"
+            - message: "tls, access and config.tls-* need an image from 0.2.0 on:\
+                \ a node of 0.1.0 doesn't start with them"
               rule: "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) ||\
                 \ self.tls.nodes == 'Disabled') && (!has(self.access) || self.access.mode\
-                \ == 'Open') && (!has(self.config) || !('tls-new-ca-delay' in self.config)))"
+                \ == 'Open') && (!has(self.config) || !('tls-new-ca-delay' in self.config\
+                \ || 'tls-old-ca-trust' in self.config)))"
           status:
             description: "The last observed state, and the operator's current step\
               \ or wait."

@@ -9,7 +9,7 @@ spec:
   secretName: demo-tls
   issuerRef:
     kind: Issuer
-    name: demo-ca
+    name: my-issuer
   dnsNames:
   # Whoever gets a certificate with this name from this CA is a node, and an administrator. So let the issuer give it to nobody else.
   - demo-peers.default.svc

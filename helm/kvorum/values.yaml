@@ -70,6 +70,7 @@ cluster:
   # upgrades. A cluster that exists already stays as open as it is. helm template can't see which one it is: set false there for an open one.
   closed: true
   # The KVUser NAME-app, which may read and write the keyspace default. It comes with a cluster whose access.mode isn't Open.
+  # false leaves a KVUser that exists, and its token.
   user: true
   # The spec of the KVCluster; kubectl explain kv.spec describes it.
   spec:

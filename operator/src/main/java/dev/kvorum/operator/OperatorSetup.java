@@ -100,6 +100,10 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
       namespaces.forEach(namespace -> resources.inNamespace(namespace).list(one));
       return true;
     } catch (KubernetesClientException e) {
+      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN
+          && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+        throw e;
+      }
       LOG.log(
           Level.WARNING,
           "{0}s are not managed until their CRD and the operator''s role are applied, and"

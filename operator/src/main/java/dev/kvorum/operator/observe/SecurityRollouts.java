@@ -7,7 +7,6 @@ import dev.kvorum.operator.model.SecurityRollout;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,10 +16,13 @@ public final class SecurityRollouts {
 
   private SecurityRollouts() {}
 
-  /** Pods without a StatefulSet don't count: they are of a deleted cluster, and about to end. */
+  /** The pods of a deleted StatefulSet don't count: they are about to end. */
   public static SecurityRollout of(KVCluster cluster, Observation observation) {
     NodeSecurity wanted = NodeSecurity.of(cluster);
-    Collection<Pod> pods = observation.pods().values();
+    List<Pod> pods =
+        observation.pods().values().stream()
+            .filter(pod -> observation.set().filter(set -> belongsTo(pod, set)).isPresent())
+            .toList();
     Optional<StatefulSet> used =
         observation.set().filter(set -> set.getSpec().getReplicas() > 0 || !pods.isEmpty());
     if (used.isEmpty()) {
@@ -34,6 +36,11 @@ public final class SecurityRollouts {
         present,
         pods.stream().filter(PodState::runs).map(pod -> PodSecurity.of(pod.getSpec())).toList(),
         isSeen(used.get()) ? Optional.empty() : Optional.of(template));
+  }
+
+  /** The StatefulSet adopts a pod that has no owner. */
+  private static boolean belongsTo(Pod pod, StatefulSet set) {
+    return pod.getMetadata().getOwnerReferences().isEmpty() || pod.hasOwnerReferenceFor(set);
   }
 
   private static boolean isSeen(StatefulSet set) {

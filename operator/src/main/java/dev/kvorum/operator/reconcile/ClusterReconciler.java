@@ -73,7 +73,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private final DataRetention dataRetention;
   private final LastOperation lastOperation;
   private final ClusterCertificates certificates;
-  private final OrphanedTokens orphanedTokens;
+  private final OrphanedUsers orphanedUsers;
   private final InstalledCrd crd;
   private final EventPublisher eventPublisher;
   private final OperatorMetrics metrics;
@@ -90,7 +90,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     this.dataRetention = new DataRetention(client);
     this.lastOperation = new LastOperation(admin);
     this.certificates = new ClusterCertificates(client);
-    this.orphanedTokens = new OrphanedTokens(client, admin);
+    this.orphanedUsers = new OrphanedUsers(client, admin);
     this.crd = new InstalledCrd(client, System::nanoTime);
     this.eventPublisher = new EventPublisher(client, identity);
     this.metrics = metrics;
@@ -155,7 +155,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     if (conflict.isEmpty()
         && !desiredState.pause()
         && rollout.wanted().access() != Access.Mode.OPEN) {
-      observation.contact().ifPresent(node -> orphanedTokens.revoke(cluster, node));
+      observation.contact().ifPresent(node -> orphanedUsers.remove(cluster, node));
     }
     metrics.reconciled(stepOutcome, System.nanoTime() - begun);
     boolean rests = stepOutcome.phase() == StepOutcome.Phase.IDLE;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.IngressAccess;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.RouteAccess;
 import dev.kvorum.operator.api.Tls;
 import dev.kvorum.operator.model.NodeSecurity;
 import dev.kvorum.operator.model.ObjectNames;
@@ -89,8 +90,14 @@ record SecurityConditions(
         anyPod(pod -> pod.clients() == Tls.Clients.OPTIONAL)
             ? "; clients may send theirs without TLS, to port " + ObjectNames.CLIENT_PORT
             : "";
+    RouteAccess route = cluster.getSpec().httpRoute();
+    String gateway =
+        route != null && route.enabled() ? "; whether the Gateway has TLS is not checked" : "";
     return metadata.condition(
-        "Secured", true, "Secured", "nodes require TLS, and requests need a token" + plain);
+        "Secured",
+        true,
+        "Secured",
+        "nodes require TLS, and requests need a token" + plain + gateway);
   }
 
   private boolean anyPod(Predicate<NodeSecurity> is) {

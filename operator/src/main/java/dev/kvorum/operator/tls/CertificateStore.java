@@ -101,6 +101,11 @@ final class CertificateStore {
         data);
   }
 
+  /** Lets the Secret's owner follow {@code storage.retain}. */
+  void updateOwners(String name, StoredFiles secret) throws CertificateProblem {
+    writeSecret(name, Optional.of(secret), Map.of(), Map.of());
+  }
+
   void writeTrust(Optional<StoredFiles> before, TrustBundle bundle) throws CertificateProblem {
     if (before.filter(stored -> has(stored, bundle.files(), bundle.annotations())).isEmpty()) {
       write(

@@ -7,6 +7,7 @@ import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Keeps the nodes' certificate and the ConfigMap {@code NAME-trust}, and reports their state. */
@@ -20,25 +21,38 @@ public final class ClusterCertificates {
   }
 
   /**
-   * Writes nothing while the cluster is paused. Throws {@code KubernetesClientException} if the API
-   * server fails to answer a read.
+   * While the cluster is paused, only owner references are written: a user who sets Retain may
+   * delete the cluster next. Throws {@code KubernetesClientException} if the API server fails to
+   * answer a read.
    *
    * @param secret the one that pods use, or are about to
    */
   public CertificateState reconcile(KVCluster cluster, String secret, Instant now) {
     CertificateStore store = new CertificateStore(client, cluster);
-    boolean writes = !cluster.getSpec().pause();
-    Optional<Step.Refuse> upkeep =
-        writes && isOwn(cluster, secret)
-            ? attempt(new OwnCa(store, keytool, cluster, now)::reconcile)
-            : Optional.empty();
+    Optional<Step.Refuse> upkeep = attempt(() -> keep(store, cluster, secret, now));
     try {
       NodeCertificate certificate = store.certificate(secret, now);
-      Optional<Step.Refuse> unpublished =
-          writes ? attempt(() -> publish(store, cluster, certificate, now)) : Optional.empty();
+      Optional<Step.Refuse> unpublished = attempt(() -> publish(store, cluster, certificate, now));
       return new CertificateState.Usable(certificate.expiry(), upkeep.or(() -> unpublished));
     } catch (CertificateProblem e) {
       return new CertificateState.Unusable(upkeep.orElseGet(e::refusal));
+    }
+  }
+
+  private void keep(CertificateStore store, KVCluster cluster, String secret, Instant now)
+      throws CertificateProblem {
+    if (!isOwn(cluster, secret)) {
+      return;
+    }
+    if (!cluster.getSpec().pause()) {
+      new OwnCa(store, keytool, cluster, now).reconcile();
+      return;
+    }
+    for (String name : List.of(ObjectNames.caSecret(cluster.getMetadata().getName()), secret)) {
+      Optional<StoredFiles> stored = store.secret(name).filter(files -> files.isMadeFor(cluster));
+      if (stored.isPresent()) {
+        store.updateOwners(name, stored.get());
+      }
     }
   }
 
@@ -59,9 +73,12 @@ public final class ClusterCertificates {
           "ConfigMap %s exists and doesn't belong to this cluster, so it is left unchanged: give the cluster another name, or delete the object if it isn't needed"
               .formatted(stored.get().metadata().getName()));
     }
-    store.writeTrust(
-        stored,
-        stored.map(TrustBundle::of).orElse(TrustBundle.EMPTY).withCurrent(certificate.cas(), now));
+    TrustBundle bundle = stored.map(TrustBundle::of).orElse(TrustBundle.EMPTY);
+    if (!cluster.getSpec().pause()) {
+      store.writeTrust(stored, bundle.withCurrent(certificate.cas(), now));
+    } else if (stored.isPresent()) {
+      store.writeTrust(stored, bundle);
+    }
   }
 
   private interface Upkeep {

@@ -90,7 +90,7 @@ final class OwnCa {
       throw CertificateProblem.unusable("the CA has expired; delete the Secret to get a new one")
           .inSecret(secret);
     }
-    store.writeSecret(secret, stored, Map.of(), Map.of()); // its owner follows storage.retain
+    store.updateOwners(secret, stored.get());
     return new Ca(key, Instant.parse(stored.get().metadata().getCreationTimestamp()));
   }
 

@@ -69,10 +69,8 @@ public final class UserReconciler implements Reconciler<KVUser> {
       PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
       return UpdateControl.noUpdate();
     }
-    if (!user.hasFinalizer(FINALIZER)) {
-      PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
-    }
-    return status(user, older.map(UserReconciler::nameTaken).orElseGet(() -> observe(user)));
+    return status(
+        user, older.map(UserReconciler::nameTaken).orElseGet(() -> observe(user, context)));
   }
 
   private static UpdateControl<KVUser> status(KVUser user, UserState state) {
@@ -86,11 +84,11 @@ public final class UserReconciler implements Reconciler<KVUser> {
         "KVUser %s is older and of the same user".formatted(older.getMetadata().getName()));
   }
 
-  private UserState observe(KVUser user) {
+  private UserState observe(KVUser user, Context<KVUser> context) {
     try {
       Optional<KVCluster> cluster = clusterOf(user);
       return cluster.isPresent()
-          ? sync(user, cluster.get())
+          ? sync(user, cluster.get(), context)
           : UserState.waiting(
               "ClusterMissing", "there is no KVCluster " + user.getSpec().cluster());
     } catch (IOException e) {
@@ -100,24 +98,39 @@ public final class UserReconciler implements Reconciler<KVUser> {
     }
   }
 
-  private UserState sync(KVUser user, KVCluster cluster) throws IOException {
+  /**
+   * The finalizer says that the resource has taken its user over. So the deletion of a resource
+   * that was refused from the start leaves a user of that name alone.
+   */
+  private UserState sync(KVUser user, KVCluster cluster, Context<KVUser> context)
+      throws IOException {
+    UserSync sync = new UserSync(request -> nodes.ask(cluster, request), user);
+    UserState refused;
     try {
       TokenSecret secret = TokenSecret.read(client, user);
-      return secret.isForeign()
-          ? UserState.refused(
+      if (!secret.isForeign()) {
+        if (!user.hasFinalizer(FINALIZER)) {
+          secret.checkWritable();
+          PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
+        }
+        return sync.rightsAndToken(secret);
+      }
+      refused =
+          UserState.refused(
               Reason.NAME_TAKEN.word(),
               "Secret %s exists and doesn't belong to this KVUser, so it is left unchanged: give the user another name, or delete the Secret if it isn't needed"
-                  .formatted(TokenSecret.name(user)))
-          : new UserSync(request -> nodes.ask(cluster, request), user, secret).run();
+                  .formatted(TokenSecret.name(user)));
     } catch (KubernetesClientException e) {
       if (!ApiErrors.isRefusal(e)) {
         throw e;
       }
-      return UserState.refused(
-          Reason.SECRET_FORBIDDEN.word(),
-          "the operator can't keep Secret %s, for which it needs the ClusterRole kvorum-operator-secrets: %s"
-              .formatted(TokenSecret.name(user), ApiErrors.message(e)));
+      refused =
+          UserState.refused(
+              Reason.SECRET_FORBIDDEN.word(),
+              "the operator can't keep Secret %s, for which it needs the ClusterRole kvorum-operator-secrets: %s"
+                  .formatted(TokenSecret.name(user), ApiErrors.message(e)));
     }
+    return user.hasFinalizer(FINALIZER) ? sync.rightsAlone().orElse(refused) : refused;
   }
 
   /**

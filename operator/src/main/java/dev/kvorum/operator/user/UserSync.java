@@ -27,13 +27,11 @@ final class UserSync {
   private final Nodes nodes;
   private final KVUser user;
   private final DesiredUser desired;
-  private final TokenSecret secret;
 
-  UserSync(Nodes nodes, KVUser user, TokenSecret secret) {
+  UserSync(Nodes nodes, KVUser user) {
     this.nodes = nodes;
     this.user = user;
     this.desired = DesiredUser.of(user);
-    this.secret = secret;
   }
 
   /**
@@ -46,7 +44,7 @@ final class UserSync {
    *   <li>The operator replaces a valid token, and its clients get 401.
    * </ol>
    */
-  UserState run() throws IOException {
+  UserState rightsAndToken(TokenSecret secret) throws IOException {
     AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
     TokenPlan plan = TokenPlan.of(read.body(), secret.tokenId());
     if (read.isSuccess()
@@ -55,15 +53,33 @@ final class UserSync {
         && UserState.silentNodes(user).isEmpty()) {
       return ready(plan.kept().orElseThrow(), read);
     }
+    AdminResponse written = putRights(read);
+    return written.isSuccess() ? settleTokens(written, secret) : UserState.of(written);
+  }
+
+  /**
+   * For a user whose Secret can't be kept: its tokens are still in use, so a right that the spec
+   * takes away must go.
+   *
+   * @return the state if that fails
+   */
+  Optional<UserState> rightsAlone() throws IOException {
+    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
+    return read.isSuccess() && !desired.isMetBy(read.body())
+        ? Optional.of(putRights(read)).filter(answer -> !answer.isSuccess()).map(UserState::of)
+        : Optional.empty();
+  }
+
+  private AdminResponse putRights(AdminResponse read) throws IOException {
     AdminResponse written =
         nodes.ask((admin, node) -> admin.put(node, desired.path(), desired.body().toString()));
     if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.body()))) {
       log("has the rights " + desired.body());
     }
-    return written.isSuccess() ? settleTokens(written) : UserState.of(written);
+    return written;
   }
 
-  private UserState settleTokens(AdminResponse written) throws IOException {
+  private UserState settleTokens(AdminResponse written, TokenSecret secret) throws IOException {
     TokenPlan plan = TokenPlan.of(written.body(), secret.tokenId());
     AdminResponse last = written;
     for (String id : plan.revoked()) {
@@ -76,11 +92,11 @@ final class UserSync {
       }
     }
     Optional<String> kept = plan.kept();
-    return kept.isPresent() ? ready(kept.get(), last) : newToken();
+    return kept.isPresent() ? ready(kept.get(), last) : newToken(secret);
   }
 
   /** A token that doesn't reach the Secret is revoked by the next reconciliation. */
-  private UserState newToken() throws IOException {
+  private UserState newToken(TokenSecret secret) throws IOException {
     secret.checkWritable();
     AdminResponse made =
         nodes.ask((admin, node) -> admin.post(node, desired.path() + "/tokens", NEW_TOKEN));

@@ -104,7 +104,7 @@ class UserLiveTest {
   }
 
   @Test
-  void tokenOfAResourceThatWentUnseenIsRevoked() throws Exception {
+  void userOfAResourceThatWentUnseenIsRemoved() throws Exception {
     cluster.create(3, "storage: {size: 1Gi}", "access: {mode: Observe}");
     var orders = create("orders", READER);
     var other = create("other", READER);
@@ -116,7 +116,7 @@ class UserLiveTest {
     orders.delete();
     List<String> kept = users.tokens("other");
     try (LiveOperator operator = cluster.startOperator()) {
-      Eventually.that("it is revoked", () -> users.tokens("orders").isEmpty(), cluster::status);
+      Eventually.that("it is removed", () -> !users.has("orders"), cluster::status);
       assertEquals(kept, users.tokens("other"));
     }
   }
@@ -140,6 +140,7 @@ class UserLiveTest {
     try (LiveOperator operator = cluster.startOperator()) {
       await(orders, "NameTaken");
       assertEquals(foreign, secret().get());
+      assertFalse(orders.get().hasFinalizer("kvorum.dev/revoke-tokens"));
       var rbac = cluster.client().rbac();
       rbac.roleBindings()
           .inNamespace(cluster.namespace())
@@ -148,6 +149,22 @@ class UserLiveTest {
       await(orders, "SecretForbidden");
       assertEquals(0, users.tokensMade());
       cluster.awaitDesiredState(); // a cluster without TLS needs no Secret
+    }
+  }
+
+  @Test
+  void rightsAreTakenAwayAlsoWhereTheSecretCannotBeKept() throws Exception {
+    cluster.create(3);
+    var orders = create("orders", READER);
+    try (LiveOperator operator = cluster.startOperator()) {
+      await(orders, "Active");
+      secret()
+          .patch(
+              PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"ownerReferences\":null}}");
+      await(orders, "NameTaken");
+
+      orders.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"grants\":[]}}");
+      until(orders, "the grant is gone", () -> users.user("orders").path("grants").isEmpty());
     }
   }
 

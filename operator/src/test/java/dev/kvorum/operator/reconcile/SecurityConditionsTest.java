@@ -47,6 +47,9 @@ class SecurityConditionsTest {
     assertTrue(
         condition("Secured", CLOSED + ", ingress: {enabled: true, tlsSecretName: a}", CLOSED)
             .startsWith("True"));
+    assertTrue(
+        condition("Secured", CLOSED + ", httpRoute: {enabled: true, gateway: a}", CLOSED)
+            .endsWith("whether the Gateway has TLS is not checked"));
   }
 
   @Test

@@ -77,6 +77,21 @@ class ClusterCertificatesTest {
   }
 
   @Test
+  void formerCaGoesAtOnceWithTheObjectsThatHaveIt() throws Exception {
+    usable(OWN, Duration.ZERO);
+    secret("kv-ca").delete();
+    usable(OWN, Duration.ZERO);
+    X509Certificate newCa = inSecret().getFirst();
+
+    secret("kv-tls").delete();
+    client.configMaps().inNamespace("shop").withName("kv-trust").delete();
+    usable(OWN, Duration.ofMinutes(15));
+    assertEquals(List.of(newCa), inSecret());
+    assertEquals(List.of(newCa), trusted());
+    certificate().verify(newCa.getPublicKey());
+  }
+
+  @Test
   void formerCaOfAGivenSecretIsPublishedForADay() throws Exception {
     give();
     usable(GIVEN, Duration.ZERO);
@@ -139,6 +154,18 @@ class ClusterCertificatesTest {
     usable(OWN + ", storage: {size: 1Gi, retain: Delete}", Duration.ZERO);
     assertTrue(secret("kv-ca").get().hasOwnerReferenceFor("1"));
     assertTrue(secret("kv-tls").get().hasOwnerReferenceFor("1"));
+  }
+
+  @Test
+  void ownersFollowTheRetentionOfAPausedCluster() throws Exception {
+    usable(OWN, Duration.ZERO);
+    X509Certificate first = certificate();
+    usable(OWN + ", pause: true, storage: {size: 1Gi, retain: Delete}", Duration.ofDays(300));
+    assertTrue(secret("kv-ca").get().hasOwnerReferenceFor("1"));
+    assertTrue(secret("kv-tls").get().hasOwnerReferenceFor("1"));
+    var trust = client.configMaps().inNamespace("shop").withName("kv-trust");
+    assertTrue(trust.get().hasOwnerReferenceFor("1"));
+    assertEquals(first, certificate());
   }
 
   private CertificateState reconcile(String spec, Duration later) {

@@ -12,11 +12,12 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Revokes the operator's tokens whose KVUser is gone. The finalizer alone misses some:
+ * Removes the users that have a token of the operator, and whose KVUser is gone. The finalizer
+ * alone misses some:
  *
  * <ol>
  *   <li>A KVCluster is deleted, and its volumes stay.
@@ -24,62 +25,62 @@ import java.util.TreeMap;
  *   <li>The cluster is applied again, and takes that user's token.
  * </ol>
  */
-final class OrphanedTokens {
+final class OrphanedUsers {
 
-  private static final Logger LOG = System.getLogger(OrphanedTokens.class.getName());
+  private static final Logger LOG = System.getLogger(OrphanedUsers.class.getName());
 
   private final KubernetesClient client;
   private final NodeAdminClient admin;
 
-  OrphanedTokens(KubernetesClient client, NodeAdminClient admin) {
+  OrphanedUsers(KubernetesClient client, NodeAdminClient admin) {
     this.client = client;
     this.admin = admin;
   }
 
   /** A failure is logged, and the next reconciliation tries again. */
-  void revoke(KVCluster cluster, AdminEndpoint node) {
+  void remove(KVCluster cluster, AdminEndpoint node) {
     String name = cluster.getMetadata().getName();
     String namespace = cluster.getMetadata().getNamespace();
     try {
       // The tokens are read first: a KVUser exists before its token does.
-      Map<String, String> users = usersByToken(node);
+      Set<String> users = usersWithOperatorToken(node);
       if (users.isEmpty()) {
         return;
       }
       client.resources(KVUser.class).inNamespace(namespace).list().getItems().stream()
           .filter(user -> user.getSpec().cluster().equals(name))
-          .forEach(user -> users.values().removeIf(user.user()::equals));
-      for (var token : users.entrySet()) {
-        AdminResponse answer = admin.delete(node, "/admin/tokens/" + token.getKey());
+          .filter(user -> !user.isMarkedForDeletion())
+          .forEach(user -> users.remove(user.user()));
+      for (String user : users) {
+        AdminResponse answer = admin.delete(node, "/admin/users/" + user);
         LOG.log(
             answer.isSuccess() ? Level.INFO : Level.WARNING,
-            "{0}/{1}: token {2} of user {3} has no KVUser: {4}",
+            "{0}/{1}: user {2} has no KVUser: {3}",
             namespace,
             name,
-            token.getKey(),
-            token.getValue(),
-            answer.isSuccess() ? "revoked" : answer.why());
+            user,
+            answer.isSuccess() ? "removed" : answer.why());
       }
     } catch (IOException | KubernetesClientException e) {
       LOG.log(
           e instanceof IOException ? Level.DEBUG : Level.WARNING, // a node stops in each roll
-          "{0}/{1}: tokens of deleted KVUsers can''t be revoked now: {2}",
+          "{0}/{1}: users of deleted KVUsers can''t be removed now: {2}",
           namespace,
           name,
           e.getMessage());
     }
   }
 
-  private Map<String, String> usersByToken(AdminEndpoint node) throws IOException {
+  private Set<String> usersWithOperatorToken(AdminEndpoint node) throws IOException {
     AdminResponse answer = admin.get(node, "/admin/users");
     if (!answer.isSuccess() && !answer.isNotAvailable()) {
       throw new IOException(answer.why());
     }
-    Map<String, String> users = new TreeMap<>();
+    Set<String> users = new TreeSet<>();
     for (JsonNode user : answer.body().path("users")) {
       for (JsonNode token : user.path("tokens")) {
         if (token.path("note").asText().equals(ObjectNames.TOKEN_NOTE)) {
-          users.put(token.path("id").asText(), user.path("name").asText());
+          users.add(user.path("name").asText());
         }
       }
     }

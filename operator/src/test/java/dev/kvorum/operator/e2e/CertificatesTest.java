@@ -106,7 +106,8 @@ class CertificatesTest {
 
   /** Open connections outlive a certificate, so only new ones show that it works. */
   private static void roll(TestCluster cluster) {
-    cluster.kv(0, "status");
+    // kv has its CAs from the operator's ConfigMap, which kubelet brings a little later.
+    cluster.exec(0, "timeout", "300", "sh", "-c", "until kv status; do sleep 5; done");
     cluster.change("{'config': {'request-timeout': '7s'}}");
     cluster.awaitSettled();
     cluster.awaitCondition("CertificatesValid", true, "is valid until");

@@ -84,7 +84,7 @@ class ReconcilerLiveTest {
       assertEquals(3, status.replicas());
       assertEquals(3, status.nodes().size());
       assertEquals(
-          Set.of("Ready", "Progressing", "Degraded", "Accepted", "DisruptionAllowed"),
+          Set.of("Ready", "Progressing", "Degraded", "Accepted", "DisruptionAllowed", "Secured"),
           status.conditions().stream().map(Condition::getType).collect(Collectors.toSet()));
       liveCluster.patchSpec("{\"pause\":true}");
       liveCluster.await("Accepted", true);

@@ -39,7 +39,7 @@ class ErrorPrinterTest {
     assertContains("not base64", errorOf("get", "--key64", "%%%"));
     assertContains("at least one byte", errorOf("get", ""));
     assertContains("'5' is no time", errorOf("get", "a", "--timeout", "5"));
-    assertContains("only http://", errorOf("get", "a", "--endpoints", "https://x"));
+    assertContains("only http:// and https://", errorOf("get", "a", "--endpoints", "ftp://x"));
     assertContains("nothing more", errorOf("get", "a", "--endpoints", "http://x/kv"));
     assertContains("no endpoint", errorOf("get", "a", "--endpoints", ","));
     assertContains("at least 1", errorOf("scan", "--limit", "0"));

@@ -106,7 +106,7 @@ public final class TlsClients {
       keys.init(identity.keyStore("node", NO_PASSWORD), NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(
-          keys.getKeyManagers(), new TrustManager[] {new NodeTrustManager(trust, clock)}, null);
+          keys.getKeyManagers(), new TrustManager[] {new NodeVerifier(trust, clock)}, null);
       return HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(CONNECT)

@@ -12,12 +12,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Lets {@link NodeTrust} judge servers. The JDK checks host names in its own trust manager, so this
  * one replaces the check of the pod's address by that of the cluster's name.
  */
-final class NodeTrustManager extends X509ExtendedTrustManager {
+final class NodeVerifier extends X509ExtendedTrustManager {
 
   private final NodeTrust trust;
   private final InstantSource clock;
 
-  NodeTrustManager(NodeTrust trust, InstantSource clock) {
+  NodeVerifier(NodeTrust trust, InstantSource clock) {
     this.trust = trust;
     this.clock = clock;
   }

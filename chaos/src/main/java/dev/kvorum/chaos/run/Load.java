@@ -50,30 +50,6 @@ public record Load(
     }
   }
 
-  /** For an open cluster. */
-  public Load(
-      List<URI> endpoints,
-      int clients,
-      int keys,
-      int perSecond,
-      Duration timeout,
-      Naming named,
-      String prefix,
-      Optional<String> host,
-      String keyspace) {
-    this(
-        endpoints,
-        clients,
-        keys,
-        perSecond,
-        timeout,
-        named,
-        prefix,
-        host,
-        keyspace,
-        ClusterCredentials.NONE);
-  }
-
   String key(int number) {
     return "%sk%03d".formatted(prefix, number);
   }

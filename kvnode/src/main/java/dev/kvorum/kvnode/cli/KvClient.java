@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 
 /** Sends one request; a failure is thrown as a {@link CommandFailedException}. */
@@ -79,8 +80,7 @@ final class KvClient {
     try {
       return endpoints.connect();
     } catch (Endpoints.NoneReachable nobody) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
+      throw EndpointOptions.unreachable(nobody);
     }
   }
 }

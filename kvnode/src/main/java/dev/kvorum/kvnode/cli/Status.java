@@ -89,15 +89,10 @@ final class Status implements Callable<Integer> {
   private List<AdminResponse> answers(AdminPorts ports, AdminClient client) {
     List<AdminResponse> answers = ports.ask();
     if (answers.stream().noneMatch(AdminResponse.Success.class::isInstance)) {
-      throw client
-          .refusal()
-          .orElseGet(
-              () ->
-                  new CommandFailedException(
-                      ExitCode.FAILED,
-                      "no node answers (" + silences(answers) + ")",
-                      "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say where"
-                          + " another one's admin ports are."));
+      Optional<CommandFailedException> refusal =
+          client.newest().isEmpty() ? client.refusal() : Optional.empty();
+      throw refusal.orElseGet(
+          () -> AdminClient.nobodyAnswers("no node answers (" + silences(answers) + ")"));
     }
     return answers;
   }

@@ -101,7 +101,7 @@ final class ObservationBuilder {
             .flatMap(voter -> Optional.ofNullable(here.get(voter.replica())).stream())
             .filter(report -> hasCarriedOut(report, shard))
             .count();
-    boolean isReached = done > shard.voters().size() / 2;
+    boolean isReached = done >= shard.majority();
     return new ShardSeen(
         ShardSeen.NO_LEADER,
         isReached ? shard.epoch() : shard.epoch() - 1,

@@ -111,7 +111,7 @@ final class AdminService implements Gate.Guarded {
         .forEachRemaining(
             name -> {
               if (!name.equals("node")) {
-                throw badBody(
+                throw JsonRequestBody.bad(
                     "'"
                         + QueryParameters.quoted(name)
                         + "' is not known here; the body may have the member 'node'.");
@@ -119,7 +119,7 @@ final class AdminService implements Gate.Guarded {
             });
     JsonNode toNode = json.path("node");
     if (!json.isObject() || !(toNode.isTextual() || toNode.isMissingNode())) {
-      throw badBody(
+      throw JsonRequestBody.bad(
           "The body is empty, or an object such as {\"node\":\"7\"} with the node's id as a"
               + " string.");
     }
@@ -158,9 +158,5 @@ final class AdminService implements Gate.Guarded {
                 + QueryParameters.quoted(text)
                 + "'.")
         .asException();
-  }
-
-  private static Problem.ProblemException badBody(String detail) {
-    return Problem.of(ProblemType.BAD_BODY, detail).asException();
   }
 }

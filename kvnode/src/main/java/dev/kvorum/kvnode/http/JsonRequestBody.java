@@ -53,7 +53,7 @@ final class JsonRequestBody {
     return json;
   }
 
-  private static Problem.ProblemException bad(String detail) {
+  static Problem.ProblemException bad(String detail) {
     return Problem.of(ProblemType.BAD_BODY, detail).asException();
   }
 }

@@ -59,7 +59,7 @@ record KeyspaceBody(
       return OptionalInt.empty();
     }
     if (!value.isIntegralNumber()) {
-      throw bad(member + " is a whole number. " + FORM);
+      throw JsonRequestBody.bad(member + " is a whole number. " + FORM);
     }
     return OptionalInt.of(value.canConvertToInt() ? value.intValue() : Integer.MAX_VALUE);
   }
@@ -82,7 +82,7 @@ record KeyspaceBody(
             .findFirst()
             .orElseThrow(
                 () ->
-                    bad(
+                    JsonRequestBody.bad(
                         member
                             + " takes "
                             + Arrays.stream(all)
@@ -98,7 +98,7 @@ record KeyspaceBody(
     return value.asText().equals("0s")
         ? OptionalLong.of(0)
         : TimeToLive.parse(value.asText())
-            .orElseThrow(() -> bad("defaultTtl takes " + TimeToLive.FORM + "."));
+            .orElseThrow(() -> JsonRequestBody.bad("defaultTtl takes " + TimeToLive.FORM + "."));
   }
 
   private static OptionalLong history(JsonNode value) {
@@ -114,7 +114,7 @@ record KeyspaceBody(
                 history.isZero()
                     || history.compareTo(HISTORY_MIN) >= 0 && history.compareTo(HISTORY_MAX) <= 0)
         .map(history -> OptionalLong.of(history.toMillis()))
-        .orElseThrow(() -> bad("history takes 1m to 7d, as 1h, or none."));
+        .orElseThrow(() -> JsonRequestBody.bad("history takes 1m to 7d, as 1h, or none."));
   }
 
   private static OptionalLong quota(JsonNode value) {
@@ -122,12 +122,8 @@ record KeyspaceBody(
       return OptionalLong.empty();
     }
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 0) {
-      throw bad("quotaBytes is a number of bytes, or 0 for none.");
+      throw JsonRequestBody.bad("quotaBytes is a number of bytes, or 0 for none.");
     }
     return OptionalLong.of(value.longValue());
-  }
-
-  private static Problem.ProblemException bad(String detail) {
-    return Problem.of(ProblemType.BAD_BODY, detail).asException();
   }
 }

@@ -36,10 +36,10 @@ final class UserBody {
         JsonRequestBody.parse(BodyReader.read(request, BYTES_MAX), Set.of("grants", "admin"), USER);
     JsonNode grants = body.path("grants");
     if (!grants.isArray() && !grants.isMissingNode()) {
-      throw bad("'grants' is a list. " + USER);
+      throw JsonRequestBody.bad("'grants' is a list. " + USER);
     }
     if (grants.size() > User.GRANTS_MAX) {
-      throw bad("A user has up to %d grants.".formatted(User.GRANTS_MAX));
+      throw JsonRequestBody.bad("A user has up to %d grants.".formatted(User.GRANTS_MAX));
     }
     return new User(
         name,
@@ -56,7 +56,8 @@ final class UserBody {
             : JsonRequestBody.parse(bytes, Set.of("expiresInSeconds", "note"), TOKEN);
     String note = text(body, "note");
     if (note.length() > StoredToken.NOTE_CHARS_MAX) {
-      throw bad("'note' has up to %d characters.".formatted(StoredToken.NOTE_CHARS_MAX));
+      throw JsonRequestBody.bad(
+          "'note' has up to %d characters.".formatted(StoredToken.NOTE_CHARS_MAX));
     }
     return new StoredToken(
         token.id(),
@@ -74,7 +75,8 @@ final class UserBody {
         || !seconds.canConvertToLong()
         || seconds.asLong() < 1
         || seconds.asLong() > LIFETIME_MAX.toSeconds()) {
-      throw bad("'expiresInSeconds' is a whole number, from a second to 100 years.");
+      throw JsonRequestBody.bad(
+          "'expiresInSeconds' is a whole number, from a second to 100 years.");
     }
     return nowMillis + Duration.ofSeconds(seconds.asLong()).toMillis();
   }
@@ -83,12 +85,13 @@ final class UserBody {
     JsonRequestBody.check(json, Set.of("keyspace", "prefix", "may"), USER);
     String keyspace = text(json, "keyspace");
     if (!Keyspace.isName(keyspace) && !keyspace.equals(Grant.ANY_KEYSPACE)) {
-      throw bad("A grant's 'keyspace' is * for all, or a name, which " + Keyspace.NAME_FORM);
+      throw JsonRequestBody.bad(
+          "A grant's 'keyspace' is * for all, or a name, which " + Keyspace.NAME_FORM);
     }
     String prefix = text(json, "prefix");
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)
         || prefix.getBytes(StandardCharsets.UTF_8).length > Grant.PREFIX_BYTES_MAX) {
-      throw bad(
+      throw JsonRequestBody.bad(
           "A grant's 'prefix' has up to %d bytes of UTF-8.".formatted(Grant.PREFIX_BYTES_MAX));
     }
     JsonNode may = json.path("may");
@@ -111,23 +114,20 @@ final class UserBody {
         : Arrays.stream(AdminLevel.values())
             .filter(level -> level.text().equals(json.textValue()))
             .findFirst()
-            .orElseThrow(() -> bad("'admin' is view, operate or all, or is left out."));
+            .orElseThrow(
+                () -> JsonRequestBody.bad("'admin' is view, operate or all, or is left out."));
   }
 
   /** Empty if it is left out. A null is refused: as a prefix it would grant all keys. */
   private static String text(JsonNode object, String member) {
     JsonNode json = object.path(member);
     if (!json.isTextual() && !json.isMissingNode()) {
-      throw bad("'%s' is a string.".formatted(member));
+      throw JsonRequestBody.bad("'%s' is a string.".formatted(member));
     }
     return json.asText();
   }
 
   private static Problem.ProblemException badRights() {
-    return bad("A grant's 'may' is a list of \"read\", \"write\" or both.");
-  }
-
-  private static Problem.ProblemException bad(String detail) {
-    return Problem.of(ProblemType.BAD_BODY, detail).asException();
+    return JsonRequestBody.bad("A grant's 'may' is a list of \"read\", \"write\" or both.");
   }
 }

@@ -50,9 +50,10 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
 
     @Override
     public Optional<RequestRefusal> refusal(AccessState access) {
-      return change(access).users().size() > AccessState.USERS_MAX
+      AccessState after = change(access);
+      return after.users().size() > AccessState.USERS_MAX
           ? conflict("the cluster has %d users already".formatted(AccessState.USERS_MAX))
-          : tooLarge(change(access));
+          : tooLarge(after);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
+import dev.kvorum.operator.reconcile.ClusterResources;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -68,7 +68,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   }
 
   private KeyspaceState observe(KVKeyspace keyspace) {
-    Optional<KVKeyspace> older = olderRival(keyspace);
+    Optional<KVKeyspace> older = ClusterResources.olderRival(keyspace, rivals(keyspace));
     if (older.isPresent()) {
       return KeyspaceState.refused(
           "NameTaken",
@@ -135,20 +135,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   }
 
   private Optional<KVCluster> clusterOf(KVKeyspace keyspace) {
-    return Optional.ofNullable(
-        client
-            .resources(KVCluster.class)
-            .inNamespace(keyspace.getMetadata().getNamespace())
-            .withName(keyspace.getSpec().cluster())
-            .get());
-  }
-
-  /** An older resource of the same keyspace, which counts in this one's place. */
-  private Optional<KVKeyspace> olderRival(KVKeyspace keyspace) {
-    Comparator<KVKeyspace> byAge =
-        Comparator.comparing((KVKeyspace each) -> each.getMetadata().getCreationTimestamp())
-            .thenComparing(each -> each.getMetadata().getUid());
-    return rivals(keyspace).filter(each -> byAge.compare(each, keyspace) < 0).min(byAge);
+    return ClusterResources.cluster(client, keyspace, keyspace.getSpec().cluster());
   }
 
   /** The other resources of the same keyspace that are to stay. */

@@ -6,8 +6,8 @@ import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
+import dev.kvorum.operator.reconcile.StatusPatch;
 import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +22,6 @@ import java.util.Optional;
  */
 record KeyspaceState(
     boolean isAccepted, boolean isReady, String reason, String message, JsonNode keyspace) {
-  private static final int BAD_REQUEST = 400;
-  private static final int CONFLICT = 409;
 
   static KeyspaceState refused(String reason, String message) {
     return new KeyspaceState(false, false, reason, message, MissingNode.getInstance());
@@ -35,8 +33,9 @@ record KeyspaceState(
 
   static KeyspaceState of(AdminResponse response) {
     if (!response.isSuccess()) {
-      boolean isRefused = response.status() == BAD_REQUEST || response.status() == CONFLICT;
-      return isRefused ? refused("Refused", response.why()) : waiting("NotServed", response.why());
+      return response.isRefusal()
+          ? refused("Refused", response.why())
+          : waiting("NotServed", response.why());
     }
     String phase = response.body().path("phase").asText("changing");
     return new KeyspaceState(
@@ -52,13 +51,9 @@ record KeyspaceState(
     var metadata =
         new ConditionMetadata(
             resource.getMetadata().getGeneration(), conditions(resource), Instant.now());
-    KVKeyspace patch = new KVKeyspace();
-    patch.setMetadata(
-        new ObjectMetaBuilder()
-            .withName(resource.getMetadata().getName())
-            .withNamespace(resource.getMetadata().getNamespace())
-            .build());
-    patch.setStatus(
+    return StatusPatch.of(
+        resource,
+        KVKeyspace::new,
         new KVKeyspaceStatus(
             resource.getMetadata().getGeneration(),
             List.of(
@@ -67,7 +62,6 @@ record KeyspaceState(
             keyspace.has("id") ? keyspace.path("id").asText() : null,
             keyspace.has("shards") ? keyspace.path("shards").asInt() : null,
             keyspace.has("bytes") ? keyspace.path("bytes").asLong() : null));
-    return patch;
   }
 
   private static List<Condition> conditions(KVKeyspace resource) {

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.model;
 
 import dev.kvorum.operator.api.KVCluster;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -122,12 +123,12 @@ public final class ObjectNames {
         .build();
   }
 
-  public static OwnerReference owner(KVCluster cluster) {
+  public static OwnerReference owner(HasMetadata resource) {
     return new OwnerReferenceBuilder()
-        .withApiVersion(cluster.getApiVersion())
-        .withKind(cluster.getKind())
-        .withName(cluster.getMetadata().getName())
-        .withUid(cluster.getMetadata().getUid())
+        .withApiVersion(resource.getApiVersion())
+        .withKind(resource.getKind())
+        .withName(resource.getMetadata().getName())
+        .withUid(resource.getMetadata().getUid())
         .withController(true)
         .build();
   }

@@ -12,6 +12,12 @@ public record AdminResponse(int status, JsonNode body) {
     return status / 100 == 2;
   }
 
+  /** Whether the request is wrong, or at odds with the cluster's state. */
+  public boolean isRefusal() {
+    return status == HttpURLConnection.HTTP_BAD_REQUEST
+        || status == HttpURLConnection.HTTP_CONFLICT;
+  }
+
   /** Whether the node's build, or the cluster's feature level, lacks what was asked for. */
   public boolean isNotAvailable() {
     return status == HttpURLConnection.HTTP_NOT_IMPLEMENTED

@@ -20,7 +20,6 @@ import dev.kvorum.operator.plan.Step;
 import dev.kvorum.operator.tls.CertificateState;
 import dev.kvorum.operator.tls.ClusterCertificates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -162,7 +161,8 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     Optional<ReceiptView> receipt = rests ? lastOperation.last(observation) : Optional.empty();
     KVClusterStatus status =
         StatusView.of(security, desiredState, stepOutcome, receipt, Instant.now());
-    return UpdateControl.patchStatus(only(cluster, crd.withKnownFields(status)))
+    return UpdateControl.patchStatus(
+            StatusPatch.of(cluster, KVCluster::new, crd.withKnownFields(status)))
         .rescheduleAfter(nextDelay(stepOutcome));
   }
 
@@ -175,22 +175,8 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     metrics.failed(Conditions.OBSERVATION_FAILED);
     KVClusterStatus status =
         StatusView.ofFailedObservation(cluster, String.valueOf(e.getMessage()), Instant.now());
-    return ErrorStatusUpdateControl.patchStatus(only(cluster, status))
+    return ErrorStatusUpdateControl.patchStatus(StatusPatch.of(cluster, KVCluster::new, status))
         .rescheduleAfter(AFTER_FAILURE);
-  }
-
-  /**
-   * A patch with the status alone, for server-side apply: the operator owns nothing of the spec.
-   */
-  private static KVCluster only(KVCluster cluster, KVClusterStatus status) {
-    KVCluster patch = new KVCluster();
-    patch.setMetadata(
-        new ObjectMetaBuilder()
-            .withName(cluster.getMetadata().getName())
-            .withNamespace(cluster.getMetadata().getNamespace())
-            .build());
-    patch.setStatus(status);
-    return patch;
   }
 
   private StepOutcome step(

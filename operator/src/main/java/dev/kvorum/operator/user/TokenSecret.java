@@ -2,7 +2,6 @@ package dev.kvorum.operator.user;
 
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -93,14 +92,7 @@ final class TokenSecret {
         .withNamespace(user.getMetadata().getNamespace())
         .withLabels(ObjectNames.commonLabels(user.getSpec().cluster()))
         .addToLabels("app.kubernetes.io/managed-by", ObjectNames.OPERATOR)
-        .withOwnerReferences(
-            new OwnerReferenceBuilder()
-                .withApiVersion(user.getApiVersion())
-                .withKind(user.getKind())
-                .withName(user.getMetadata().getName())
-                .withUid(user.getMetadata().getUid())
-                .withController(true)
-                .build())
+        .withOwnerReferences(ObjectNames.owner(user))
         .endMetadata()
         .withData(data(token))
         .build();

@@ -8,6 +8,7 @@ import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.reconcile.ApiErrors;
+import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -20,9 +21,9 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes users, keeps their rights and tokens, and removes a user with its resource. The operator
@@ -58,7 +59,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
         || user.isMarkedForDeletion() && !user.hasFinalizer(FINALIZER)) {
       return UpdateControl.noUpdate();
     }
-    Optional<KVUser> older = olderRival(user, context);
+    Optional<KVUser> older = ClusterResources.olderRival(user, rivals(user, context));
     if (user.isMarkedForDeletion()) {
       Optional<String> obstacle = older.isPresent() ? Optional.empty() : remove(user);
       if (obstacle.isPresent()) {
@@ -165,25 +166,16 @@ public final class UserReconciler implements Reconciler<KVUser> {
   }
 
   private Optional<KVCluster> clusterOf(KVUser user) {
-    return Optional.ofNullable(
-        client
-            .resources(KVCluster.class)
-            .inNamespace(user.getMetadata().getNamespace())
-            .withName(user.getSpec().cluster())
-            .get());
+    return ClusterResources.cluster(client, user, user.getSpec().cluster());
   }
 
-  /** An older resource of the same user that is to stay, which counts in this one's place. */
-  private static Optional<KVUser> olderRival(KVUser user, Context<KVUser> context) {
-    Comparator<KVUser> byAge =
-        Comparator.comparing((KVUser each) -> each.getMetadata().getCreationTimestamp())
-            .thenComparing(each -> each.getMetadata().getUid());
+  /** The resources of the same user that are to stay. */
+  private static Stream<KVUser> rivals(KVUser user, Context<KVUser> context) {
     return context
         .getPrimaryCache()
         .list(user.getMetadata().getNamespace())
         .filter(each -> !each.isMarkedForDeletion())
         .filter(each -> each.getSpec().cluster().equals(user.getSpec().cluster()))
-        .filter(each -> each.user().equals(user.user()) && byAge.compare(each, user) < 0)
-        .min(byAge);
+        .filter(each -> each.user().equals(user.user()));
   }
 }

@@ -5,8 +5,7 @@ import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import java.net.HttpURLConnection;
+import dev.kvorum.operator.reconcile.StatusPatch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +53,7 @@ record UserState(
           "NotAvailable",
           "users need nodes from 0.2.0 on, and kv upgrade finish: " + failure.why());
     }
-    return failure.status() == HttpURLConnection.HTTP_BAD_REQUEST
-            || failure.status() == HttpURLConnection.HTTP_CONFLICT
+    return failure.isRefusal()
         ? refused("Refused", failure.why())
         : waiting("NotServed", failure.why());
   }
@@ -93,13 +91,9 @@ record UserState(
                 .orElse(List.of()),
             now);
     List<String> silent = tokenId.isPresent() ? silentNodes : silentNodes(resource);
-    KVUser patch = new KVUser();
-    patch.setMetadata(
-        new ObjectMetaBuilder()
-            .withName(resource.getMetadata().getName())
-            .withNamespace(resource.getMetadata().getNamespace())
-            .build());
-    patch.setStatus(
+    return StatusPatch.of(
+        resource,
+        KVUser::new,
         new KVUserStatus(
             generation,
             List.of(
@@ -108,6 +102,5 @@ record UserState(
             tokenId.isPresent() ? TokenSecret.name(resource) : null,
             tokenId.orElse(null),
             silent.isEmpty() ? null : silent));
-    return patch;
   }
 }

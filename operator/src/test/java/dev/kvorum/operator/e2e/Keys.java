@@ -2,6 +2,7 @@ package dev.kvorum.operator.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.chaos.history.Input;
 import dev.kvorum.chaos.history.Output;
 import dev.kvorum.chaos.history.Recorder;
@@ -34,7 +35,8 @@ final class Keys {
             Load.Naming.NEVER,
             "kept/",
             Optional.of(cluster.host()),
-            Load.DEFAULT_KEYSPACE);
+            Load.DEFAULT_KEYSPACE,
+            ClusterCredentials.NONE);
     this.client = new Client(1, load, 0, new Recorder(), new ClientErrors(), new CountDownLatch(1));
   }
 

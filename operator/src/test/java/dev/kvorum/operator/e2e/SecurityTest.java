@@ -145,8 +145,9 @@ class SecurityTest {
     cluster.figure(
         "a revoked token is refused and replaced; that of a deleted KVUser is refused after %d ms",
         taken.toMillis());
+    String logs = logs(cluster);
     for (String token : List.of(first, second, app.token())) {
-      assertFalse(logs(cluster).contains(token), "a log has a token");
+      assertFalse(logs.contains(token), "a log has a token");
     }
   }
 

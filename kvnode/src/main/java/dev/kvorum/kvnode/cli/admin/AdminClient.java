@@ -42,23 +42,29 @@ public final class AdminClient {
 
   /** The newest state of the cluster that a node has. */
   JsonNode cluster() {
-    return newest().orElseThrow(() -> refusal.orElseGet(this::nobodyAnswers));
+    return newest()
+        .orElseThrow(
+            () ->
+                refusal.orElseGet(
+                    () -> nobodyAnswers("no node of a cluster answers (" + endpoints + ")")));
   }
 
-  /** Asks all nodes, and returns why one that runs doesn't let this client in. */
+  /**
+   * Why a node that runs has not let this client in; for when {@link #newest} has found nothing.
+   */
   public Optional<CommandFailedException> refusal() {
-    return newest().isPresent() ? Optional.empty() : refusal;
+    return refusal;
   }
 
-  private CommandFailedException nobodyAnswers() {
+  public static CommandFailedException nobodyAnswers(String what) {
     return new CommandFailedException(
         ExitCode.FAILED,
-        "no node of a cluster answers (" + endpoints + ")",
+        what,
         "Is a cluster running? 'kv local' starts one here; --admin or KVORUM_ADMIN say where another"
             + " one's admin ports are.");
   }
 
-  /** The same; empty where no node that belongs to a cluster answers. */
+  /** The newest state of the cluster; empty where no node that belongs to a cluster answers. */
   public Optional<JsonNode> newest() {
     Optional<JsonNode> newest = Optional.empty();
     for (Endpoint endpoint : List.copyOf(endpoints)) {

@@ -53,8 +53,12 @@ public final class EndpointOptions {
       nodes.connect().close();
       return nodes;
     } catch (Endpoints.NoneReachable nobody) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
+      throw unreachable(nobody);
     }
+  }
+
+  public static CommandFailedException unreachable(Endpoints.NoneReachable nobody) {
+    return new CommandFailedException(
+        ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
   }
 }

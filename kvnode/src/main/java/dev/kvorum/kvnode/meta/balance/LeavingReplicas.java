@@ -47,7 +47,7 @@ final class LeavingReplicas {
             .flatMap(report -> report.leaderless().stream())
             .filter(report -> report.sweptNodes().contains(place.node()))
             .count();
-    return compared > shard.voters().size() / 2;
+    return compared >= shard.majority();
   }
 
   private static Optional<BalancerStep> release(

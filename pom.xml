@@ -30,6 +30,7 @@
     <leveldb.version>1.2</leveldb.version>
     <prometheus.version>0.16.0</prometheus.version>
     <jackson.version>2.20.1</jackson.version>
+    <aws.version>2.59.7</aws.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The operator framework brings this Fabric8; no other fits it. -->

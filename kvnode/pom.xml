@@ -163,6 +163,53 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-jdk</artifactId>
     </dependency>
+    <!-- For backups in S3. "provided" keeps them off the node's class path: they lie in lib/s3, where only kv backup looks. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
@@ -194,6 +241,9 @@
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
+      </resource>
+      <resource>
+        <directory>src/main/services</directory>
       </resource>
       <resource>
         <directory>..</directory>
@@ -242,7 +292,25 @@
             <configuration>
               <excludes>
                 <exclude>dev/kvorum/kvnode/image/**</exclude>
+                <exclude>dev/kvorum/kvnode/cli/backup/s3/**</exclude>
+                <exclude>META-INF/services/*BackupTarget*</exclude>
               </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>dev/kvorum/kvnode/cli/backup/s3/**</include>
+                <include>META-INF/services/*BackupTarget*</include>
+              </includes>
+              <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
+              <classifier>s3</classifier>
+              <archive combine.self="override"/>
             </configuration>
           </execution>
           <execution>
@@ -290,6 +358,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>s3</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>software.amazon,org.reactivestreams</includeGroupIds>
+              <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
             </configuration>
           </execution>
           <execution>

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.node.BuildVersion;
 import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.node.SalvagedDisk;
 import dev.kvorum.kvnode.process.NodeProcess;
 import dev.kvorum.kvnode.process.ShutdownLogs;
 import java.util.Map;
@@ -31,6 +32,10 @@ public final class Main {
   /** This build's node. */
   public static NodeProgram program() {
     return new NodeProgram(
-        NodeProcess::run, DataDirectory::format, Main.class.getName(), BuildVersion.TEXT);
+        NodeProcess::run,
+        DataDirectory::format,
+        SalvagedDisk::open,
+        Main.class.getName(),
+        BuildVersion.TEXT);
   }
 }

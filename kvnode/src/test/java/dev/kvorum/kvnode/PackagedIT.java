@@ -95,8 +95,12 @@ class PackagedIT {
     List<String> without = new ArrayList<>();
     int seen = 0;
     for (String line : tar("-tzf").lines().filter(line -> line.endsWith(".jar")).toList()) {
-      Path jar = Path.of("target/lib").resolve(Path.of(line).getFileName());
-      if (!Files.exists(jar)) { // our own, and repacked parts of others, which the notice names
+      Path jar = Path.of("target", line.substring(line.indexOf('/') + 1));
+      if (!Files.exists(jar)
+          || jar.getFileName()
+              .toString()
+              .startsWith(
+                  "kvnode")) { // our own, and repacked parts of others, which the notice names
         continue;
       }
       seen++;

@@ -35,6 +35,7 @@ class TidyTest {
           "kube",
           "watch",
           "control",
+          "backup",
           "shard.quorum",
           "shard.route",
           "shard.hosting",
@@ -51,17 +52,18 @@ class TidyTest {
 
   /** A library and the only packages that may use it. */
   private static final Map<String, List<String>> CONFINED =
-      Map.of(
-          "org.rocksdb", List.of("engine.rocksdb"),
-          "org.lmdbjava", List.of("engine.lmdb"),
-          "org.iq80.leveldb", List.of("engine.leveldb"),
-          "io.prometheus", List.of("http"),
-          "io.helidon", List.of("http"),
-          "picocli", List.of("cli"),
-          "org.HdrHistogram", List.of("cli"),
-          "com.fasterxml.jackson.dataformat.csv", List.of("cli.format"),
-          "io.fabric8", List.of("kube"),
-          "com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log"));
+      Map.ofEntries(
+          Map.entry("org.rocksdb", List.of("engine.rocksdb")),
+          Map.entry("org.lmdbjava", List.of("engine.lmdb")),
+          Map.entry("org.iq80.leveldb", List.of("engine.leveldb")),
+          Map.entry("io.prometheus", List.of("http")),
+          Map.entry("io.helidon", List.of("http")),
+          Map.entry("picocli", List.of("cli")),
+          Map.entry("org.HdrHistogram", List.of("cli")),
+          Map.entry("com.fasterxml.jackson.dataformat.csv", List.of("cli.format")),
+          Map.entry("io.fabric8", List.of("kube")),
+          Map.entry("software.amazon", List.of("cli.backup.s3")),
+          Map.entry("com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log")));
 
   /** The APIs that packages without I/O must not use: clocks, threads, files, randomness. */
   private static final Pattern IMPURE =

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.admin.Shards;
 import dev.kvorum.kvnode.cli.admin.Tokens;
 import dev.kvorum.kvnode.cli.admin.Upgrade;
 import dev.kvorum.kvnode.cli.admin.Users;
+import dev.kvorum.kvnode.cli.backup.Backup;
 import dev.kvorum.kvnode.cli.bench.Bench;
 import dev.kvorum.kvnode.cli.bulk.Export;
 import dev.kvorum.kvnode.cli.bulk.Import;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
       "  kv watch --prefix user/      changes as they happen",
       "  kv lock backup -- ./run.sh   run a command that nobody else runs at the same time",
       "  kv import users.csv          write the keys and values of a file",
+      "  kv backup create --to DIR    back up all keyspaces, and read the backup back",
       "  kv status                    nodes, shards and their leaders, and current activity",
       "  kv shards set 16             change the number of shards",
       "  kv VERB --help               more on a verb",
@@ -108,6 +110,7 @@ public final class Kv implements Runnable {
     verbs.put("lock", () -> new Lock(commandEnvironment));
     verbs.put("import", () -> new Import(commandEnvironment));
     verbs.put("export", () -> new Export(commandEnvironment));
+    verbs.put("backup", () -> Backup.commandLine(commandEnvironment, node));
     verbs.put("status", () -> new Status(commandEnvironment));
     verbs.put("nodes", () -> Nodes.commandLine(commandEnvironment));
     verbs.put("shards", () -> Shards.commandLine(commandEnvironment));

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
@@ -49,15 +50,16 @@ public final class ClusterControl {
 
   /**
    * The calls to other nodes: to commit a command in meta, to get the coordinator's view of the
-   * cluster, to check whether a node may stop, to prepare all for a feature level, and to ask all
-   * whether they have a state.
+   * cluster, to check whether a node may stop, to prepare all for a feature level, to ask all
+   * whether they have a state, and to read and load the rows of backups.
    */
   public record RemoteCalls(
       MetaWriter metaWriter,
       Supplier<Optional<ObservedCluster>> clusterView,
       StopCheck stopCheck,
       FeatureLevels featureLevels,
-      Propagation propagation) {}
+      Propagation propagation,
+      BackupControl backups) {}
 
   @FunctionalInterface
   public interface Propagation {
@@ -131,6 +133,20 @@ public final class ClusterControl {
                     : known);
   }
 
+  /**
+   * Waits a moment for a keyspace that this node hasn't heard of: another may have made it just
+   * now.
+   */
+  public void awaitKeyspace(long id) {
+    if (map.state().isPresent()) {
+      awaitState(
+          state ->
+              id <= state.next().keyspaces()
+                  && state.keyspace(id).filter(found -> state.isFounding(found.name())).isEmpty(),
+          clock.nanos() + NEWS_NANOS);
+    }
+  }
+
   /** The operation coordinator's view of the cluster; empty while that can't be reached. */
   public Optional<ObservedCluster> clusterView() {
     return remoteCalls.clusterView().get();
@@ -159,6 +175,16 @@ public final class ClusterControl {
   /** Requests to make, change and drop keyspaces. */
   public KeyspaceRequests keyspaces() {
     return new KeyspaceRequests(this);
+  }
+
+  /** Requests to restore and replace keyspaces. */
+  public RestoreRequests restores() {
+    return new RestoreRequests(this);
+  }
+
+  /** Reads and loads the rows of backups. */
+  public BackupControl backups() {
+    return remoteCalls.backups();
   }
 
   /** Requests to change users and tokens. */

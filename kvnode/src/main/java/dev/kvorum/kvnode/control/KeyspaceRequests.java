@@ -15,8 +15,11 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand.Undrop;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceStep.Configure;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +29,11 @@ import java.util.function.Predicate;
 
 /** The requests of an operator that concern keyspaces. */
 public final class KeyspaceRequests {
+  /**
+   * How long the data of a dropped or replaced keyspace is kept, unless a request says otherwise.
+   */
+  public static final Duration KEPT = Duration.ofDays(7);
+
   private final ClusterControl control;
 
   KeyspaceRequests(ClusterControl control) {
@@ -42,8 +50,30 @@ public final class KeyspaceRequests {
       long quotaBytes,
       KeyspaceMode mode) {}
 
+  /**
+   * The outcome of a request for a new keyspace.
+   *
+   * @param keyspace its id; it has no meaning unless the keyspace was made
+   */
+  public record Made(AdminRequestOutcome outcome, long keyspace) {}
+
   /** Makes a keyspace, and waits for a moment until it serves. */
   public AdminRequestOutcome create(String name, Plan plan) {
+    return create(name, plan, state -> KeyspaceValidation.nameTaken(state, name), create -> create)
+        .outcome();
+  }
+
+  /**
+   * Makes a keyspace, and waits for a moment until its shards are founded.
+   *
+   * @param refusal a reason against it besides the lack of room and nodes
+   * @param command the command that makes it
+   */
+  Made create(
+      String name,
+      Plan plan,
+      Function<ClusterState, Optional<RequestRefusal>> refusal,
+      Function<Create, MetaCommand> command) {
     long at = control.nowMillis();
     LongPredicate isReachable = reachable();
     Function<ClusterState, InitialPlacement> nodes =
@@ -52,30 +82,35 @@ public final class KeyspaceRequests {
         control.submit(
             new AdminRequest(
                 state ->
-                    KeyspaceValidation.create(
-                        state,
-                        name,
-                        plan.shards(),
-                        plan.replicationFactor(),
-                        nodes.apply(state).available()),
+                    refusal
+                        .apply(state)
+                        .or(
+                            () ->
+                                KeyspaceValidation.create(
+                                    state,
+                                    plan.shards(),
+                                    plan.replicationFactor(),
+                                    nodes.apply(state).available())),
                 state ->
-                    new Create(
-                        name,
-                        plan.engine(),
-                        shardNodes(nodes.apply(state), plan),
-                        plan.defaultTtlMillis(),
-                        plan.historyMillis(),
-                        plan.quotaBytes(),
-                        at,
-                        plan.mode()),
+                    command.apply(
+                        new Create(
+                            name,
+                            plan.engine(),
+                            shardNodes(nodes.apply(state), plan),
+                            plan.defaultTtlMillis(),
+                            plan.historyMillis(),
+                            plan.quotaBytes(),
+                            at,
+                            plan.mode())),
                 (_, now) ->
-                    // Another one may have made a keyspace of this name at the same moment.
-                    now.keyspace(name)
-                        .filter(found -> found.createdAtMillis() == at)
-                        .map(_ -> new AdminRequestOutcome.Created(now))));
-    return outcome instanceof AdminRequestOutcome.Created
-        ? awaited(state -> !state.isFounding(name), AdminRequestOutcome.Created::new)
-        : outcome;
+                    now.keyspaceMadeAt(name, at).map(_ -> new AdminRequestOutcome.Created(now))));
+    if (!(outcome instanceof AdminRequestOutcome.Created(ClusterState first))) {
+      return new Made(outcome, -1);
+    }
+    Keyspace keyspace = first.keyspaceMadeAt(name, at).orElseThrow();
+    return new Made(
+        awaited(state -> !state.isFounding(keyspace.name()), AdminRequestOutcome.Created::new),
+        keyspace.id());
   }
 
   private static List<ShardNodes> shardNodes(InitialPlacement nodes, Plan plan) {
@@ -160,10 +195,14 @@ public final class KeyspaceRequests {
     return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
   }
 
-  private AdminRequestOutcome configured(long keyspace) {
+  /** Waits for a moment until a keyspace has its name, and its shards have its settings. */
+  AdminRequestOutcome configured(long keyspace) {
     return awaited(
         state ->
-            state.keyspace(keyspace).filter(found -> !Configure.isDoneIn(state, found)).isEmpty(),
+            state
+                .keyspace(keyspace)
+                .filter(found -> found.awaitsName() || !Configure.isDoneIn(state, found))
+                .isEmpty(),
         AdminRequestOutcome.Done::new);
   }
 
@@ -173,7 +212,7 @@ public final class KeyspaceRequests {
     return wanted.test(now) ? whenReached.apply(now) : new AdminRequestOutcome.Accepted(now);
   }
 
-  private static Optional<AdminRequestOutcome> done(
+  static Optional<AdminRequestOutcome> done(
       ClusterState state, long keyspace, Predicate<Keyspace> holds) {
     return state.keyspace(keyspace).filter(holds).map(_ -> new AdminRequestOutcome.Done(state));
   }

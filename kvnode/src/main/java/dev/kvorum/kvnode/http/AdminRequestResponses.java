@@ -87,6 +87,7 @@ final class AdminRequestResponses {
           case UNKNOWN -> unknown;
           case INVALID -> ProblemType.BAD_BODY;
           case CONFLICT -> ProblemType.CHANGE_REFUSED;
+          case UNAVAILABLE -> ProblemType.NO_LEADER;
         };
     return Problem.of(type, sentence(why.why()));
   }
@@ -123,7 +124,7 @@ final class AdminRequestResponses {
         .with(OutcomeResponses.OUTCOME_UNKNOWN);
   }
 
-  private static String sentence(String words) {
+  static String sentence(String words) {
     return Character.toUpperCase(words.charAt(0)) + words.substring(1) + ".";
   }
 }

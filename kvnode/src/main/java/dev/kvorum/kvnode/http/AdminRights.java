@@ -17,6 +17,9 @@ final class AdminRights {
   private AdminRights() {}
 
   static AdminLevel needed(String method, String rawPath) {
+    if (rawPath.startsWith(CutService.ROOT)) {
+      return AdminLevel.ALL; // a cut has the keys of all users
+    }
     if (READS.contains(method)) {
       return AdminLevel.VIEW;
     }

@@ -36,17 +36,26 @@ final class AdminService implements Gate.Guarded {
   private final ClusterService clusterService;
   private final KeyspaceService keyspaces;
   private final UserService users;
+  private final CutService cuts;
+  private final RestoreService restores;
   private final HttpSecurity security;
   private final AuditLog audit;
 
-  AdminService(NodeControl node, ClusterControl cluster, HttpSecurity security, AuditLog audit) {
+  AdminService(
+      NodeControl node,
+      ClusterControl cluster,
+      HttpOptions options,
+      AuditLog audit,
+      Metrics metrics) {
     this.node = node;
     this.cluster = cluster;
-    this.security = security;
+    security = options.security();
     this.audit = audit;
     clusterService = new ClusterService(node, cluster);
     keyspaces = new KeyspaceService(cluster);
     users = new UserService(cluster);
+    cuts = new CutService(cluster, metrics);
+    restores = new RestoreService(cluster, options.limits());
   }
 
   @Override
@@ -60,6 +69,8 @@ final class AdminService implements Gate.Guarded {
         keyspaces
             .answer(path, request, entry)
             .or(() -> users.answer(path, request, entry))
+            .or(() -> cuts.answer(path, request, entry))
+            .or(() -> restores.answer(path, request, entry))
             .orElseGet(() -> answer(path, request));
     if (needed != AdminLevel.VIEW && entry.isChange(response.status())) {
       audit.changed(

@@ -23,7 +23,7 @@ final class AuditEntry {
     text.add(detail);
   }
 
-  /** All was as the request wanted it already. */
+  /** The request changes nothing, or is one of many steps of a change that is logged. */
   void markUnchanged() {
     unchanged = true;
   }

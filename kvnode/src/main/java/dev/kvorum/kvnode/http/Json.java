@@ -31,6 +31,11 @@ final class Json {
     return JsonNodeFactory.instance.arrayNode();
   }
 
+  /** A record with the names of its components. */
+  static JsonNode of(Record value) {
+    return MAPPER.valueToTree(value);
+  }
+
   static HttpResponse.Whole answer(Status status, JsonNode body) {
     return new HttpResponse.Whole(
         status, List.of(CONTENT_TYPE, CacheControl.NO_CACHE), bytes(body));

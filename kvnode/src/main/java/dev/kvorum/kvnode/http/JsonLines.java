@@ -14,7 +14,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
 /** Writes lines of JSON (NDJSON) in which keys and values are any bytes; for one thread. */
-final class JsonLines {
+public final class JsonLines {
 
   static final Header CONTENT_TYPE =
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson");
@@ -29,12 +29,12 @@ final class JsonLines {
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
 
   /** Closing it leaves {@code out} open. */
-  JsonGenerator open(OutputStream out) throws IOException {
+  public JsonGenerator open(OutputStream out) throws IOException {
     return JSON.createGenerator(out).setRootValueSeparator(null);
   }
 
   /** Writes bytes that aren't UTF-8 as the member {@code name64}. */
-  void member(JsonGenerator json, String name, byte[] bytes) throws IOException {
+  public void member(JsonGenerator json, String name, byte[] bytes) throws IOException {
     try {
       json.writeStringField(name, utf8.decode(ByteBuffer.wrap(bytes)).toString());
     } catch (CharacterCodingException e) {

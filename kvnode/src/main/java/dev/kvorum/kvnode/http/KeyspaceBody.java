@@ -41,7 +41,15 @@ record KeyspaceBody(
   private static final Duration HISTORY_MAX = Duration.ofDays(7);
 
   static KeyspaceBody of(ServerRequest request) {
-    JsonNode json = JsonRequestBody.read(request, MEMBERS, FORM);
+    return of(JsonRequestBody.read(request, MEMBERS, FORM));
+  }
+
+  /** The settings as a member of another body. */
+  static KeyspaceBody ofMember(JsonNode json) {
+    return of(JsonRequestBody.check(json, MEMBERS, FORM));
+  }
+
+  private static KeyspaceBody of(JsonNode json) {
     return new KeyspaceBody(
         integer(json, "shards"),
         engine(json.path("engine")),

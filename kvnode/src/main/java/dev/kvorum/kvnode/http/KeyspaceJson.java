@@ -43,6 +43,9 @@ final class KeyspaceJson {
   }
 
   private static String phase(Keyspace keyspace, ClusterState state) {
+    if (keyspace.awaitsName()) {
+      return "replacing";
+    }
     if (keyspace.isDropped()) {
       return "dropped";
     }
@@ -51,6 +54,9 @@ final class KeyspaceJson {
     }
     if (state.isFounding(keyspace.name())) {
       return "creating";
+    }
+    if (keyspace.settings().loading()) {
+      return "restoring";
     }
     return KeyspaceStep.Configure.isDoneIn(state, keyspace) ? "active" : "changing";
   }

@@ -42,7 +42,6 @@ final class KeyspaceService {
   private static final String ROOT = "/admin/keyspaces";
   private static final Pattern ONE = Pattern.compile(ROOT + "/([^/]+)");
   private static final Pattern UNDROP = Pattern.compile(ROOT + "/([^/]+)/undrop");
-  private static final Duration KEPT = Duration.ofDays(7);
   private static final Duration KEPT_MAX = Duration.ofDays(30);
   private static final int SHARDS = 1;
 
@@ -102,10 +101,10 @@ final class KeyspaceService {
     boolean onlyMakes = isStar(request, HeaderNames.IF_NONE_MATCH);
     boolean onlyChanges = isStar(request, HeaderNames.IF_MATCH);
     KeyspaceBody body = KeyspaceBody.of(request);
-    Optional<Keyspace> before = find(state(), name);
+    Optional<Keyspace> before = state().keyspaceByNameOrId(name);
     HttpResponse response = put(name, body, onlyMakes, onlyChanges);
     ClusterState now = state();
-    Optional<Keyspace> after = find(now, name);
+    Optional<Keyspace> after = now.keyspaceByNameOrId(name);
     after.ifPresent(
         keyspace -> audit.add(KeyspaceJson.of(keyspace, now, Optional.empty()).toString()));
     if (!after.equals(before)) {
@@ -116,7 +115,7 @@ final class KeyspaceService {
 
   private HttpResponse put(String name, KeyspaceBody body, boolean onlyMakes, boolean onlyChanges) {
     ClusterState state = state();
-    Optional<Keyspace> existing = find(state, name);
+    Optional<Keyspace> existing = state.keyspaceByNameOrId(name);
     if (existing.isPresent() && onlyMakes) {
       return Problems.answer(
           ProblemType.PRECONDITION_FAILED, "There is a keyspace " + name + " already.");
@@ -134,7 +133,8 @@ final class KeyspaceService {
       return OutcomeResponses.of(new Outcome.NeedsRaft(name));
     }
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
-    return made instanceof AdminRequestOutcome.Refused && find(state(), name).isPresent()
+    return made instanceof AdminRequestOutcome.Refused
+            && state().keyspaceByNameOrId(name).isPresent()
         ? put(name, body, onlyMakes, onlyChanges) // somebody else was faster
         : answer(made, name);
   }
@@ -150,9 +150,9 @@ final class KeyspaceService {
     return value.isPresent();
   }
 
-  /** Members that are left out get the values of the first keyspace, or none. */
-  private static KeyspaceRequests.Plan plan(ClusterState state, KeyspaceBody body) {
-    Keyspace first = state.keyspace(Keyspace.FIRST).orElseThrow();
+  /** Members that are left out get the values of {@code default}, or none. */
+  static KeyspaceRequests.Plan plan(ClusterState state, KeyspaceBody body) {
+    Keyspace first = state.keyspace(ClusterState.DEFAULT_KEYSPACE).orElseThrow();
     KeyspaceMode mode = body.mode().orElse(KeyspaceMode.RAFT);
     return new KeyspaceRequests.Plan(
         body.engine().orElse(first.engine()),
@@ -239,7 +239,7 @@ final class KeyspaceService {
     Optional<String> text = parameters.text("keep");
     Duration kept =
         text.isEmpty()
-            ? KEPT
+            ? KeyspaceRequests.KEPT
             : DurationText.parse(text.get())
                 .filter(duration -> duration.equals(Duration.ofHours(duration.toHours())))
                 .filter(duration -> duration.toHours() <= KEPT_MAX.toHours())
@@ -251,9 +251,13 @@ final class KeyspaceService {
   }
 
   private HttpResponse undrop(String id, ServerRequest request) {
-    withoutParameters(request.prologue());
+    boolean replaces = QueryParameters.of(request.prologue(), Set.of("replace")).flag("replace");
     Keyspace keyspace = known(state(), id);
-    return answer(cluster.keyspaces().undrop(keyspace.id()), Long.toString(keyspace.id()));
+    AdminRequestOutcome outcome =
+        replaces && keyspace.isDropped()
+            ? cluster.restores().replace(keyspace.id())
+            : cluster.keyspaces().undrop(keyspace.id());
+    return answer(outcome, Long.toString(keyspace.id()));
   }
 
   private static void withoutParameters(HttpPrologue prologue) {
@@ -261,25 +265,20 @@ final class KeyspaceService {
   }
 
   /** Shows the keyspace as it is now; another request may have dropped it meanwhile. */
-  private static HttpResponse answer(AdminRequestOutcome outcome, String keyspace) {
+  static HttpResponse answer(AdminRequestOutcome outcome, String keyspace) {
     return AdminRequestResponses.of(
         outcome,
         now -> KeyspaceJson.of(known(now, keyspace), now, Optional.empty()),
         ProblemType.KEYSPACE_NOT_FOUND);
   }
 
-  private static Keyspace known(ClusterState state, String name) {
-    return find(state, name).orElseThrow(() -> unknown(state, name).asException());
+  static Keyspace known(ClusterState state, String name) {
+    return state.keyspaceByNameOrId(name).orElseThrow(() -> unknown(state, name).asException());
   }
 
   private static Problem unknown(ClusterState state, String name) {
     return AdminRequestResponses.problem(
         KeyspaceValidation.unknown(state, name), ProblemType.KEYSPACE_NOT_FOUND);
-  }
-
-  /** By name, or by id: a name is never a number. */
-  private static Optional<Keyspace> find(ClusterState state, String name) {
-    return name.matches("\\d{1,18}") ? state.keyspace(Long.parseLong(name)) : state.keyspace(name);
   }
 
   private ClusterState state() {

@@ -103,6 +103,13 @@ public final class Metrics {
           .withoutExemplars()
           .register(registry);
 
+  private final Histogram cutPauses =
+      Histogram.build(
+              "kvorum_cut_pause_seconds", "How long writes waited for a cut that this node made.")
+          .buckets(SECONDS)
+          .withoutExemplars()
+          .register(registry);
+
   public Metrics(NodeControl node, ClusterControl cluster) {
     new NodeCollector(node, cluster).register(registry);
     new ClusterCollector(cluster).register(registry);
@@ -122,6 +129,10 @@ public final class Metrics {
   /** A stream of events has ended, whose duration says nothing of the node. */
   void streamEnded(int status) {
     response(status).inc();
+  }
+
+  void cutMade(long pauseNanos) {
+    cutPauses.observe(pauseNanos / NANOS_PER_SECOND);
   }
 
   void malformedRequest() {

@@ -77,7 +77,7 @@ final class OutcomeResponses {
   private static final HttpResponse.Whole KEYSPACE_NOT_READY =
       problem(
           ProblemType.KEYSPACE_NOT_READY,
-          "Nothing was done. The keyspace is being made: send the request again a little later.");
+          "Nothing was done. The keyspace is being made or restored: send the request again a little later.");
   private static final HttpResponse.Whole QUOTA_EXCEEDED =
       problem(
           ProblemType.QUOTA_EXCEEDED,

@@ -44,7 +44,7 @@ final class PortServices {
     gate = new Gate(security.access(), authenticator, audit, metrics);
     keys = gate.guard(new KvService(new MeteredStore(store, metrics), options.limits()));
     watches = gate.guard(new WatchService(store, options.limits(), draining::get, metrics));
-    admin = new AdminService(node, cluster, security, audit);
+    admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);

@@ -30,6 +30,8 @@ enum ProblemType {
   CHANGE_REFUSED(Status.CONFLICT_409, "The cluster as it is now can't be changed so"),
   TRANSFER_REFUSED(Status.CONFLICT_409, "Leadership was not handed over"),
   NOT_SAFE_TO_STOP(Status.CONFLICT_409, "The cluster needs this node now"),
+  CUT_IN_USE(Status.CONFLICT_409, "Another backup of the keyspace is running"),
+  CUT_GONE(Status.GONE_410, "The cut is no longer there"),
   HISTORY_OFF(Status.CONFLICT_409, "The keyspace keeps no history to watch"),
   HISTORY_GONE(Status.GONE_410, "The history no longer has what follows the cursor"),
   PRECONDITION_FAILED(

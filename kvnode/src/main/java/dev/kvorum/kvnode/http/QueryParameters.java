@@ -62,6 +62,11 @@ final class QueryParameters {
     return encoded.containsKey(name);
   }
 
+  /** False where it is left out. */
+  boolean flag(String name) {
+    return text(name).map(value -> isTrue(name, value)).orElse(false);
+  }
+
   Optional<byte[]> bytes(String name) {
     return Optional.ofNullable(encoded.get(name)).map(QueryParameters::decode);
   }

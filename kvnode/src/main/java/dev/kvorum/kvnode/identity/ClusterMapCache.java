@@ -12,14 +12,14 @@ import java.util.Set;
  * The last cluster state that this node knew, in {@code map.json}: after a start it says where
  * peers are, until meta sends a newer one.
  */
-final class ClusterMapCache {
+public final class ClusterMapCache {
 
   private final MetaFile<ClusterState> file;
 
   /** The last state that this process has written. */
   private Optional<ClusterState> written = Optional.empty();
 
-  ClusterMapCache(Disk disk) {
+  public ClusterMapCache(Disk disk) {
     file =
         new MetaFile<>(
             disk,
@@ -28,7 +28,7 @@ final class ClusterMapCache {
             Set.of(ChecksumStatus.WHOLE, ChecksumStatus.NONE));
   }
 
-  Optional<ClusterState> read() throws IOException {
+  public Optional<ClusterState> read() throws IOException {
     return file.read();
   }
 

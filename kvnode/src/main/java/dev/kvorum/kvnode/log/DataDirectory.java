@@ -25,7 +25,7 @@ import java.util.Optional;
 public final class DataDirectory implements Closeable {
 
   private static final System.Logger LOG = System.getLogger(DataDirectory.class.getName());
-  private static final String LOCK = "lock";
+  static final String LOCK = "lock";
 
   private static final Path MACHINE_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 

@@ -31,6 +31,12 @@ public final class FeatureLevel {
   /** Users and their tokens. */
   public static final int USERS = 2;
 
+  /** Nodes that know it take part in cuts, whichever level the cluster uses. */
+  public static final int CUTS = 2;
+
+  /** Restores of backups. */
+  public static final int RESTORES = 2;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 2;
 

@@ -115,6 +115,18 @@ public record ClusterState(
     return keyspaces.stream().filter(keyspace -> keyspace.id() == id).findFirst();
   }
 
+  /** The keyspace that one request has made; another may have asked for the same name. */
+  public Optional<Keyspace> keyspaceMadeAt(String plainName, long atMillis) {
+    return keyspaces.stream()
+        .filter(found -> found.plainName().equals(plainName) && found.createdAtMillis() == atMillis)
+        .findFirst();
+  }
+
+  /** A name is never a number. */
+  public Optional<Keyspace> keyspaceByNameOrId(String text) {
+    return text.matches("\\d{1,18}") ? keyspace(Long.parseLong(text)) : keyspace(text);
+  }
+
   /** Whether a shard belongs to a leaderless keyspace. */
   public boolean isLeaderless(ShardDescriptor shard) {
     return keyspace(shard.keyspace()).filter(Keyspace::isLeaderless).isPresent();
@@ -127,8 +139,26 @@ public record ClusterState(
 
   /** Whether a keyspace is being dropped or restored, so that its shards serve nothing. */
   public boolean isClosed(String keyspace) {
-    return keyspace(keyspace).filter(found -> found.settings().closed()).isPresent()
-        || shardsOf(keyspace).stream().anyMatch(shard -> shard.settings().closed());
+    return keyspace(keyspace).filter(found -> !found.settings().isOpen()).isPresent()
+        || shardsOf(keyspace).stream().anyMatch(shard -> !shard.settings().isOpen());
+  }
+
+  /** Whether a keyspace has never served: it is being made, or takes the rows of a backup. */
+  public boolean hasNeverServed(String keyspace) {
+    return isFounding(keyspace)
+        || keyspace(keyspace).filter(found -> found.settings().loading()).isPresent();
+  }
+
+  /** Whether no keyspace has a name or awaits it. */
+  public boolean isFree(String name) {
+    return keyspace(name).isEmpty() && successor(name).isEmpty();
+  }
+
+  /** The keyspace that takes a name as soon as the one that has it is closed. */
+  public Optional<Keyspace> successor(String name) {
+    return keyspaces.stream()
+        .filter(keyspace -> keyspace.awaitsName() && keyspace.plainName().equals(name))
+        .findFirst();
   }
 
   public Optional<ShardDescriptor> shard(long id) {

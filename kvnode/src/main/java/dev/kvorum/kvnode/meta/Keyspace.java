@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  * A named set of keys with shards of its own.
  *
  * @param name unique. That of a dropped one ends with {@code ~} and its id, so that another may
- *     have the name
+ *     have the name; that of one that is restored to replace another ends with {@code +} and its id
  * @param shardsWanted the number of shards that was asked for last; the shards of the map may still
  *     be others
  * @param id never reused; {@link #FIRST} for the one that the cluster was formed with
@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
  * @param full whether it is above its quota
  * @param hoursLeft after it was dropped, until its data is deleted
  * @param mode how its replicas agree
+ * @param awaitsName whether it takes its {@link #plainName} as soon as the keyspace that has it is
+ *     closed
  */
 public record Keyspace(
     String name,
@@ -28,8 +30,9 @@ public record Keyspace(
     @OmittedIfDefault long quotaBytes,
     @OmittedIfDefault boolean full,
     @OmittedIfDefault long hoursLeft,
-    @OmittedIfDefault KeyspaceMode mode) {
-  /** The id of the keyspace that the cluster was formed with. It can't be dropped. */
+    @OmittedIfDefault KeyspaceMode mode,
+    @OmittedIfDefault boolean awaitsName) {
+  /** The id of the keyspace that the cluster was formed with. */
   public static final long FIRST = 0;
 
   /** The form that a name must have. */
@@ -37,6 +40,7 @@ public record Keyspace(
       "has up to 63 characters of a-z, 0-9 and -, and begins with a letter.";
 
   private static final char DROPPED = '~';
+  private static final char REPLACING = '+';
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
   /** The keyspace that a cluster is formed with. */
@@ -52,7 +56,8 @@ public record Keyspace(
         0,
         false,
         0,
-        KeyspaceMode.RAFT);
+        KeyspaceMode.RAFT,
+        false);
   }
 
   /** Whether a keyspace may get this name. It is never a number, so that paths may have either. */
@@ -69,13 +74,28 @@ public record Keyspace(
     return name.indexOf(DROPPED) >= 0;
   }
 
-  /** The name that it had before it was dropped. */
-  public String formerName() {
-    return isDropped() ? name.substring(0, name.indexOf(DROPPED)) : name;
+  /** Whether it is being restored, and nobody has asked to open it. */
+  public boolean takesRows() {
+    return settings.loading() && !awaitsName;
+  }
+
+  /** Whether it has the name by which clients reach it. */
+  public boolean hasPlainName() {
+    return name.equals(plainName());
+  }
+
+  /** The name that it had before it was dropped, or that it is to take from another keyspace. */
+  public String plainName() {
+    int end = Math.max(name.indexOf(DROPPED), name.indexOf(REPLACING));
+    return end < 0 ? name : name.substring(0, end);
   }
 
   String nameWhenDropped() {
-    return formerName() + DROPPED + id;
+    return plainName() + DROPPED + id;
+  }
+
+  String nameWhileReplacing() {
+    return plainName() + REPLACING + id;
   }
 
   Keyspace wanting(int shards) {
@@ -98,6 +118,27 @@ public record Keyspace(
     return changed(name, shardsWanted, settings, quotaBytes, full, hours);
   }
 
+  Keyspace awaitingName(boolean awaits) {
+    return new Keyspace(
+        name,
+        engine,
+        replicationFactor,
+        shardsWanted,
+        id,
+        createdAtMillis,
+        settings,
+        quotaBytes,
+        full,
+        hoursLeft,
+        mode,
+        awaits);
+  }
+
+  /** The keyspace when it is opened: its writes get versions above this one. */
+  Keyspace openedAbove(long version) {
+    return with(settings.openAbove(version)).keptFor(0).awaitingName(false);
+  }
+
   /** Its engine, its number of replicas, its id and its mode stay for ever. */
   private Keyspace changed(
       String newName,
@@ -117,6 +158,7 @@ public record Keyspace(
         newQuotaBytes,
         isFull,
         newHoursLeft,
-        mode);
+        mode,
+        awaitsName);
   }
 }

@@ -74,12 +74,14 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      return isPossibleIn(before) ? create(before) : before;
+      return before.isFree(name) && fitsInto(before)
+          ? create(before, UnaryOperator.identity())
+          : before;
     }
 
-    private boolean isPossibleIn(ClusterState state) {
+    /** Whether the cluster has the room and the nodes for it. */
+    boolean fitsInto(ClusterState state) {
       return Keyspace.isName(name)
-          && state.keyspace(name).isEmpty()
           && state.keyspaces().size() < ClusterState.KEYSPACES_MAX
           && !shards.isEmpty()
           && shards.size() <= ClusterState.SHARDS_MAX
@@ -88,21 +90,26 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
           && shards.stream().allMatch(shard -> shard.areUsableIn(state));
     }
 
-    private ClusterState create(ClusterState before) {
+    /**
+     * @param change is applied to the keyspace before its shards are placed
+     */
+    ClusterState create(ClusterState before, UnaryOperator<Keyspace> change) {
       NextIds next = before.next().afterKeyspace().openingAt(atMillis);
-      var keyspace =
-          new Keyspace(
-              name,
-              engine,
-              shards.getFirst().nodes().size(),
-              shards.size(),
-              next.keyspaces(),
-              atMillis,
-              new ShardSettings(defaultTtlMillis, false, next.version(), historyMillis),
-              quotaBytes,
-              false,
-              0,
-              mode);
+      Keyspace keyspace =
+          change.apply(
+              new Keyspace(
+                  name,
+                  engine,
+                  shards.getFirst().nodes().size(),
+                  shards.size(),
+                  next.keyspaces(),
+                  atMillis,
+                  new ShardSettings(defaultTtlMillis, false, next.version(), historyMillis),
+                  quotaBytes,
+                  false,
+                  0,
+                  mode,
+                  false));
       ClusterState after = before.with(keyspace).with(next);
       if (keyspace.isLeaderless()) {
         after = after.withNodeNumbers();
@@ -120,12 +127,12 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     return state.keyspaces().stream().mapToInt(Keyspace::shardsWanted).sum();
   }
 
-  /** Without effect on a keyspace that is dropped. */
+  /** Without effect on a keyspace that is dropped or being restored. */
   private static ClusterState changeOpen(
       ClusterState before, long keyspace, UnaryOperator<Keyspace> change) {
     return before
         .keyspace(keyspace)
-        .filter(found -> !found.settings().closed())
+        .filter(found -> found.settings().isOpen())
         .map(found -> before.with(change.apply(found)))
         .orElse(before);
   }
@@ -173,12 +180,9 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
       if (found.isEmpty()) {
         return before;
       }
-      return before.isFounding(found.get().name())
+      return before.hasNeverServed(found.get().name())
           ? KeyspaceStep.remove(before, found.get(), atMillis)
-          : before
-              .withoutReshard(
-                  found.get().name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
-              .with(found.get().with(found.get().settings().close()).keptFor(hours(found.get())));
+          : close(before, found.get(), hours(found.get()), atMillis);
     }
 
     /** Of an hour that has begun, nobody knows how much is left. */
@@ -187,28 +191,49 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     }
 
     private boolean isPossible(Keyspace found) {
-      return found.id() != Keyspace.FIRST && keepHours >= 0;
+      return !found.name().equals(ClusterState.DEFAULT_KEYSPACE)
+          && !found.awaitsName()
+          && keepHours >= 0;
     }
+  }
+
+  /** Closes a keyspace; once its name is free, its data is kept for some hours. */
+  static ClusterState close(ClusterState before, Keyspace keyspace, long keepHours, long atMillis) {
+    return before
+        .withoutReshard(keyspace.name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
+        .with(keyspace.with(keyspace.settings().close()).keptFor(keepHours));
+  }
+
+  /** Opens a keyspace under its plain name, with versions above all that the name has had. */
+  static ClusterState open(ClusterState before, Keyspace keyspace, long atMillis) {
+    NextIds next = before.next().openingAt(atMillis);
+    return before
+        .with(next)
+        .withRenamed(keyspace.openedAbove(next.version()), keyspace.plainName());
   }
 
   /**
    * Gives a dropped keyspace its name back, and opens it. It never gets another one: nodes with an
    * old map would still write to it by its former name (safety rule A2).
+   *
+   * <p>For a keyspace that is being replaced, it calls that off: a shard without a majority is
+   * never closed, and the others would serve nothing meanwhile.
    */
   record Undrop(long keyspace, long atMillis) implements KeyspaceCommand {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return before
           .keyspace(keyspace)
-          .filter(found -> found.isDropped() && before.keyspace(found.formerName()).isEmpty())
-          .map(found -> open(before, found))
+          .filter(found -> KeyspaceValidation.undrop(before, keyspace).isEmpty())
+          .map(found -> open(withoutSuccessor(before, found), found, atMillis))
           .orElse(before);
     }
 
-    private ClusterState open(ClusterState before, Keyspace found) {
-      NextIds next = before.next().openingAt(atMillis);
-      Keyspace opened = found.with(found.settings().openAbove(next.version())).keptFor(0);
-      return before.with(next).withRenamed(opened, found.formerName());
+    private static ClusterState withoutSuccessor(ClusterState before, Keyspace found) {
+      return before
+          .successor(found.name())
+          .map(other -> before.with(other.awaitingName(false)))
+          .orElse(before);
     }
   }
 }

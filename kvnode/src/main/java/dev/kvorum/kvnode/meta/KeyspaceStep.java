@@ -88,7 +88,7 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
     public ClusterState applyUnversioned(ClusterState before) {
       return before
           .keyspace(keyspace)
-          .filter(found -> isPossible(before, found))
+          .filter(found -> isPossible(before, found) && before.successor(found.name()).isEmpty())
           .map(found -> free(before, found))
           .orElse(before);
     }
@@ -119,6 +119,35 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
   }
 
   /**
+   * Gives a name to the keyspace that awaits it, and opens that one. The keyspace that had the name
+   * counts as dropped. All of its shards are closed before (safety rule B10).
+   */
+  record TakeName(long keyspace, long atMillis) implements KeyspaceStep {
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return before
+          .keyspace(keyspace)
+          .filter(found -> isPossible(before, found))
+          .map(found -> KeyspaceCommand.open(withFreeName(before, found), found, atMillis))
+          .orElse(before);
+    }
+
+    public static boolean isPossible(ClusterState state, Keyspace keyspace) {
+      return keyspace.awaitsName()
+          && state.keyspace(keyspace.plainName()).stream()
+              .allMatch(holder -> FreeName.isPossible(state, holder));
+    }
+
+    private static ClusterState withFreeName(ClusterState before, Keyspace successor) {
+      return before
+          .keyspace(successor.plainName())
+          .map(holder -> FreeName.free(before, holder))
+          .orElse(before);
+    }
+  }
+
+  /**
    * A dropped keyspace was kept for another hour.
    *
    * @param hoursLeft before
@@ -140,7 +169,7 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
     public ClusterState applyUnversioned(ClusterState before) {
       return before
           .keyspace(keyspace)
-          .filter(found -> found.isDropped() && found.hoursLeft() == 0)
+          .filter(found -> found.isDropped() && found.hoursLeft() == 0 && !found.awaitsName())
           .map(found -> remove(before, found, atMillis))
           .orElse(before);
     }

@@ -11,17 +11,18 @@ public final class KeyspaceValidation {
   private KeyspaceValidation() {}
 
   /**
+   * Whether the cluster has the room and the nodes for another keyspace.
+   *
    * @param usableNodes that can take replicas now
    */
   public static Optional<RequestRefusal> create(
-      ClusterState state, String name, int shards, int replicationFactor, int usableNodes) {
+      ClusterState state, int shards, int replicationFactor, int usableNodes) {
     if (replicationFactor < 1 || replicationFactor % 2 == 0) {
       return invalid(
           "replicationFactor must be odd, and not %d: an even one tolerates no more failures than one less"
               .formatted(replicationFactor));
     }
-    return nameTaken(state, name)
-        .or(() -> shards(state, shards, 0))
+    return shards(state, shards, 0)
         .or(() -> room(state))
         .or(
             () ->
@@ -53,33 +54,76 @@ public final class KeyspaceValidation {
         : Optional.empty();
   }
 
-  private static Optional<RequestRefusal> nameTaken(ClusterState state, String name) {
-    return state.keyspace(name).isPresent()
-        ? conflict("there is a keyspace %s already".formatted(name))
+  public static Optional<RequestRefusal> nameTaken(ClusterState state, String name) {
+    return state.isFree(name)
+        ? Optional.empty()
+        : conflict("there is a keyspace %s already".formatted(name));
+  }
+
+  /** Settings can be changed while a keyspace is open. */
+  public static Optional<RequestRefusal> change(ClusterState state, long keyspace) {
+    return unknown(state, keyspace).or(() -> notOpen(state.keyspace(keyspace).orElseThrow()));
+  }
+
+  private static Optional<RequestRefusal> notOpen(Keyspace keyspace) {
+    if (keyspace.settings().loading()) {
+      return conflict("it is being restored from a backup: wait until that has ended");
+    }
+    return keyspace.settings().closed()
+        ? conflict(keyspace.isDropped() ? "it is dropped: undrop it first" : CLOSING)
         : Optional.empty();
   }
 
-  /** Settings can be changed until a keyspace is dropped. */
-  public static Optional<RequestRefusal> change(ClusterState state, long keyspace) {
-    return unknown(state, keyspace)
-        .or(
-            () ->
-                state
-                    .keyspace(keyspace)
-                    .filter(found -> found.settings().closed())
-                    .flatMap(
-                        found ->
-                            conflict(
-                                found.isDropped() ? "it is dropped: undrop it first" : CLOSING)));
+  public static Optional<RequestRefusal> drop(ClusterState state, long keyspace) {
+    Optional<Keyspace> found = state.keyspace(keyspace);
+    if (found.isEmpty()) {
+      return unknown(state, keyspace);
+    }
+    if (found.get().name().equals(ClusterState.DEFAULT_KEYSPACE)) {
+      return conflict("the keyspace that a cluster is formed with can't be dropped");
+    }
+    return found.get().awaitsName() ? awaited(found.get().plainName()) : Optional.empty();
   }
 
-  public static Optional<RequestRefusal> drop(ClusterState state, long keyspace) {
-    return keyspace == Keyspace.FIRST
-        ? conflict("the keyspace that a cluster is formed with can't be dropped")
-        : unknown(state, keyspace);
+  /** A restore writes to no keyspace but its own, and deletes no other (safety rule B6). */
+  public static Optional<RequestRefusal> restoring(ClusterState state, long keyspace) {
+    return state
+        .keyspace(keyspace)
+        .filter(found -> !found.takesRows())
+        .flatMap(found -> conflict("keyspace %s is not being restored".formatted(found.name())));
+  }
+
+  /** Whether a restored or dropped keyspace may take its name from the one that has it. */
+  public static Optional<RequestRefusal> replace(ClusterState state, long keyspace) {
+    Optional<Keyspace> found = state.keyspace(keyspace);
+    if (found.isEmpty()) {
+      return unknown(state, keyspace);
+    }
+    String name = found.get().plainName();
+    if (found.get().hasPlainName()) {
+      return conflict(found.get().settings().closed() ? CLOSING : "it has its name already");
+    }
+    if (state.isFounding(found.get().name()) || state.hasNeverServed(name)) {
+      return conflict(
+          "a keyspace %s is being made or restored: wait for that, or drop it".formatted(name));
+    }
+    if (found.get().isLeaderless()
+        || state.keyspace(name).filter(Keyspace::isLeaderless).isPresent()) {
+      return conflict(
+          "a leaderless keyspace neither replaces another nor is replaced: drop %s first"
+              .formatted(name));
+    }
+    return state.successor(name).flatMap(_ -> awaited(name));
+  }
+
+  private static Optional<RequestRefusal> awaited(String name) {
+    return conflict("keyspace %s is being replaced: try again in a moment".formatted(name));
   }
 
   public static Optional<RequestRefusal> undrop(ClusterState state, long keyspace) {
+    if (state.keyspace(keyspace).flatMap(found -> state.successor(found.name())).isPresent()) {
+      return Optional.empty();
+    }
     return unknown(state, keyspace)
         .or(
             () ->
@@ -89,7 +133,7 @@ public final class KeyspaceValidation {
                     .flatMap(
                         found ->
                             conflict(found.settings().closed() ? CLOSING : "it isn't dropped")))
-        .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().formerName()));
+        .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().plainName()));
   }
 
   private static Optional<RequestRefusal> unknown(ClusterState state, long keyspace) {

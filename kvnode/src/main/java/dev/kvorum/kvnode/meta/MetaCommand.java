@@ -52,6 +52,11 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = KeyspaceStep.Age.class, name = "age-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceStep.Purge.class, name = "purge-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceStep.MarkFull.class, name = "mark-keyspace-full"),
+  @JsonSubTypes.Type(value = KeyspaceStep.TakeName.class, name = "take-keyspace-name"),
+  @JsonSubTypes.Type(value = RestoreCommand.Begin.class, name = "begin-restore"),
+  @JsonSubTypes.Type(value = RestoreCommand.Cancel.class, name = "cancel-restore"),
+  @JsonSubTypes.Type(value = RestoreCommand.Open.class, name = "open-restored-keyspace"),
+  @JsonSubTypes.Type(value = RestoreCommand.Replace.class, name = "replace-keyspace"),
   @JsonSubTypes.Type(value = UserCommand.PutUser.class, name = "put-user"),
   @JsonSubTypes.Type(value = UserCommand.RemoveUser.class, name = "remove-user"),
   @JsonSubTypes.Type(value = UserCommand.AddToken.class, name = "add-token"),
@@ -92,6 +97,7 @@ public sealed interface MetaCommand {
           RaiseLevel,
           KeyspaceCommand,
           KeyspaceStep,
+          RestoreCommand,
           UserCommand {
 
     /** The state after this command but for its version; an equal one where it changes nothing. */

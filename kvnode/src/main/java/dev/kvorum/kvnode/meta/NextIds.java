@@ -45,6 +45,12 @@ public record NextIds(
     return new NextIds(replica, shard, operation, keyspaces, version, nodeNumbers + 1);
   }
 
+  /** The next keyspace is opened above a version that another cluster may have given out. */
+  NextIds above(long restored) {
+    return new NextIds(
+        replica, shard, operation, keyspaces, Math.max(version, restored), nodeNumbers);
+  }
+
   /** The next node number; one comes again after all others. */
   long nodeNumber() {
     return nodeNumbers % Version.NODE_NUMBER_MAX + 1;

@@ -37,7 +37,7 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
           && shards >= 1
           && shards <= ClusterState.SHARDS_MAX
           && others + shards <= ClusterState.SHARDS_IN_ALL_MAX
-          && !known.settings().closed()
+          && known.settings().isOpen()
           && !state.isFounding(keyspace);
     }
 

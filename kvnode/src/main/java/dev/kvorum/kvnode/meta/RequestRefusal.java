@@ -13,6 +13,9 @@ public record RequestRefusal(Kind kind, String why) {
     /** It never makes sense. */
     INVALID,
     /** The current state doesn't allow it. */
-    CONFLICT
+    CONFLICT,
+
+    /** A shard has no leader at the moment. */
+    UNAVAILABLE
   }
 }

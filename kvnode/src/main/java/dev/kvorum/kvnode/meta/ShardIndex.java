@@ -54,7 +54,7 @@ final class ShardIndex {
   static ShardIndex of(ClusterState state) {
     Map<String, Tiles> keyspaces = new HashMap<>();
     for (Keyspace keyspace : state.keyspaces()) {
-      if (!keyspace.isDropped() && !state.isFounding(keyspace.name())) {
+      if (!keyspace.isDropped() && !state.hasNeverServed(keyspace.name())) {
         keyspaces.put(keyspace.name(), Tiles.of(state.shardsOf(keyspace.name())));
       }
     }

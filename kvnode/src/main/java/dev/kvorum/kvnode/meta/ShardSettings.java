@@ -8,25 +8,43 @@ package dev.kvorum.kvnode.meta;
  * @param versionsAbove versions of later writes are higher than this: the keyspace's name may have
  *     had other keys before (safety rule A5)
  * @param historyMillis how long changes are kept for watches; 0: none are
+ * @param loading whether the shard takes the rows of a backup, and serves nothing else
  */
 public record ShardSettings(
     long defaultTtlMillis,
     boolean closed,
     long versionsAbove,
-    @OmittedIfDefault long historyMillis) {
+    @OmittedIfDefault long historyMillis,
+    @OmittedIfDefault boolean loading) {
+
   /** Those of a shard that was never asked for others. */
   public static final ShardSettings INITIAL = new ShardSettings(0, false, 0, 0);
 
+  /** Those of a shard that is not being restored. */
+  public ShardSettings(
+      long defaultTtlMillis, boolean closed, long versionsAbove, long historyMillis) {
+    this(defaultTtlMillis, closed, versionsAbove, historyMillis, false);
+  }
+
+  /** Whether the shard serves clients. Only then its keys expire (safety rule B9). */
+  public boolean isOpen() {
+    return !closed && !loading;
+  }
+
   ShardSettings withDefaultTtl(long millis) {
-    return new ShardSettings(millis, closed, versionsAbove, historyMillis);
+    return new ShardSettings(millis, closed, versionsAbove, historyMillis, loading);
   }
 
   ShardSettings withHistory(long millis) {
-    return new ShardSettings(defaultTtlMillis, closed, versionsAbove, millis);
+    return new ShardSettings(defaultTtlMillis, closed, versionsAbove, millis, loading);
   }
 
   ShardSettings close() {
     return new ShardSettings(defaultTtlMillis, true, versionsAbove, historyMillis);
+  }
+
+  ShardSettings asLoading() {
+    return new ShardSettings(defaultTtlMillis, false, versionsAbove, historyMillis, true);
   }
 
   ShardSettings openAbove(long version) {

@@ -46,12 +46,17 @@ final class Engines implements AutoCloseable {
   private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
 
   Engines(NodeConfig config, NodeThreads nodeThreads) throws IOException {
-    directory = config.data().resolve("shards");
+    this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), nodeThreads);
+  }
+
+  Engines(Path data, long blockCacheBytes, long writeBufferBytes, NodeThreads nodeThreads)
+      throws IOException {
+    directory = data.resolve("shards");
     // The log drops entries that an engine has made durable, so a power cut must not remove the
     // engine's directory.
     Directories.make(directory);
-    blockCacheBytes = config.blockCacheBytes();
-    writeBufferBytes = config.writeBufferBytes();
+    this.blockCacheBytes = blockCacheBytes;
+    this.writeBufferBytes = writeBufferBytes;
     this.nodeThreads = nodeThreads;
   }
 

@@ -172,6 +172,7 @@ public final class Node implements AutoCloseable {
     core.deadlines().stop();
     walWriter.stop();
     threads.join("wal");
+    core.cutViews().close();
     platform.engines().close();
     disk.membership().logClosed();
     disk.close();
@@ -223,7 +224,8 @@ public final class Node implements AutoCloseable {
             new ClusterViewClient(core.context(), core.reporter()),
             view::safeToStop,
             core.levels(),
-            new PropagationCheck(core.context(), core.deadlines()));
+            new PropagationCheck(core.context(), core.deadlines()),
+            core.backups());
     return new ClusterControl(core.context().map(), remoteCalls, core.reporter(), Clock.SYSTEM);
   }
 

@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.backup.BackupControl;
+import dev.kvorum.kvnode.backup.BackupCoordinator;
+import dev.kvorum.kvnode.backup.CutCalls;
+import dev.kvorum.kvnode.backup.CutHandler;
+import dev.kvorum.kvnode.backup.CutViews;
 import dev.kvorum.kvnode.control.ClusterRequestHandler;
 import dev.kvorum.kvnode.control.ControlLoop;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
@@ -87,6 +92,8 @@ public final class NodeComponents {
   private final Sweeper sweeper;
   private final FeatureLevelUpgrade levels;
   private final ControlLoop control;
+  private final CutViews cutViews;
+  private final BackupControl backups;
   private volatile Optional<LocalReplicas> replicas = Optional.empty();
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean draining;
@@ -132,11 +139,22 @@ public final class NodeComponents {
             new ForwardHandler(
                 local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads()));
     forwards = new InFlightForwards(replicaService, platform.clock());
+    cutViews = new CutViews(platform.clock(), platform.requestThreads());
+    var cuts =
+        new CutHandler(
+            new CutHandler.Host(
+                self.node(),
+                map,
+                local,
+                platform.clock(),
+                platform.readLimit(),
+                platform.requestThreads()),
+            cutViews,
+            forwards);
     peers =
         platform.connect(
             dispatcher,
-            new ClusterRequestHandler(
-                local, map, reporter, joinQueue, this::prepareLevel, forwards),
+            new ClusterRequestHandler(local, map, reporter, joinQueue, this::prepareLevel, cuts),
             joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
@@ -155,6 +173,12 @@ public final class NodeComponents {
                 this::prepareLevel, router::change, deadlines, platform.requestThreads()),
             options.finishUpgradeAfter());
     control = new ControlLoop(context, reporter, joinQueue, levels, options.balancer());
+    backups =
+        new BackupCoordinator(
+            context,
+            new CutCalls(context, peers, deadlines, cuts),
+            router,
+            platform.requestThreads());
   }
 
   /** Opens the replicas, if the disk belongs to a cluster. They run only after it has returned. */
@@ -173,6 +197,7 @@ public final class NodeComponents {
     liveness.tick(now, peers, node -> local.replicas().forEach(replica -> replica.silent(node)));
     replicas.ifPresent(here -> here.tick(now));
     control.tick(now);
+    cutViews.tick(now);
   }
 
   /**
@@ -243,6 +268,14 @@ public final class NodeComponents {
 
   public Router router() {
     return router;
+  }
+
+  public BackupControl backups() {
+    return backups;
+  }
+
+  CutViews cutViews() {
+    return cutViews;
   }
 
   public NodeContext context() {

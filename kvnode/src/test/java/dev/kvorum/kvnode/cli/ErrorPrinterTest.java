@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.node.SalvagedDisk;
 import org.junit.jupiter.api.Test;
 
 class ErrorPrinterTest {
@@ -59,7 +60,7 @@ class ErrorPrinterTest {
     Typed typed = new Typed();
     typed.program(
         new dev.kvorum.kvnode.cli.shell.NodeProgram(
-            flags -> Integer.parseInt("x"), d -> 1, "M", "1"));
+            flags -> Integer.parseInt("x"), d -> 1, SalvagedDisk::open, "M", "1"));
     assertEquals(3, typed.run("serve"));
     assertEquals(2, typed.err().lines().count(), typed.err());
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.shell.NodeFlags;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
+import dev.kvorum.kvnode.node.SalvagedDisk;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ class ServeTest {
             return 3;
           },
           directory -> 1,
+          SalvagedDisk::open,
           "no.such.Main",
           "1.2.3");
 

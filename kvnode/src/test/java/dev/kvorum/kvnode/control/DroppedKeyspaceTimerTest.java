@@ -20,9 +20,31 @@ class DroppedKeyspaceTimerTest {
     var closed = new ShardSettings(0, true, 0, 0);
     return List.of(
         new Keyspace(
-            "a~7", EngineKind.MEMORY, 3, 1, 7, 0, closed, 0, false, hoursLeft, KeyspaceMode.RAFT),
+            "a~7",
+            EngineKind.MEMORY,
+            3,
+            1,
+            7,
+            0,
+            closed,
+            0,
+            false,
+            hoursLeft,
+            KeyspaceMode.RAFT,
+            false),
         new Keyspace(
-            "b", EngineKind.MEMORY, 3, 1, 8, 0, closed, 0, false, hoursLeft, KeyspaceMode.RAFT));
+            "b",
+            EngineKind.MEMORY,
+            3,
+            1,
+            8,
+            0,
+            closed,
+            0,
+            false,
+            hoursLeft,
+            KeyspaceMode.RAFT,
+            false));
   }
 
   @Test

@@ -44,6 +44,7 @@ public final class FakeCluster {
 
   static final long NOW_MILLIS = 1_700_000_000_000L;
 
+  final FakeBackups backups = new FakeBackups();
   final ClusterMap map = new ClusterMap();
   volatile Optional<ObservedCluster> observed = Optional.empty();
   volatile SafeToStop judged = new SafeToStop(true, List.of());
@@ -77,7 +78,8 @@ public final class FakeCluster {
               () -> observed,
               (_, _) -> judged,
               levels,
-              _ -> silent),
+              _ -> silent,
+              backups),
           new NodeReporter(
               new LocalShards(Clock.SYSTEM, () -> true),
               Set::of,
@@ -159,6 +161,14 @@ public final class FakeCluster {
 
   /** Carries out what keyspaces want of their shards, as the balancer and the shards would. */
   private static ClusterState withSettledKeyspaces(ClusterState state) {
+    ClusterState now = withConfiguredShards(state);
+    for (Keyspace keyspace : state.keyspaces()) {
+      now = new KeyspaceStep.TakeName(keyspace.id(), NOW_MILLIS).next(now);
+    }
+    return withConfiguredShards(now);
+  }
+
+  private static ClusterState withConfiguredShards(ClusterState state) {
     ClusterState now = state;
     for (Keyspace keyspace : state.keyspaces()) {
       List<Long> shards = state.shards().stream().map(ShardDescriptor::id).toList();

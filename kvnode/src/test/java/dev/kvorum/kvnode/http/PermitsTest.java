@@ -52,7 +52,8 @@ class PermitsTest {
                 Optional::empty,
                 stopCheck,
                 cluster.levels,
-                _ -> List.of()),
+                _ -> List.of(),
+                cluster.backups),
             new NodeReporter(
                 new LocalShards(Clock.SYSTEM, () -> true),
                 Set::of,

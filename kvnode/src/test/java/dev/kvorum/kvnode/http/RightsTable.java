@@ -104,6 +104,9 @@ final class RightsTable {
   }
 
   private static String level(Call call) {
+    if (call.path().startsWith("/admin/cuts")) {
+      return "all";
+    }
     if (List.of("GET", "HEAD", "OPTIONS").contains(call.method())) {
       return "view";
     }

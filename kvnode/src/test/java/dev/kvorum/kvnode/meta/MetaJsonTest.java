@@ -73,6 +73,14 @@ class MetaJsonTest {
     check("cluster-state-keyspaces.json", cluster.state.withLevel(2));
   }
 
+  @Test
+  void theStateOfAClusterWhoseKeyspaceIsBeingReplacedIsThisText() throws IOException {
+    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    cluster.does(RestoreCommandTest.begin("default", 17, true)).reaches(2);
+    cluster.does(new RestoreCommand.Replace(1, 168, AT));
+    check("cluster-state-restore.json", cluster.state.withLevel(FeatureLevel.RESTORES));
+  }
+
   /** With deletions that are to be forgotten, and a replica that has left. */
   @Test
   void theStateOfALeaderlessKeyspaceIsThisText() throws IOException {
@@ -196,6 +204,11 @@ class MetaJsonTest {
         new KeyspaceStep.Age(1, 168),
         new KeyspaceStep.Purge(1, AT),
         new KeyspaceStep.MarkFull(1, true),
+        new KeyspaceStep.TakeName(1, AT),
+        RestoreCommandTest.begin("default", 17, true),
+        new RestoreCommand.Cancel(1, AT),
+        new RestoreCommand.Open(1, AT),
+        new RestoreCommand.Replace(1, 168, AT),
         PUT_USER,
         ADD_TOKEN,
         new UserCommand.RevokeToken(2, "000000000001"),

@@ -186,7 +186,8 @@ final class GroupHistory {
     if (end instanceof WriteResult.Ended(Outcome.OfWrite outcome)
         && entry.kind() == EntryKind.COMMAND
         && shard > 0
-        && !CommandCodec.isExpire(entry.data())) {
+        && !CommandCodec.isExpire(entry.data())
+        && !CommandCodec.isLoad(entry.data())) {
       keys.changed(CommandCodec.decode(entry.data()), outcome);
     }
   }

@@ -79,6 +79,20 @@ final class KeyChanges {
                     .allMatch(entry -> versionAt(entry.getKey(), moment) == entry.getValue()));
   }
 
+  /** How many changes there were so far. */
+  long moments() {
+    return moments;
+  }
+
+  /** As {@link #holdOnce}, for a moment from this one on. */
+  boolean holdOnceSince(long first, Map<String, Long> shown) {
+    return LongStream.rangeClosed(first, moments)
+        .anyMatch(
+            moment ->
+                shown.entrySet().stream()
+                    .allMatch(entry -> versionAt(entry.getKey(), moment) == entry.getValue()));
+  }
+
   private List<Dated> dated(String key) {
     return byKey.getOrDefault(key, List.of());
   }

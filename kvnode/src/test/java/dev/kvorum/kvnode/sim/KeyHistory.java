@@ -65,6 +65,23 @@ final class KeyHistory {
         keyChanges.holdOnce(shown), "a page shows one moment of a shard", new TreeMap<>(shown));
   }
 
+  /** How many changes any replica has applied so far. */
+  long moment() {
+    return keyChanges.moments();
+  }
+
+  /**
+   * A cut that was asked for at a {@link #moment} has these keys (safety rule B1).
+   *
+   * @param shown the version of each key; 0 if it is missing
+   */
+  void cutShows(long askedAt, Map<String, Long> shown) {
+    SimFailure.check(
+        keyChanges.holdOnceSince(askedAt, shown),
+        "a cut has what was committed at one moment after it was asked for",
+        new TreeMap<>(shown));
+  }
+
   /** The last change of a key that any replica has applied. */
   Optional<Change> latest(String key) {
     return keyChanges.latest(key);

@@ -51,7 +51,9 @@ record Scenario(
     /** Impostors answer at the addresses of nodes. */
     DECEIVED,
     /** All clients use a leaderless keyspace, whose replicas move between nodes. */
-    LEADERLESS
+    LEADERLESS,
+    /** As {@link #RESHAPED}, while cuts are made and backups restored. */
+    BACKED_UP
   }
 
   record Shape(int nodes, int shards, int replicationFactor, EngineKind engine) {
@@ -181,7 +183,11 @@ record Scenario(
 
   /** Whether somebody drains nodes and moves replicas. */
   boolean hasAdministrator() {
-    return kind == Kind.RESHAPED || kind == Kind.LEADERLESS;
+    return kind == Kind.RESHAPED || kind == Kind.LEADERLESS || hasBackups();
+  }
+
+  boolean hasBackups() {
+    return kind == Kind.BACKED_UP;
   }
 
   /** Whether clients use keys with a TTL, and one node begins with a version that knows none. */
@@ -232,7 +238,9 @@ record Scenario(
     if (isDirected()) {
       return Duration.ofMinutes(10);
     }
-    return hasKeyspaces() || hasLeaderless() ? Duration.ofMillis(100) : Duration.ofSeconds(3);
+    return hasKeyspaces() || hasLeaderless() || hasBackups()
+        ? Duration.ofMillis(100)
+        : Duration.ofSeconds(3);
   }
 
   private static Shape shape(SplittableRandom random) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -351,6 +352,11 @@ final class SimNode {
   /** A client's request, on a thread of its own; it is lost if no process runs. */
   void serve(Consumer<KeyValueStore> request) {
     arrive(life, () -> process.ifPresent(running -> running.serve(request)));
+  }
+
+  /** A request of a backup or a restore, on a thread of its own. */
+  void serveBackup(Consumer<BackupControl> request) {
+    serve(_ -> request.accept(process.orElseThrow().backups()));
   }
 
   /** Runs each task on a thread of its own. Only for requests that this run of the node serves. */

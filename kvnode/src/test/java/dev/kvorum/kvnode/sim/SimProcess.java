@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim;
 import static dev.kvorum.kvnode.sim.EventQueue.MICRO;
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.control.JoinClient;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.NodeIdentity;
@@ -113,6 +114,10 @@ final class SimProcess implements SimPlatform.Host {
   /** A client's request, on a thread of its own. */
   void serve(Consumer<KeyValueStore> request) {
     platform.requestThreads().execute(() -> request.accept(core.store()));
+  }
+
+  BackupControl backups() {
+    return core.backups();
   }
 
   /** Runs each task on a thread of its own. */

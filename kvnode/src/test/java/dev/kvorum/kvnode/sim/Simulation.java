@@ -35,6 +35,8 @@ final class Simulation {
   private final ClusterState formed;
   private Optional<KeyspaceClient> keyspaceClient = Optional.empty();
   private Optional<LeaderlessClients> leaderlessClients = Optional.empty();
+  private Optional<CutClient> cutClient = Optional.empty();
+  private Optional<RestoreClient> restoreClient = Optional.empty();
   private final Nemesis nemesis;
   private final Recorder recorder;
 
@@ -90,6 +92,10 @@ final class Simulation {
     if (scenario.hasLeaderless()) {
       leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random.split()));
     }
+    if (scenario.hasBackups()) {
+      cutClient = Optional.of(new CutClient(context, nodes, random.split()));
+      restoreClient = Optional.of(new RestoreClient(context, nodes, random.split()));
+    }
   }
 
   private WriteSender sender(String client, SplittableRandom random) {
@@ -131,6 +137,8 @@ final class Simulation {
       keyspaceClient.ifPresent(KeyspaceClient::begin);
       watchingClients.forEach(WatchingClient::begin);
       leaderlessClients.ifPresent(LeaderlessClients::begin);
+      cutClient.ifPresent(CutClient::begin);
+      restoreClient.ifPresent(RestoreClient::begin);
       context.events().runUntil(context.scenario().nanos() / 20);
       nodes.forEach(node -> node.disk().faults().honesty(context.scenario().disks()));
       context.events().runUntil(context.scenario().nanos());
@@ -164,6 +172,8 @@ final class Simulation {
     keyspaceClient.ifPresent(KeyspaceClient::stop);
     watchingClients.forEach(WatchingClient::settle);
     leaderlessClients.ifPresent(LeaderlessClients::stop);
+    cutClient.ifPresent(CutClient::stop);
+    restoreClient.ifPresent(RestoreClient::stop);
     context.events().runUntil(context.now() + 5 * SECOND);
     var convergenceChecker = new ConvergenceChecker(context, nodes);
     long deadline = context.now() + HEALING_NANOS_MAX;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.JavaProcess;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -124,8 +125,12 @@ class SimulationTest {
     }
   }
 
-  private static final List<String> CHANGES =
-      List.of("shards made", "merge done", "move done", "permits to stop");
+  private static final Map<Scenario.Kind, List<String>> CHANGES =
+      Map.of(
+          Scenario.Kind.RESHAPED,
+          List.of("shards made", "merge done", "move done", "permits to stop"),
+          Scenario.Kind.BACKED_UP,
+          List.of("cuts checked", "restores checked", "restores that replaced a keyspace"));
 
   private static List<Scenario.Kind> kinds() {
     String only = System.getProperty("sim.kind", "");
@@ -135,8 +140,8 @@ class SimulationTest {
   static void runs(Scenario.Kind kind, long from, int seeds, int seconds) {
     System.out.printf("%s: %d seeds from %d on%n", kind, seeds, from);
     RunTotals runTotals = SeedRunner.run(from, seeds, seed -> Scenario.of(kind, seed, seconds));
-    if (kind == Scenario.Kind.RESHAPED && seeds >= 10) {
-      for (String change : CHANGES) {
+    if (seeds >= 10) {
+      for (String change : CHANGES.getOrDefault(kind, List.of())) {
         assertTrue(
             runTotals.counted(change) > 0, change + ": none, so the runs prove nothing about them");
       }

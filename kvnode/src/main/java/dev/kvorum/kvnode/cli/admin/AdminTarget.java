@@ -46,6 +46,14 @@ public final class AdminTarget {
     return client;
   }
 
+  public List<Endpoint> endpoints(CommandEnvironment commandEnvironment) {
+    return endpoints(admin, commandEnvironment);
+  }
+
+  public Duration timeout() {
+    return timeout;
+  }
+
   Optional<String> urls() {
     return admin;
   }

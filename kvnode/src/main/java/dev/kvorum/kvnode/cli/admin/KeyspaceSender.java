@@ -15,7 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Sends a request about a keyspace, and waits until it is carried out. */
 record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment) {
-  private static final Set<String> UNDER_WAY = Set.of("creating", "changing", "closing");
+  private static final Set<String> UNDER_WAY =
+      Set.of("creating", "changing", "closing", "replacing");
   private static final Duration LOOK = Duration.ofMillis(300);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

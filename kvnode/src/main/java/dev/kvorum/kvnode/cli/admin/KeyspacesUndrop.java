@@ -8,23 +8,30 @@ import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv keyspaces undrop}. */
 @Command(
     name = "undrop",
-    description = "Restore a keyspace that was dropped, with all its keys.",
+    description = "Bring back a keyspace that was dropped, with all its keys.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv keyspaces undrop 3",
+      "  kv keyspaces undrop 0 --replace       undo 'kv backup restore --replace'",
       "",
-      "It gets its name back, which no other keyspace may have then."
+      "It gets its name back. If another keyspace has that name, --replace drops that one."
     })
 final class KeyspacesUndrop implements Callable<Integer> {
   private final CommandEnvironment commandEnvironment;
 
   @Parameters(paramLabel = "ID", description = "As 'kv keyspaces list' shows it.")
   private String id;
+
+  @Option(
+      names = "--replace",
+      description = "Take the name from the keyspace that has it, which is kept for 7 days.")
+  private boolean replaces;
 
   @Mixin private AdminTarget target;
   @Mixin private Output output;
@@ -39,7 +46,10 @@ final class KeyspacesUndrop implements Callable<Integer> {
     AdminClient client = target.newestClient(commandEnvironment);
     JsonNode restored =
         new KeyspaceSender(client, commandEnvironment)
-            .settled(client.send("POST", KeyspaceSender.path(id) + "/undrop"));
+            .settled(
+                client.send(
+                    "POST",
+                    KeyspaceSender.path(id) + (replaces ? "/undrop?replace=true" : "/undrop")));
     commandEnvironment
         .out()
         .println(

@@ -30,8 +30,17 @@ public final class HttpConnection implements Closeable {
    */
   public static HttpConnection open(Endpoint endpoint, Duration timeout)
       throws ConnectFailedException {
+    return open(endpoint, timeout, 0);
+  }
+
+  /**
+   * @param turn with which of the host's addresses to begin: a headless Service has one for each
+   *     node
+   */
+  public static HttpConnection open(Endpoint endpoint, Duration timeout, int turn)
+      throws ConnectFailedException {
     try {
-      Socket socket = connect(endpoint, System.nanoTime() + timeout.toNanos());
+      Socket socket = connect(endpoint, turn, System.nanoTime() + timeout.toNanos());
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
       return new HttpConnection(endpoint, secured(endpoint, socket));
@@ -54,7 +63,8 @@ public final class HttpConnection implements Closeable {
   /**
    * A name may have several addresses, and some may not answer: each gets its share of the timeout.
    */
-  private static Socket connect(Endpoint endpoint, long deadlineNanos) throws IOException {
+  private static Socket connect(Endpoint endpoint, int turn, long deadlineNanos)
+      throws IOException {
     InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
     for (int tried = 0; ; tried++) {
       Duration share =
@@ -62,7 +72,7 @@ public final class HttpConnection implements Closeable {
       Socket socket = new Socket();
       try {
         socket.connect(
-            new InetSocketAddress(addresses[tried], endpoint.port()),
+            new InetSocketAddress(addresses[(turn + tried) % addresses.length], endpoint.port()),
             Math.clamp(share.toMillis(), 1, Integer.MAX_VALUE));
         return socket;
       } catch (IOException failed) {

@@ -9,4 +9,8 @@ package dev.kvorum.kvnode.cli.shell;
  * @param version of the build
  */
 public record NodeProgram(
-    NodeRunner runner, DiskFormatter formatter, String mainClass, String version) {}
+    NodeRunner runner,
+    DiskFormatter formatter,
+    DiskSalvager salvager,
+    String mainClass,
+    String version) {}

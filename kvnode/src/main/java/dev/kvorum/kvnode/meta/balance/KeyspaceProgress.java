@@ -19,6 +19,7 @@ final class KeyspaceProgress {
               KeyspaceProgress::configure,
               KeyspaceProgress::foundAgain,
               KeyspaceProgress::freeName,
+              KeyspaceProgress::takeName,
               KeyspaceProgress::expire,
               KeyspaceProgress::checkQuota);
 
@@ -82,14 +83,24 @@ final class KeyspaceProgress {
   private static Optional<BalancerStep> freeName(
       BalancerContext balancerContext, Keyspace keyspace) {
     return KeyspaceStep.FreeName.isPossible(balancerContext.state(), keyspace)
+            && balancerContext.state().successor(keyspace.name()).isEmpty()
         ? balancerContext.commit(
             new KeyspaceStep.FreeName(keyspace.id()),
             "all shards of keyspace %s are closed".formatted(keyspace.name()))
         : Optional.empty();
   }
 
+  private static Optional<BalancerStep> takeName(
+      BalancerContext balancerContext, Keyspace keyspace) {
+    return KeyspaceStep.TakeName.isPossible(balancerContext.state(), keyspace)
+        ? balancerContext.commit(
+            new KeyspaceStep.TakeName(keyspace.id(), balancerContext.now()),
+            "no shard serves the name %s any more".formatted(keyspace.plainName()))
+        : Optional.empty();
+  }
+
   private static Optional<BalancerStep> expire(BalancerContext balancerContext, Keyspace keyspace) {
-    if (!keyspace.isDropped()) {
+    if (!keyspace.isDropped() || keyspace.awaitsName()) {
       return Optional.empty();
     }
     if (keyspace.hoursLeft() == 0) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ public final class CommandCodec {
   static final byte TOUCH = 4;
   private static final byte EXPIRE = 5;
   private static final byte TRANSACTION = 6;
+  private static final byte LOAD = 7;
   private static final byte GROUP = 8;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
@@ -89,6 +91,33 @@ public final class CommandCodec {
         .put(expiresNothing)
         .putLong(millis)
         .array();
+  }
+
+  /**
+   * The command that stores rows of a backup in a loading shard: u8 version, i64 stamp, u8 7, rows.
+   */
+  public static byte[] load(List<BackupRow> rows) {
+    return BackupRow.encode(rows, new WireBuffer().u8(VERSION).u64(0).u8(LOAD)).done();
+  }
+
+  /** Whether a command is made by {@link #load}. */
+  public static boolean isLoad(byte[] encoded) {
+    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == LOAD;
+  }
+
+  /** The rows of a {@link #load} command. */
+  static List<BackupRow> loadedRows(byte[] encoded) {
+    return WireBuffer.read(
+        encoded, "a command", VERSION, in -> BackupRow.decode(in.position(OPERATION_AT + 1)));
+  }
+
+  /** The feature level of a command that another node has sent; throws as {@link #decode} does. */
+  static int featureLevel(byte[] encoded) {
+    if (isLoad(encoded)) {
+      loadedRows(encoded);
+      return FeatureLevel.RESTORES;
+    }
+    return decode(encoded).featureLevel();
   }
 
   /** Whether a command is made by {@link #expire}. */

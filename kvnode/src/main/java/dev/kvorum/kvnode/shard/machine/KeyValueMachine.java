@@ -109,7 +109,7 @@ public final class KeyValueMachine implements StateMachine {
 
   @Override
   public int featureLevel(byte[] command) {
-    return CommandCodec.decode(command).featureLevel();
+    return CommandCodec.featureLevel(command);
   }
 
   @Override
@@ -183,8 +183,8 @@ public final class KeyValueMachine implements StateMachine {
   /**
    * A shard command is a batch of its own: the entries after it need the engine that it produces.
    * So is the removal of expired keys and old changes, which needs an engine with all entries
-   * before it. Commands that rewrite stored values are few in a batch: a megabyte of them could
-   * rewrite gigabytes.
+   * before it, and a load of a backup's rows. Commands that rewrite stored values are few in a
+   * batch: a megabyte of them could rewrite gigabytes.
    */
   @Override
   public int ready(List<Entry> entries) {
@@ -207,7 +207,7 @@ public final class KeyValueMachine implements StateMachine {
   private static boolean isAlone(Entry entry) {
     return switch (entry.kind()) {
       case SHARD -> true;
-      case COMMAND -> CommandCodec.isExpire(entry.data());
+      case COMMAND -> CommandCodec.isExpire(entry.data()) || CommandCodec.isLoad(entry.data());
       case NOOP, MEMBERSHIP -> false;
     };
   }
@@ -257,7 +257,7 @@ public final class KeyValueMachine implements StateMachine {
       publishCounters();
       applied.applied(first, new WriteResult.Ended(new Outcome.Replaced(first.index())));
     } else if (isAlone(first)) {
-      applied.applied(first, expire(first));
+      applied.applied(first, CommandCodec.isLoad(first.data()) ? load(first) : expire(first));
     } else {
       applyAll(entries, applied);
     }
@@ -312,6 +312,25 @@ public final class KeyValueMachine implements StateMachine {
     engine.apply(batch.put(EngineKeys.COUNTERS, counters.encode()));
     findNextRemoval();
     publish();
+    return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
+  }
+
+  /**
+   * Stores rows of a backup as they are. The shard's time begins with the first load (safety rule
+   * B8), and no key expires before the shard is opened.
+   */
+  private WriteResult load(Entry entry) {
+    var batch = Batch.cold(entry.index());
+    List<BackupRow> rows = CommandCodec.loadedRows(entry.data());
+    if (state.filter(shard -> shard.takes(rows)).isEmpty()) {
+      engine.apply(batch);
+      return new WriteResult.KeyNotInShard();
+    }
+    advanceStamp(entry);
+    rows.forEach(row -> VersionedValues.load(row, batch));
+    engine.apply(batch.put(EngineKeys.COUNTERS, counters.encode()));
+    findNextRemoval();
+    publishCounters();
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
 

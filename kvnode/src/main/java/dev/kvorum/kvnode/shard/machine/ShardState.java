@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -71,9 +72,21 @@ public record ShardState(
     return isServing() && range.contains(hash);
   }
 
-  /** Whether the shard serves at all: not if it is frozen (safety rule 21) or closed (A2). */
+  /**
+   * Whether the shard serves at all: not if it is frozen (safety rule 21), closed (A2) or loading.
+   */
   public boolean isServing() {
-    return frozen.isEmpty() && !settings.closed();
+    return frozen.isEmpty() && settings.isOpen();
+  }
+
+  /** Whether the shard is loading, and these rows are its own and below its next version. */
+  boolean takes(List<BackupRow> rows) {
+    return settings.loading()
+        && rows.stream()
+            .allMatch(
+                row ->
+                    range.contains(PartitionKey.hash(row.key()))
+                        && row.version() <= settings.versionsAbove());
   }
 
   /**

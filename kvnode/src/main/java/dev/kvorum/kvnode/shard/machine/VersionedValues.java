@@ -158,6 +158,15 @@ final class VersionedValues {
     inBatch.put(ByteBuffer.wrap(engineKey), Optional.of(encoded));
   }
 
+  /** Stores a row of a backup with its version; a repeat changes nothing. */
+  static void load(BackupRow row, Batch batch) {
+    var stored = new StoredValue(row.version(), row.expiresAtMillis(), row.value());
+    batch.put(EngineKeys.data(row.key()), stored.encode());
+    if (row.expiresAtMillis() != StoredValue.NEVER) {
+      ExpiryIndex.add(row.key(), row.expiresAtMillis(), batch);
+    }
+  }
+
   /** Empty if the key has expired. */
   static Optional<byte[]> live(Optional<byte[]> stored, long nowMillis) {
     return stored.filter(bytes -> !StoredValue.isExpired(StoredValue.deadlineOf(bytes), nowMillis));

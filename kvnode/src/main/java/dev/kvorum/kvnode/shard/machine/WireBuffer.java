@@ -22,6 +22,10 @@ import java.util.function.Function;
  */
 public final class WireBuffer {
 
+  private static final byte OPEN = 0;
+  private static final byte CLOSED = 1;
+  private static final byte LOADING = 2;
+
   private ByteBuffer out = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
 
   public WireBuffer u8(int value) {
@@ -64,7 +68,7 @@ public final class WireBuffer {
 
   WireBuffer settings(ShardSettings settings) {
     return u64(settings.defaultTtlMillis())
-        .u8(settings.closed() ? 1 : 0)
+        .u8(settings.loading() ? LOADING : settings.closed() ? CLOSED : OPEN)
         .u64(settings.versionsAbove())
         .u64(settings.historyMillis());
   }
@@ -145,7 +149,13 @@ public final class WireBuffer {
   }
 
   static ShardSettings settings(ByteBuffer in) {
-    return new ShardSettings(in.getLong(), flag(in), in.getLong(), in.getLong());
+    long defaultTtlMillis = in.getLong();
+    byte service = in.get();
+    if (service < OPEN || service > LOADING) {
+      throw new IllegalArgumentException("service " + service + ": from a newer version");
+    }
+    return new ShardSettings(
+        defaultTtlMillis, service == CLOSED, in.getLong(), in.getLong(), service == LOADING);
   }
 
   /** The number of elements that follow, each at least a byte long. */

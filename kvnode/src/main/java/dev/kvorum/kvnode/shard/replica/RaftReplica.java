@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.raft.RestoredState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,6 +198,28 @@ public final class RaftReplica {
             core.changeMembership(next);
           }
         });
+  }
+
+  /**
+   * Holds the writes of this leader for a cut, and answers with a view. The answer comes on the
+   * replica thread; a replica that has ended gives none.
+   */
+  public void hold(long cut, Consumer<HoldResult> answer) {
+    inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.begin(cut, answer, now)));
+  }
+
+  /**
+   * Ends a hold, and confirms that it was never broken. It answers as {@link #hold} does.
+   *
+   * @param answer gets the duration of the hold; nothing if it was broken
+   */
+  public void confirmHold(long cut, long term, Consumer<OptionalLong> answer) {
+    inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.confirm(cut, term, answer, now)));
+  }
+
+  /** Ends the hold of a cut that is void. */
+  public void releaseHold(long cut) {
+    inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.release(cut, now)));
   }
 
   /**

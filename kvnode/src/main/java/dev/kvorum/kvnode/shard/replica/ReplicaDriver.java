@@ -33,6 +33,7 @@ final class ReplicaDriver {
   private final SnapshotInstall install;
   private final Proposals proposals;
   private final PendingReads reads;
+  private final WriteHold hold;
   private final ReplicaEvents events;
   private final ChangeWaiters changeWaiters;
 
@@ -68,6 +69,7 @@ final class ReplicaDriver {
     install = new SnapshotInstall(incoming, compactor, applier, machine, now, this::restored);
     proposals = new Proposals(options, context, machine, core);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
+    hold = new WriteHold(core, machine, proposals, reads, context.limits().queuedMax());
     lastTick = now;
     published = new PublishedState(core.status());
     published.appliedStamp(machine.stampMillis(), now);
@@ -108,6 +110,7 @@ final class ReplicaDriver {
     }
     int work = turn.size();
     turn.clear();
+    hold.endIfBroken(now);
     if (inbox.takeProbe()) {
       reads.probe();
     }
@@ -116,7 +119,9 @@ final class ReplicaDriver {
     }
     reads.ask(core, now);
     proposals.openShard();
-    proposals.expireKeys(now);
+    if (!hold.isOn()) {
+      proposals.expireKeys(now);
+    }
     carryOut(now);
     tick(now);
     publish();
@@ -142,6 +147,7 @@ final class ReplicaDriver {
     published.appliedStamp(machine.stampMillis(), context.clock().nanos());
     core.applied(last);
     reads.applied(core.applied());
+    hold.takeViewIfApplied();
     publishPending();
     if (applier.canApply()) { // otherwise a tick checks again
       inbox.wake();
@@ -152,6 +158,7 @@ final class ReplicaDriver {
     return !inbox.isClosed()
         && (!core.isQuiet()
             || published.pending() > 0
+            || hold.isOn()
             || applier.hasWork()
             || outgoing.isBusy()
             || install.isBusy());
@@ -159,7 +166,7 @@ final class ReplicaDriver {
 
   /** When this replica needs a turn though nothing else happens. */
   OptionalLong wakeAtNanos() {
-    return inbox.isClosed() ? OptionalLong.empty() : proposals.nextExpiryNanos();
+    return inbox.isClosed() || hold.isOn() ? OptionalLong.empty() : proposals.nextExpiryNanos();
   }
 
   void wantCheckpoint() {
@@ -169,6 +176,7 @@ final class ReplicaDriver {
   /** Ends all waiting requests, after the inbox was closed. */
   void endAll() {
     changeWaiters.close();
+    hold.endAll();
     proposals.endAll();
     reads.endAll();
     published.pending(0);
@@ -180,7 +188,7 @@ final class ReplicaDriver {
     switch (replicaInput) {
       case PendingWrite write -> {
         inbox.requestTaken();
-        proposals.take(write, now);
+        hold.take(write, now);
       }
       case PendingRead read -> {
         inbox.requestTaken();
@@ -190,6 +198,7 @@ final class ReplicaDriver {
       case ReplicaInput.Received(Message message) -> core.receive(message);
       case ReplicaInput.Persisted(Effects.Persist persist) -> persisted(persist);
       case ReplicaInput.Task(var action) -> action.accept(core);
+      case ReplicaInput.HoldStep(var step) -> step.accept(hold, now);
     }
   }
 
@@ -284,7 +293,7 @@ final class ReplicaDriver {
   }
 
   private void publishPending() {
-    published.pending(proposals.size() + reads.size());
+    published.pending(proposals.size() + reads.size() + hold.size());
   }
 
   private void publishStatus() {

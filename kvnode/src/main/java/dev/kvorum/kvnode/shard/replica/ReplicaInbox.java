@@ -158,7 +158,10 @@ final class ReplicaInbox {
           requestTaken();
           read.end(new ReadResult.Refused(new Outcome.NoLeader()));
         }
-        case ReplicaInput.Received _, ReplicaInput.Persisted _, ReplicaInput.Task _ -> {}
+        case ReplicaInput.Received _,
+            ReplicaInput.Persisted _,
+            ReplicaInput.Task _,
+            ReplicaInput.HoldStep _ -> {}
       }
     }
   }

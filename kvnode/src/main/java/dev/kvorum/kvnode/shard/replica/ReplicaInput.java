@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** An input of a replica, which waits in its inbox. */
 sealed interface ReplicaInput
@@ -11,7 +12,8 @@ sealed interface ReplicaInput
         PendingRead,
         ReplicaInput.Received,
         ReplicaInput.Persisted,
-        ReplicaInput.Task {
+        ReplicaInput.Task,
+        ReplicaInput.HoldStep {
 
   record Received(Message message) implements ReplicaInput {}
 
@@ -20,4 +22,7 @@ sealed interface ReplicaInput
 
   /** Runs on the replica thread. */
   record Task(Consumer<RaftCore> action) implements ReplicaInput {}
+
+  /** A step of a cut; it gets the time of the turn. */
+  record HoldStep(ObjLongConsumer<WriteHold> step) implements ReplicaInput {}
 }

@@ -88,6 +88,11 @@ public final class LocalShards {
     return byReplica.values();
   }
 
+  /** Waits until the map of this node has all that meta has committed, or until a deadline. */
+  public void refreshMap(long deadlineNanos) {
+    shard(ShardDescriptor.META).ifPresent(meta -> meta.catchUp(deadlineNanos));
+  }
+
   Optional<LocalShard> shard(long id) {
     return Optional.ofNullable(byShard.get(id));
   }

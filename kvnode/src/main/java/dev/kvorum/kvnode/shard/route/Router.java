@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.Command;
@@ -180,6 +181,21 @@ public final class Router implements KeyValueStore {
         .run(request, deadlineNanos);
   }
 
+  /** Stores rows of a backup in a loading shard, which must own all of them. */
+  public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
+    if (!map.allows(FeatureLevel.RESTORES)) {
+      return notAllowed(FeatureLevel.RESTORES);
+    }
+    var request =
+        new WriteRequest(
+            () -> CommandCodec.load(rows),
+            PendingWrite.DiskSpace.USED,
+            true,
+            replicas,
+            Outcome.NoSuchKeyspace::new);
+    return RequestRetry.of(uncounted, () -> map.shard(shard)).run(request, deadlineNanos);
+  }
+
   private Optional<PageRequest.Shards> shards(String keyspace) {
     ShardOwners owners = shared.owners();
     long version = owners.version(); // first: the shards may be newer, never older
@@ -210,7 +226,7 @@ public final class Router implements KeyValueStore {
     return map.state()
         .<Outcome.Refusal>map(
             state ->
-                state.isFounding(keyspace)
+                state.hasNeverServed(keyspace)
                     ? new Outcome.KeyspaceNotReady()
                     : new Outcome.NoSuchKeyspace())
         .orElseGet(Outcome.NotAMember::new);

@@ -69,9 +69,7 @@ final class ShardOwners {
 
   /** A keyspace that this node doesn't know may have been made on another one just now. */
   private void refresh() {
-    local
-        .shard(ShardDescriptor.META)
-        .ifPresent(meta -> meta.catchUp(clock.nanos() + REFRESH_NANOS));
+    local.refreshMap(clock.nanos() + REFRESH_NANOS);
   }
 
   /** The shards that may have taken a range over from one of {@link #shards}. */

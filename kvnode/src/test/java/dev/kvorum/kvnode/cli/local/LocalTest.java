@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.node.SalvagedDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,7 +52,12 @@ class LocalTest {
   private Typed typed() {
     return Typed.with("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xshare:auto")
         .program(
-            new NodeProgram(flags -> 0, this::format, FakeNodeProgram.class.getName(), "1.2.3"));
+            new NodeProgram(
+                flags -> 0,
+                this::format,
+                SalvagedDisk::open,
+                FakeNodeProgram.class.getName(),
+                "1.2.3"));
   }
 
   /** As for a real disk: the id that is there, or a new one. */

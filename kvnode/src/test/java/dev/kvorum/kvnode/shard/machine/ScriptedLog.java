@@ -117,6 +117,10 @@ public final class ScriptedLog {
     return ends(machine, List.of(appendExpire(rowsMax))).getFirst();
   }
 
+  WriteResult load(BackupRow... rows) {
+    return ends(machine, List.of(append(CommandCodec.load(List.of(rows))))).getFirst();
+  }
+
   private Entry append(byte[] data) {
     machine.stamp(data, nowMillis);
     var entry = new Entry(entries.size() + 1, 1, EntryKind.COMMAND, data);

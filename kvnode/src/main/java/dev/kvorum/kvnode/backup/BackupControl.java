@@ -1,0 +1,35 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/** The requests of backups and restores that reach all shards, on any node. Its methods block. */
+public interface BackupControl {
+
+  /**
+   * Makes a cut.
+   *
+   * @param keyspaces names or ids; none for all that a cut can have
+   * @throws CutRefusedException after the last attempt
+   */
+  Cut cut(List<String> keyspaces);
+
+  /** Reads a page from the node that has the view. */
+  CutReply read(long node, CutRequest.ReadPage page);
+
+  /** Keeps the views of a cut for another {@link CutViews#LEASE}. */
+  void renew(long cut);
+
+  /** Closes the views of a cut. */
+  void release(long cut);
+
+  /**
+   * Stores rows in a loading keyspace; a repeat changes nothing.
+   *
+   * @return the outcome of a shard that has not taken its rows; empty if all have
+   */
+  Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows);
+}

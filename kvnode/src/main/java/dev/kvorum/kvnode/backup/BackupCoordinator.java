@@ -1,0 +1,121 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import dev.kvorum.kvnode.shard.route.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Makes and reads cuts, and loads rows, for the clients of this node. */
+public final class BackupCoordinator implements BackupControl {
+
+  private static final int ATTEMPTS = 5;
+  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long NOTICE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long ROWS_NANOS = Duration.ofSeconds(20).toNanos();
+
+  private final NodeContext node;
+  private final CutCalls calls;
+  private final Router router;
+  private final Executor threads;
+
+  /**
+   * @param threads runs each task on a virtual thread of its own
+   */
+  public BackupCoordinator(NodeContext node, CutCalls calls, Router router, Executor threads) {
+    this.node = node;
+    this.calls = calls;
+    this.router = router;
+    this.threads = threads;
+  }
+
+  @Override
+  public Cut cut(List<String> keyspaces) {
+    var random =
+        new SplittableRandom(node.self() ^ node.clock().nanos() ^ node.clock().wallMillis());
+    long id = random.nextLong() << CutAttempt.ATTEMPT_BITS;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return attempt(id + attempt, keyspaces);
+      } catch (CutRefusedException e) {
+        if (e.reason() != CutRefusedException.Reason.UNAVAILABLE || attempt == ATTEMPTS) {
+          throw e;
+        }
+        pause();
+      }
+    }
+  }
+
+  /** A late reply of the last attempt may wake the thread early. */
+  private void pause() {
+    long until = node.clock().nanos() + PAUSE_NANOS;
+    for (long left = PAUSE_NANOS; left > 0; left = until - node.clock().nanos()) {
+      node.clock().parkNanos(this, left);
+    }
+  }
+
+  /** Shards are backed up by the map that this node has, also while meta has no majority. */
+  private Cut attempt(long id, List<String> names) {
+    node.local().refreshMap(node.clock().nanos() + REFRESH_NANOS);
+    ClusterState state = node.map().state().orElseThrow();
+    KeyspaceChoice keyspaces =
+        names.isEmpty() ? KeyspaceChoice.all(state) : KeyspaceChoice.named(state, names);
+    return new CutAttempt(id, node, calls).run(state, keyspaces);
+  }
+
+  @Override
+  public CutReply read(long at, CutRequest.ReadPage page) {
+    return calls.send(List.of(new CutCalls.Call(at, page)), ROWS_NANOS).getFirst();
+  }
+
+  @Override
+  public void renew(long cut) {
+    calls.sendToAll(new CutRequest.Renew(cut), NOTICE_NANOS);
+  }
+
+  @Override
+  public void release(long cut) {
+    calls.sendToAll(new CutRequest.Release(cut), NOTICE_NANOS);
+  }
+
+  @Override
+  public Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows) {
+    ClusterState state = node.map().state().orElseThrow();
+    if (state.keyspace(keyspace.name()).filter(found -> found.id() == keyspace.id()).isEmpty()
+        || state.isFounding(keyspace.name())) {
+      return Optional.of(new Outcome.KeyspaceNotReady());
+    }
+    var shardByFirstHash = new TreeMap<Long, Long>();
+    state
+        .shardsOf(keyspace.name())
+        .forEach(shard -> shardByFirstHash.put(shard.range().from(), shard.id()));
+    Map<Long, List<BackupRow>> byShard = new TreeMap<>();
+    for (BackupRow row : rows) {
+      long hash = Integer.toUnsignedLong(PartitionKey.hash(row.key()));
+      byShard
+          .computeIfAbsent(shardByFirstHash.floorEntry(hash).getValue(), _ -> new ArrayList<>())
+          .add(row);
+    }
+    long deadline = node.clock().nanos() + ROWS_NANOS;
+    List<CompletableFuture<Outcome.OfWrite>> loads = new ArrayList<>();
+    byShard.forEach(
+        (shard, own) ->
+            loads.add(
+                CompletableFuture.supplyAsync(() -> router.load(shard, own, deadline), threads)));
+    return loads.stream().map(CompletableFuture::join).toList().stream()
+        .filter(outcome -> !(outcome instanceof Outcome.Replaced))
+        .findFirst();
+  }
+}

@@ -1,0 +1,26 @@
+package dev.kvorum.kvnode.backup;
+
+import java.util.List;
+
+/**
+ * The content of some keyspaces at one moment, without their rows. The HTTP API and manifests have
+ * it as JSON with these names, and with ids as strings.
+ *
+ * @param id names it in requests for pages
+ * @param atMillis its moment by the wall clock
+ * @param pauseMicros for how long the writes of a shard have waited at most
+ * @param leftOut the keyspaces that were asked for with all others, and are not in it
+ */
+public record Cut(
+    String id,
+    String cluster,
+    long atMillis,
+    long pauseMicros,
+    List<CutKeyspace> keyspaces,
+    List<LeftOut> leftOut) {
+
+  /**
+   * @param reason {@code leaderless}, {@code dropped}, or {@code new} while it is made or restored
+   */
+  public record LeftOut(String name, String reason) {}
+}

@@ -1,0 +1,199 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * One attempt to take views of all shards of some keyspaces at one moment. It uses no clock for
+ * that:
+ *
+ * <ol>
+ *   <li>Each leader proposes nothing more, applies its whole log, and takes a view.
+ *   <li>When the last view is taken, at the moment T, each leader is asked to confirm. It does so
+ *       if it has held all the time, and if a majority follows it in a round that begins after T.
+ * </ol>
+ *
+ * <p>A view has only entries that were committed before T. No other entry of its shard was: its
+ * leader has proposed none, and a leader of a later term would have needed a vote of that majority.
+ * So the views together have exactly what was committed at T (safety rule B1).
+ */
+final class CutAttempt {
+
+  /** The last bits of a cut's id count its attempts. */
+  static final int ATTEMPT_BITS = 3;
+
+  private static final long CONFIRM_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final long id;
+  private final NodeContext node;
+  private final CutCalls calls;
+  private final LeaderSearch search;
+  private final Map<Long, Long> leaders = new TreeMap<>();
+  private final Map<Long, CutReply.Held> held = new TreeMap<>();
+
+  CutAttempt(long id, NodeContext node, CutCalls calls) {
+    this.id = id;
+    this.node = node;
+    this.calls = calls;
+    search = new LeaderSearch(node, calls);
+  }
+
+  static boolean isLaterAttempt(long cut, long other) {
+    return cut >>> ATTEMPT_BITS == other >>> ATTEMPT_BITS && cut > other;
+  }
+
+  /**
+   * @throws CutRefusedException if the attempt is void
+   */
+  Cut run(ClusterState state, KeyspaceChoice choice) {
+    List<Keyspace> keyspaces = choice.taken();
+    Map<Long, Long> owners =
+        search.find(
+            keyspaces.stream()
+                .flatMap(keyspace -> state.shardsOf(keyspace.name()).stream())
+                .toList());
+    long atMillis = node.clock().wallMillis();
+    try {
+      hold(owners, atMillis);
+      hold(search.find(splitOff(state)), atMillis);
+      List<CutKeyspace> tiled = keyspaces.stream().map(keyspace -> tile(keyspace, state)).toList();
+      long pauseMicros = TimeUnit.NANOSECONDS.toMicros(confirm());
+      return new Cut(
+          HexFormat.of().toHexDigits(id),
+          state.clusterId().toString(),
+          atMillis,
+          pauseMicros,
+          tiled,
+          choice.leftOut());
+    } catch (CutRefusedException e) {
+      var release = new CutRequest.Release(id);
+      calls.send(
+          leaders.values().stream()
+              .distinct()
+              .map(leader -> new CutCalls.Call(leader, release))
+              .toList(),
+          WriteHold.NANOS_MAX);
+      throw e;
+    }
+  }
+
+  private void hold(Map<Long, Long> leaderOfShard, long atMillis) {
+    leaders.putAll(leaderOfShard);
+    ask(
+            leaderOfShard,
+            shard -> new CutRequest.Hold(id, shard, atMillis),
+            CutReply.Held.class,
+            WriteHold.NANOS_MAX)
+        .forEach(held::put);
+  }
+
+  /** The children of splits that their parents have applied, and that the map has only as plans. */
+  private List<ShardDescriptor> splitOff(ClusterState state) {
+    List<ShardDescriptor> children = new ArrayList<>();
+    held.forEach(
+        (shard, view) -> {
+          ShardDescriptor parent = state.shard(shard).orElseThrow();
+          if (parent.change() instanceof ShardChange.Split(long _, long child)
+              && view.shard().to() < parent.range().to()) {
+            state.shard(child).ifPresent(children::add);
+          }
+        });
+    return children;
+  }
+
+  /**
+   * Each hash belongs to exactly one view. A frozen shard that another has absorbed is left out.
+   */
+  private CutKeyspace tile(Keyspace keyspace, ClusterState state) {
+    var tiling = new Tiling();
+    List<CutShard> shards = new ArrayList<>();
+    List<CutReply.Held> views =
+        state
+            .allShardsOf(keyspace.name())
+            .flatMap(shard -> Optional.ofNullable(held.get(shard.id())).stream())
+            .sorted(Comparator.comparing(CutReply.Held::frozen))
+            .toList();
+    for (CutReply.Held view : views) {
+      List<HashRange> own = tiling.claim(view.shard().range());
+      if (own.equals(List.of(view.shard().range()))) {
+        shards.add(view.shard());
+      } else if (!own.isEmpty() || !view.frozen()) {
+        throw reshaped(keyspace);
+      }
+    }
+    if (!tiling.gaps().isEmpty()) {
+      throw reshaped(keyspace);
+    }
+    return CutKeyspace.of(keyspace, shards);
+  }
+
+  private static CutRefusedException reshaped(Keyspace keyspace) {
+    return new CutRefusedException(
+        CutRefusedException.Reason.UNAVAILABLE,
+        "shards of keyspace %s were split or merged meanwhile".formatted(keyspace.name()));
+  }
+
+  /** Returns the longest hold. */
+  private long confirm() {
+    return ask(
+            leaders,
+            shard ->
+                new CutRequest.Confirm(
+                    id, shard, Objects.requireNonNull(held.get(shard)).shard().term()),
+            CutReply.Confirmed.class,
+            CONFIRM_NANOS)
+        .values()
+        .stream()
+        .mapToLong(CutReply.Confirmed::heldNanos)
+        .max()
+        .orElse(0);
+  }
+
+  /** Asks the leaders of some shards; all must give the expected reply. */
+  private <T extends CutReply> Map<Long, T> ask(
+      Map<Long, Long> leaderOfShard,
+      LongFunction<CutRequest> request,
+      Class<T> expected,
+      long timeoutNanos) {
+    List<CutCalls.Call> asked = new ArrayList<>();
+    leaderOfShard.forEach(
+        (shard, leader) -> asked.add(new CutCalls.Call(leader, request.apply(shard))));
+    Iterator<CutReply> replies = calls.send(asked, timeoutNanos).iterator();
+    Map<Long, T> answers = new TreeMap<>();
+    for (long shard : leaderOfShard.keySet()) {
+      CutReply reply = replies.next();
+      if (!expected.isInstance(reply)) {
+        throw refusal(shard, reply);
+      }
+      answers.put(shard, expected.cast(reply));
+    }
+    return answers;
+  }
+
+  private static CutRefusedException refusal(long shard, CutReply reply) {
+    return switch (reply) {
+      case CutReply.InUse _ ->
+          new CutRefusedException(
+              CutRefusedException.Reason.IN_USE, "another backup is reading shard " + shard);
+      case CutReply.Failed(String why) -> CutRefusedException.unavailable(shard, why);
+      default -> CutRefusedException.unavailable(shard, "its leader has just changed");
+    };
+  }
+}

@@ -1,0 +1,186 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.peer.Reply;
+import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.HoldResult;
+import dev.kvorum.kvnode.shard.replica.PendingRead;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.ReadResult;
+import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.route.LocalShards;
+import dev.kvorum.kvnode.shard.route.ReadLimit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Answers {@link CutRequest}s from the replicas of this node, and passes all other requests on. */
+public final class CutHandler implements RequestHandler {
+
+  private static final System.Logger LOG = System.getLogger(CutHandler.class.getName());
+  private static final long READ_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final CutReply DONE = new CutReply.Done();
+
+  /**
+   * This node.
+   *
+   * @param threads runs each task on a virtual thread of its own
+   */
+  public record Host(
+      long self,
+      ClusterMap map,
+      LocalShards local,
+      Clock clock,
+      ReadLimit readLimit,
+      Executor threads) {}
+
+  private final Host host;
+  private final CutViews views;
+  private final RequestHandler others;
+
+  public CutHandler(Host host, CutViews views, RequestHandler others) {
+    this.host = host;
+    this.views = views;
+    this.others = others;
+  }
+
+  @Override
+  public void handle(long node, byte[] payload, Reply reply) {
+    Optional<CutRequest> request = CutRequest.decode(payload);
+    if (request.isEmpty()) {
+      others.handle(node, payload, reply);
+    } else {
+      answer(request.get(), answer -> reply.send(answer.encode()));
+    }
+  }
+
+  /** Never blocks. A replica that ends meanwhile gives no answer. */
+  void answer(CutRequest request, Consumer<CutReply> reply) {
+    switch (request) {
+      case CutRequest.FindLeader(long shard) ->
+          asLeader(shard, reply, leader -> prove(leader, reply));
+      case CutRequest.Hold hold ->
+          asLeader(hold.shard(), reply, leader -> hold(leader, hold, reply));
+      case CutRequest.Confirm confirm -> confirm(confirm, reply);
+      case CutRequest.ReadPage page -> host.threads().execute(() -> reply.accept(read(page)));
+      case CutRequest.Renew(long cut) -> {
+        views.renew(cut);
+        reply.accept(DONE);
+      }
+      case CutRequest.Release(long cut) -> {
+        release(cut);
+        reply.accept(DONE);
+      }
+    }
+  }
+
+  private void asLeader(long shard, Consumer<CutReply> reply, Consumer<RaftReplica> action) {
+    Optional<RaftReplica> replica = host.local().replicaOfShard(shard);
+    if (replica.isPresent() && replica.get().leads()) {
+      action.accept(replica.get());
+    } else {
+      reply.accept(
+          new CutReply.NotLeader(
+              replica
+                  .map(follower -> host.map().nodeOf(follower.leader()))
+                  .orElse(OptionalLong.empty())));
+    }
+  }
+
+  private void prove(RaftReplica leader, Consumer<CutReply> reply) {
+    var unproven = new CutReply.NotLeader(OptionalLong.empty());
+    var round =
+        new PendingRead(
+            PendingRead.Proof.ROUND,
+            host.clock().nanos() + WriteHold.NANOS_MAX,
+            end -> reply.accept(end instanceof ReadResult.Granted ? DONE : unproven));
+    if (!leader.offer(round)) {
+      reply.accept(unproven);
+    }
+  }
+
+  private void hold(RaftReplica leader, CutRequest.Hold hold, Consumer<CutReply> reply) {
+    if (!views.hasRoom(hold.cut(), hold.shard())) {
+      reply.accept(new CutReply.InUse());
+      return;
+    }
+    leader.hold(
+        hold.cut(),
+        result ->
+            reply.accept(
+                switch (result) {
+                  case HoldResult.Held held -> keep(held, hold);
+                  case HoldResult.Refused(String why) -> new CutReply.Failed(why);
+                }));
+  }
+
+  private CutReply keep(HoldResult.Held held, CutRequest.Hold hold) {
+    ShardView view = held.view();
+    ShardState state = view.state();
+    if (state.settings().closed()) {
+      view.close();
+      return new CutReply.Failed("its keyspace is being dropped or replaced");
+    }
+    var selection = new ShardView.Selection(state.range(), hold.atMillis() - held.stampMillis());
+    CutShard shard = CutShard.of(view, host.self(), new LogPosition(view.index(), held.term()));
+    return views.add(hold.cut(), hold.shard(), new ViewPages(view, selection))
+        ? new CutReply.Held(shard, state.frozen().isPresent())
+        : new CutReply.InUse();
+  }
+
+  private void confirm(CutRequest.Confirm confirm, Consumer<CutReply> reply) {
+    var broken = new CutReply.Failed("its leader has changed, or the hold has taken too long");
+    Optional<RaftReplica> replica = host.local().replicaOfShard(confirm.shard());
+    if (replica.isEmpty()) {
+      reply.accept(broken);
+      return;
+    }
+    views.renew(confirm.cut());
+    replica
+        .get()
+        .confirmHold(
+            confirm.cut(),
+            confirm.term(),
+            held ->
+                reply.accept(held.isPresent() ? new CutReply.Confirmed(held.getAsLong()) : broken));
+  }
+
+  private void release(long cut) {
+    views.release(cut);
+    host.local().replicas().stream()
+        .filter(RaftReplica::leads)
+        .forEach(leader -> leader.releaseHold(cut));
+  }
+
+  private CutReply read(CutRequest.ReadPage request) {
+    Optional<ViewPages> pages = views.find(request.cut(), request.shard());
+    if (pages.isEmpty()) {
+      return new CutReply.Gone();
+    }
+    views.renew(request.cut());
+    try {
+      return host.readLimit()
+          .read(() -> read(pages.get(), request), READ_WAIT_NANOS)
+          .orElseGet(() -> new CutReply.Failed("the disk of its node is busy"));
+    } catch (EngineException e) {
+      LOG.log(
+          System.Logger.Level.WARNING, "shard " + request.shard() + ": a backup can't read it", e);
+      return new CutReply.Failed("its engine can't be read; the log of its node says why");
+    }
+  }
+
+  private static CutReply read(ViewPages pages, CutRequest.ReadPage request) {
+    return pages
+        .read(request.page(), request.bytesMax())
+        .map(page -> request.sumOnly() ? page.withoutRows() : page)
+        .<CutReply>map(page -> new CutReply.Page(page.encode()))
+        .orElseGet(CutReply.Gone::new);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.Keyspace;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A keyspace in a {@link Cut}: its settings, and the shards that have its rows.
+ *
+ * @param shardsWanted the number of shards that was asked for last
+ * @param shards in the order of their hashes. They never overlap; those of a salvage may leave gaps
+ */
+public record CutKeyspace(
+    String name,
+    String id,
+    String engine,
+    int replicationFactor,
+    int shardsWanted,
+    long defaultTtlMillis,
+    long historyMillis,
+    long quotaBytes,
+    List<CutShard> shards) {
+
+  public static CutKeyspace of(Keyspace keyspace, List<CutShard> shards) {
+    return new CutKeyspace(
+        keyspace.name(),
+        Long.toString(keyspace.id()),
+        keyspace.engine().name().toLowerCase(Locale.ROOT),
+        keyspace.replicationFactor(),
+        keyspace.shardsWanted(),
+        keyspace.settings().defaultTtlMillis(),
+        keyspace.settings().historyMillis(),
+        keyspace.quotaBytes(),
+        shards.stream().sorted(Comparator.comparingLong(CutShard::from)).toList());
+  }
+}

@@ -1,0 +1,100 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+
+/**
+ * The reply to a {@link CutRequest}. As bytes, little-endian: u8 format, u8 kind, then its fields.
+ */
+public sealed interface CutReply {
+
+  /** The node leads the shard, or has renewed or released the cut. */
+  record Done() implements CutReply {}
+
+  /**
+   * @param leader the node that leads the shard, if this one knows it
+   */
+  record NotLeader(OptionalLong leader) implements CutReply {}
+
+  /**
+   * The leader holds its writes and has a view.
+   *
+   * @param frozen whether the shard is the donor of a merge
+   */
+  record Held(CutShard shard, boolean frozen) implements CutReply {}
+
+  record Confirmed(long heldNanos) implements CutReply {}
+
+  /**
+   * @param encoded a {@link RowPage}
+   */
+  record Page(byte[] encoded) implements CutReply {}
+
+  /** The node keeps a view of the shard for another cut. */
+  record InUse() implements CutReply {}
+
+  /** The node has no such view, or the page is out of turn. */
+  record Gone() implements CutReply {}
+
+  /** The request was not carried out, or got no reply; it may be sent again. */
+  record Failed(String why) implements CutReply {}
+
+  byte FORMAT = 1;
+
+  default byte[] encode() {
+    var out = new WireBuffer().u8(FORMAT);
+    return (switch (this) {
+          case Done _ -> out.u8(1);
+          case NotLeader(OptionalLong leader) -> out.u8(2).optional(leader);
+          case Held(CutShard shard, boolean frozen) ->
+              out.u8(3)
+                  .text(shard.id())
+                  .text(shard.node())
+                  .hashes(shard.range())
+                  .u64(shard.term())
+                  .u64(shard.index())
+                  .u64(shard.version())
+                  .u64(shard.stampMillis())
+                  .u8(frozen ? 1 : 0);
+          case Confirmed(long heldNanos) -> out.u8(4).u64(heldNanos);
+          case Page(byte[] encoded) -> out.u8(5).bytes(encoded);
+          case InUse _ -> out.u8(6);
+          case Gone _ -> out.u8(7);
+          case Failed(String why) -> out.u8(8).text(why);
+        })
+        .done();
+  }
+
+  /** Throws {@link IllegalArgumentException} for bytes that are no reply. */
+  static CutReply decode(byte[] bytes) {
+    return WireBuffer.read(bytes, "a cut reply", FORMAT, CutReply::read);
+  }
+
+  private static CutReply read(ByteBuffer in) {
+    byte kind = in.get();
+    return switch (kind) {
+      case 1 -> new Done();
+      case 2 -> new NotLeader(WireBuffer.optional(in));
+      case 3 -> new Held(readShard(in), WireBuffer.flag(in));
+      case 4 -> new Confirmed(in.getLong());
+      case 5 -> new Page(WireBuffer.bytes(in));
+      case 6 -> new InUse();
+      case 7 -> new Gone();
+      case 8 -> new Failed(WireBuffer.text(in));
+      default -> throw new IllegalArgumentException("cut reply " + kind + ": from a newer version");
+    };
+  }
+
+  private static CutShard readShard(ByteBuffer in) {
+    return new CutShard(
+        WireBuffer.text(in),
+        WireBuffer.text(in),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong());
+  }
+}

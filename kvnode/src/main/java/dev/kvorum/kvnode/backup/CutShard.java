@@ -1,0 +1,48 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.ShardView;
+
+/**
+ * A shard in a {@link Cut}.
+ *
+ * @param node has the view of it
+ * @param from its first hash
+ * @param to the first hash after it
+ * @param term of the last entry of its log
+ * @param index of that entry
+ * @param version the last one that it has given to a write
+ * @param stampMillis of its last write, by the shard's clock; 0 if it had none
+ */
+public record CutShard(
+    String id,
+    String node,
+    long from,
+    long to,
+    long term,
+    long index,
+    long version,
+    long stampMillis) {
+
+  public static CutShard of(ShardView view, long node, LogPosition last) {
+    return new CutShard(
+        Long.toString(view.state().shard()),
+        Long.toUnsignedString(node),
+        view.state().range().from(),
+        view.state().range().to(),
+        last.term(),
+        last.index(),
+        view.counters().version(),
+        view.counters().stampMillis());
+  }
+
+  public HashRange range() {
+    return new HashRange(from, to);
+  }
+
+  /** The same with a part of its hashes. */
+  public CutShard within(HashRange part) {
+    return new CutShard(id, node, part.from(), part.to(), term, index, version, stampMillis);
+  }
+}

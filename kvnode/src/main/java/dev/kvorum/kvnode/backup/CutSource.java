@@ -1,0 +1,13 @@
+package dev.kvorum.kvnode.backup;
+
+/** A cut with its rows: of a running cluster, or of the disk of a stopped node. */
+public interface CutSource extends AutoCloseable {
+
+  Cut cut();
+
+  /** Reads the pages of a shard one after the other, from 0 on. */
+  RowPage page(CutShard shard, int number, int bytesMax);
+
+  @Override
+  void close();
+}

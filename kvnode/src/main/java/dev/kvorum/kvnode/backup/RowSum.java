@@ -1,0 +1,64 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+
+/**
+ * The number of some rows, and the sum of their SHA-256 modulo 2^256. Sums add up in any order, so
+ * one sum says whether two keyspaces have the same rows, whatever their shards are.
+ *
+ * <p>The digest of a row is over u32 length of the key, u64 version, u64 end of its life, all
+ * little-endian, then the key and the value.
+ */
+public record RowSum(long rows, BigInteger value) {
+
+  public static final RowSum ZERO = new RowSum(0, BigInteger.ZERO);
+
+  private static final int BITS = 256;
+  private static final BigInteger MASK = BigInteger.ONE.shiftLeft(BITS).subtract(BigInteger.ONE);
+
+  public static RowSum of(List<BackupRow> rows) {
+    MessageDigest digest = sha256();
+    ByteBuffer head =
+        ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    BigInteger sum = BigInteger.ZERO;
+    for (BackupRow row : rows) {
+      head.clear().putInt(row.key().length).putLong(row.version()).putLong(row.expiresAtMillis());
+      digest.update(head.array());
+      digest.update(row.key());
+      sum = sum.add(new BigInteger(1, digest.digest(row.value())));
+    }
+    return new RowSum(rows.size(), sum.and(MASK));
+  }
+
+  /** Throws {@link NumberFormatException} for a text that {@link #hex} doesn't give. */
+  public static RowSum parse(long rows, String hex) {
+    return new RowSum(rows, new BigInteger(hex, 16));
+  }
+
+  public RowSum plus(RowSum other) {
+    return new RowSum(rows + other.rows, value.add(other.value).and(MASK));
+  }
+
+  public String hex() {
+    return "%064x".formatted(value);
+  }
+
+  @Override
+  public String toString() {
+    return rows + " rows with the sum " + hex();
+  }
+
+  public static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.ProblemDetail;
+import dev.kvorum.kvnode.cli.admin.AdminClient;
+import dev.kvorum.kvnode.cli.admin.AdminTarget;
+import dev.kvorum.kvnode.cli.client.ConnectFailedException;
+import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.kvnode.cli.client.HttpConnection;
+import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.kvnode.cli.client.Response;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Sends the many requests of a backup or a restore to admin ports, over connections that it keeps.
+ * Once a node has answered, it repeats requests through restarts and elections. Thread-safe.
+ */
+final class AdminRequests implements AutoCloseable {
+
+  /** Longer than a node needs for the five attempts of a cut, or for the rows of one request. */
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(45);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Set<Integer> TRANSIENT = Set.of(502, 503, 504);
+
+  private final List<Endpoint> endpoints;
+  private final Duration timeout;
+  private final Queue<HttpConnection> idle = new ConcurrentLinkedQueue<>();
+
+  /** Counts through the endpoints, and after each round through the addresses of their hosts. */
+  private final AtomicInteger preferred = new AtomicInteger();
+
+  private volatile boolean wasAnswered;
+
+  AdminRequests(AdminTarget target, CommandEnvironment commandEnvironment) {
+    endpoints = target.endpoints(commandEnvironment);
+    timeout = target.timeout().compareTo(TIMEOUT_MIN) > 0 ? target.timeout() : TIMEOUT_MIN;
+  }
+
+  /** The answer of a node. */
+  record Answer(int status, byte[] body) {
+
+    boolean isProblem(String type) {
+      return status >= 300 && ProblemDetail.of(status, body).type().endsWith(":" + type);
+    }
+
+    /** The body of a success. */
+    byte[] bytes() {
+      if (status >= 300) {
+        ProblemDetail problem = ProblemDetail.of(status, body);
+        throw isProblem("keyspace-not-found")
+            ? problem.asFailure(ExitCode.NOT_FOUND)
+            : problem.asFailure();
+      }
+      return body;
+    }
+
+    <T> T json(Class<T> type) {
+      try {
+        return Manifest.JSON.readValue(bytes(), type);
+      } catch (IOException e) {
+        throw BackupFailures.failed(
+            "the answer is not the JSON of a node", "Is this an admin port?");
+      }
+    }
+  }
+
+  static Request request(String method, String target, byte[] body) {
+    return new Request(method, target, Map.of(), body);
+  }
+
+  static Request request(String method, String target) {
+    return request(method, target, new byte[0]);
+  }
+
+  static Request post(String target, JsonNode body) {
+    return request("POST", target, body.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Sends a request that may be carried out twice, until a node serves or refuses it. */
+  Answer repeat(Request request) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      boolean isLast = !wasAnswered || System.nanoTime() - deadline >= 0;
+      try {
+        Answer answer = exchange(request);
+        if (!TRANSIENT.contains(answer.status()) || System.nanoTime() - deadline >= 0) {
+          return answer;
+        }
+        preferNext();
+      } catch (IOException e) {
+        if (isLast) {
+          throw unreachable(e);
+        }
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  /** Sends a request to the first node that takes a connection, and never again. */
+  Answer once(Request request) {
+    closeIdle(); // a kept connection may be dead
+    try {
+      return exchange(request);
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+  }
+
+  private Answer exchange(Request request) throws IOException {
+    HttpConnection kept = idle.poll();
+    HttpConnection connection = kept != null ? kept : connect();
+    try {
+      Response response = connection.exchange(request);
+      var answer = new Answer(response.status(), response.bytes());
+      wasAnswered = true;
+      if (connection.reusableAfter(response)) {
+        idle.add(connection);
+      } else {
+        connection.close();
+      }
+      return answer;
+    } catch (NoResponseException e) {
+      connection.close();
+      preferNext();
+      throw e;
+    }
+  }
+
+  private HttpConnection connect() throws IOException {
+    List<String> refusals = new ArrayList<>();
+    int first = preferred.get();
+    for (int i = first; i < first + endpoints.size(); i++) {
+      try {
+        HttpConnection connection =
+            HttpConnection.open(endpoints.get(i % endpoints.size()), timeout, i / endpoints.size());
+        preferred.set(i);
+        return connection;
+      } catch (ConnectFailedException e) {
+        refusals.add(e.getMessage());
+      }
+    }
+    throw new IOException(String.join("; ", refusals));
+  }
+
+  private void preferNext() {
+    preferred.incrementAndGet();
+    closeIdle();
+  }
+
+  private static CommandFailedException unreachable(IOException e) {
+    return AdminClient.nobodyAnswers("no node answers (" + e.getMessage() + ")");
+  }
+
+  private void closeIdle() {
+    for (HttpConnection connection = idle.poll(); connection != null; connection = idle.poll()) {
+      connection.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    closeIdle();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv backup cat}. */
+@Command(
+    name = "cat",
+    description = "Print the rows of one keyspace of a backup in key order, as lines of JSON.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv backup cat latest --in /backups | head",
+      "  kv backup cat latest --in /backups --keyspace orders | jq -r .key",
+      "",
+      "It needs no cluster. A key with a TTL has expiresAtMillis."
+    })
+final class BackupCat implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(paramLabel = "ID", description = "As 'kv backup list' shows it, or latest.")
+  private String id;
+
+  @Mixin private BackupLocation.In location;
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "Default: ${DEFAULT-VALUE}.")
+  private String keyspace;
+
+  @Mixin private HelpOption help;
+
+  BackupCat(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    return location.use(commandEnvironment, repository -> print(repository.find(id)));
+  }
+
+  private void print(BackupFolder backup) throws IOException, DamagedBackupException {
+    Manifest.Contents contents = backup.readManifest().manifest().contents(keyspace);
+    PrintStream out = commandEnvironment.out();
+    try (var lines = new PartFormat.LineWriter(out)) {
+      new BackupReader(backup, commandEnvironment.err())
+          .read(
+              contents,
+              rows -> {
+                for (BackupRow row : rows) {
+                  lines.write(row);
+                }
+                if (out.checkError()) {
+                  throw new OutputClosedException();
+                }
+              });
+    } catch (OutputClosedException e) {
+      // As after "| head". Kv reports any other reason.
+    }
+  }
+
+  private static final class OutputClosedException extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.cli.admin.AdminTarget;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.http.SizeText;
+import dev.kvorum.kvnode.meta.Keyspace;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code kv backup create}. */
+@Command(
+    name = "create",
+    description = "Back up keyspaces as they are at one moment, and read the backup back.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv backup create --to /backups",
+      "  kv backup create --to s3://backups/demo --keep 14 --key-file backup.key",
+      "",
+      "It exits with 0 only if the backup is verified. Writes wait for some milliseconds."
+    })
+final class BackupCreate implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+  private final String version;
+
+  @Mixin private BackupLocation.To location;
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "Only this keyspace; may be repeated. Default: all but leaderless ones.")
+  private List<String> keyspaces = new ArrayList<>();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Afterwards delete all but the newest N verified backups of the same cluster and keyspaces.")
+  private Optional<Integer> keep = Optional.empty();
+
+  @Option(
+      names = "--bandwidth",
+      paramLabel = "SIZE",
+      defaultValue = "50Mi",
+      converter = Bandwidth.class,
+      description = "Bytes that are read from the nodes in a second. Default: ${DEFAULT-VALUE}.")
+  private long bandwidth;
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  BackupCreate(CommandEnvironment commandEnvironment, String version) {
+    this.commandEnvironment = commandEnvironment;
+    this.version = version;
+  }
+
+  @Override
+  public Integer call() {
+    if (keep.filter(count -> count < 1).isPresent()) {
+      throw CommandFailedException.usage(
+          "--keep takes 1 or more", "Without it no backup is deleted.");
+    }
+    if (keyspaces.stream().anyMatch(name -> !Keyspace.isName(name))) {
+      throw CommandFailedException.usage(
+          "--keyspace takes a name", "A keyspace's name " + Keyspace.NAME_FORM);
+    }
+    return location.use(commandEnvironment, this::create);
+  }
+
+  private void create(BackupRepository repository) throws IOException, DamagedBackupException {
+    PrintStream err = commandEnvironment.err();
+    repository.probe();
+    Manifest manifest;
+    try (var admin = new AdminRequests(target, commandEnvironment)) {
+      manifest =
+          new NewBackup(repository, version, BackupWriter.PART_BYTES, err)
+              .make(ClusterCut.make(admin, keyspaces, bandwidth, err), Manifest.CUT);
+    }
+    try {
+      if (keep.isPresent()) {
+        new Retention(repository, keep.get(), err).apply(manifest);
+      }
+    } catch (IOException e) {
+      // The exit code is that of the verification: a Job that fails would make another backup.
+      err.println("--keep has not deleted the older backups: " + BackupFailures.describe(e));
+    }
+    BackupSummary.printVerified(manifest, output, commandEnvironment.out());
+  }
+
+  /** Reads a size above 0. */
+  static final class Bandwidth implements ITypeConverter<Long> {
+
+    @Override
+    public Long convert(String text) {
+      return SizeText.parse(text)
+          .filter(bytes -> bytes > 0)
+          .orElseThrow(
+              () ->
+                  new TypeConversionException(
+                      "'" + text + "' is no bandwidth: write for example 50Mi"));
+    }
+  }
+}

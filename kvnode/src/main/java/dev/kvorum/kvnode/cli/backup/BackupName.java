@@ -1,0 +1,57 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.backup.Cut;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names a backup in its target. Two clusters with one target never meet, as each has its own
+ * folder.
+ *
+ * @param id its moment in UTC and four random digits, as {@code 20261226T020000Z-5f0c}
+ */
+record BackupName(String cluster, String id) {
+
+  private static final String CLUSTER = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+  private static final Pattern FILE =
+      Pattern.compile("(" + CLUSTER + ")/(\\d{8}T\\d{6}Z-[0-9a-f]{4})/.+");
+  private static final DateTimeFormatter MOMENT =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  static BackupName of(Cut cut) {
+    String random = HexFormat.of().toHexDigits((short) new SecureRandom().nextInt());
+    return new BackupName(
+        cut.cluster(), moment(Instant.ofEpochMilli(cut.atMillis())) + "-" + random);
+  }
+
+  /** Empty for a path that belongs to no backup. */
+  static Optional<BackupName> ofFile(String path) {
+    Matcher parts = FILE.matcher(path);
+    return parts.matches()
+        ? Optional.of(new BackupName(parts.group(1), parts.group(2)))
+        : Optional.empty();
+  }
+
+  static boolean isCluster(String folder) {
+    return folder.matches(CLUSTER);
+  }
+
+  boolean isBefore(Instant time) {
+    return id.compareTo(moment(time)) < 0;
+  }
+
+  String path(String file) {
+    return cluster + "/" + id + "/" + file;
+  }
+
+  private static String moment(Instant time) {
+    return MOMENT.format(time);
+  }
+}

@@ -1,0 +1,141 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** The backups in one target. A folder without a manifest is no backup (safety rule B4). */
+final class BackupRepository implements AutoCloseable {
+
+  /** Stands for the id of the newest verified backup. */
+  static final String LATEST = "latest";
+
+  private final String url;
+  private final BackupTarget target;
+  private final Optional<BackupKey> key;
+
+  BackupRepository(String url, BackupTarget target, Optional<BackupKey> key) {
+    this.url = url;
+    this.target = target;
+    this.key = key;
+  }
+
+  /** Work with the backups of a target. */
+  interface Work {
+    void run(BackupRepository repository) throws IOException, DamagedBackupException;
+  }
+
+  /** Opens a target for some work, and puts its failures into words. */
+  static int use(
+      String url, Optional<Path> keyFile, CommandEnvironment commandEnvironment, Work work) {
+    Optional<BackupKey> key =
+        keyFile.map(BackupKey::read).or(() -> BackupKey.of(commandEnvironment.environment()));
+    try (var repository =
+        new BackupRepository(url, BackupTargets.open(url, commandEnvironment.environment()), key)) {
+      work.run(repository);
+      return ExitCode.OK.number();
+    } catch (DamagedBackupException e) {
+      throw e.asFailure();
+    } catch (IOException e) {
+      throw BackupFailures.failed(url + ": " + BackupFailures.describe(e), "");
+    }
+  }
+
+  BackupFolder folder(BackupName name) {
+    return new BackupFolder(target, key, name);
+  }
+
+  /** Fails if the target doesn't answer, or refuses this client. */
+  void probe() throws IOException {
+    target.list(new UUID(0, 0) + "/");
+  }
+
+  /** All backups, the oldest first. */
+  List<BackupFolder> backups() throws IOException {
+    return folders("", true);
+  }
+
+  List<BackupFolder> backupsOf(String cluster) throws IOException {
+    return folders(cluster + "/", true);
+  }
+
+  /** The folders of a cluster that have no manifest. */
+  List<BackupFolder> unfinishedOf(String cluster) throws IOException {
+    return folders(cluster + "/", false);
+  }
+
+  private List<BackupFolder> folders(String below, boolean withManifest) throws IOException {
+    Set<String> paths = Set.copyOf(target.list(below));
+    return paths.stream()
+        .flatMap(path -> BackupName.ofFile(path).stream())
+        .distinct()
+        .filter(name -> paths.contains(name.path(BackupFolder.MANIFEST)) == withManifest)
+        .sorted(Comparator.comparing(BackupName::id))
+        .map(this::folder)
+        .toList();
+  }
+
+  /**
+   * @param id or {@link #LATEST}
+   */
+  BackupFolder find(String id) throws IOException {
+    List<BackupFolder> all = backups();
+    Optional<BackupFolder> found =
+        id.equals(LATEST)
+            ? latest(all)
+            : all.stream().filter(each -> each.name().id().equals(id)).findFirst();
+    return found.orElseThrow(
+        () ->
+            new CommandFailedException(
+                ExitCode.NOT_FOUND,
+                "%s has no %s"
+                    .formatted(url, id.equals(LATEST) ? "verified backup" : "backup " + id),
+                "'kv backup list' shows what it has."));
+  }
+
+  /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
+  private Optional<BackupFolder> latest(List<BackupFolder> all) throws IOException {
+    if (all.stream().map(each -> each.name().cluster()).distinct().count() > 1) {
+      throw CommandFailedException.usage(
+          url + " has backups of several clusters, so 'latest' may be the wrong one",
+          "Name one of the ids that 'kv backup list' shows.");
+    }
+    for (BackupFolder backup : all.reversed()) {
+      if (backup.isVerified()) {
+        return Optional.of(backup);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Fails if there are several salvaged disks: the one that was salvaged last may be the furthest
+   * behind.
+   */
+  void checkOneSalvage() throws IOException {
+    List<String> ids = new ArrayList<>();
+    for (BackupFolder backup : backups()) {
+      if (backup.readableManifest().filter(Manifest::isSalvage).isPresent()) {
+        ids.add(backup.name().id());
+      }
+    }
+    if (ids.size() > 1) {
+      throw CommandFailedException.usage(
+          url + " has several salvaged disks, and 'latest' would take only one of them",
+          "Name all in its place: " + String.join(" ", ids));
+    }
+  }
+
+  @Override
+  public void close() {
+    target.close();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.status.StatusTables;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Describes a backup in one line, or as JSON. */
+final class BackupSummary {
+
+  private BackupSummary() {}
+
+  static String rows(long count) {
+    return count == 1 ? "1 row" : String.format(Locale.ROOT, "%,d rows", count);
+  }
+
+  static String time(long millis) {
+    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  static void printVerified(Manifest manifest, Output output, PrintStream out) {
+    if (output.isJson()) {
+      out.println(json(manifest).put("state", "verified"));
+      return;
+    }
+    String pause =
+        String.format(Locale.ROOT, "; writes waited %.1f ms", manifest.pauseMicros() / 1000.0);
+    out.println(
+        "backup %s is verified: %s of %s, %s%s%s"
+            .formatted(
+                manifest.id(),
+                rows(manifest.rows()),
+                String.join(", ", manifest.keyspaceNames()),
+                StatusTables.bytes(manifest.bytes()),
+                manifest.isSalvage() ? "" : pause,
+                manifest.leftOut().isEmpty() ? "" : "; left out: " + leftOut(manifest)));
+  }
+
+  static String leftOut(Manifest manifest) {
+    return manifest.leftOut().stream()
+        .map(keyspace -> keyspace.name() + " (" + keyspace.reason() + ")")
+        .collect(Collectors.joining(", "));
+  }
+
+  static ObjectNode json(Manifest manifest) {
+    ObjectNode json =
+        Manifest.JSON
+            .createObjectNode()
+            .put("id", manifest.id())
+            .put("cluster", manifest.cluster())
+            .put("source", manifest.source())
+            .put("atMillis", manifest.atMillis())
+            .put("pauseMicros", manifest.pauseMicros())
+            .put("rows", manifest.rows())
+            .put("bytes", manifest.bytes());
+    json.set("keyspaces", Manifest.JSON.valueToTree(manifest.keyspaceNames()));
+    json.set("leftOut", Manifest.JSON.valueToTree(manifest.leftOut()));
+    return json;
+  }
+}

@@ -1,0 +1,75 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Writes the rows of a cut as parts, and the manifest last (safety rule B4). */
+record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
+
+  static final int PART_BYTES = 16 << 20;
+
+  /**
+   * After a failure it deletes what it has written, as the target may be full.
+   *
+   * @param kind {@link Manifest#CUT} or {@link Manifest#SALVAGE}
+   */
+  Manifest write(CutSource source, String kind, String version) throws IOException {
+    try {
+      Cut cut = source.cut();
+      List<Manifest.Contents> keyspaces = new ArrayList<>();
+      for (CutKeyspace keyspace : cut.keyspaces()) {
+        keyspaces.add(write(keyspace, new MergedRows(source, keyspace)));
+      }
+      var manifest =
+          new Manifest(
+              Manifest.FORMAT,
+              folder.name().id(),
+              kind,
+              version,
+              cut.cluster(),
+              cut.atMillis(),
+              cut.pauseMicros(),
+              keyspaces,
+              cut.leftOut());
+      folder.write(BackupFolder.MANIFEST, manifest.encode());
+      return manifest;
+    } catch (IOException | CommandFailedException e) {
+      deleteUnfinished();
+      throw e;
+    }
+  }
+
+  private Manifest.Contents write(CutKeyspace keyspace, MergedRows rows) throws IOException {
+    var progress = new RowProgress(err, keyspace.name() + ": written");
+    List<Manifest.Part> parts = new ArrayList<>();
+    while (rows.hasNext()) {
+      var packer = new PartFormat.Packer();
+      do {
+        packer.add(rows.next());
+        progress.add(1);
+      } while (rows.hasNext() && packer.bytes() < partBytes);
+      parts.add(
+          folder.write(
+              String.format(Locale.ROOT, "%s/%06d.ndjson.gz", keyspace.name(), parts.size() + 1),
+              packer.finish()));
+    }
+    return new Manifest.Contents(keyspace, rows.sum().rows(), rows.sum().hex(), parts);
+  }
+
+  private void deleteUnfinished() {
+    try {
+      folder.delete();
+    } catch (IOException e) {
+      err.println(
+          "the unfinished backup %s stays until --keep deletes it: %s"
+              .formatted(folder.name().id(), BackupFailures.describe(e)));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.CutViews;
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** A cut that the nodes of a running cluster keep. A thread renews its lease until it is closed. */
+final class ClusterCut implements CutSource {
+
+  private static final String ROOT = "/admin/cuts";
+  private static final Duration RENEWAL = CutViews.LEASE.dividedBy(6);
+
+  /** By then the cut of a run that was killed has lost its lease. */
+  private static final Duration IN_USE_MAX = CutViews.LEASE.plus(RENEWAL);
+
+  private static final Duration IN_USE_PAUSE = Duration.ofSeconds(5);
+
+  private final AdminRequests admin;
+  private final Cut cut;
+  private final long bytesPerSecond;
+  private final PrintStream err;
+  private final Thread renewer;
+  private final StopAtSignal atSignal;
+  private long nextPageNanos = System.nanoTime();
+
+  private ClusterCut(AdminRequests admin, Cut cut, long bytesPerSecond, PrintStream err) {
+    this.admin = admin;
+    this.cut = cut;
+    this.bytesPerSecond = bytesPerSecond;
+    this.err = err;
+    renewer = Thread.ofPlatform().daemon().name("kv-cut-lease").start(this::renewUntilInterrupted);
+    atSignal = new StopAtSignal(this::release);
+  }
+
+  /**
+   * @param keyspaces names or ids; none for all
+   * @param bytesPerSecond that pages are read at, at most
+   */
+  static ClusterCut make(
+      AdminRequests admin, List<String> keyspaces, long bytesPerSecond, PrintStream err) {
+    Request request =
+        AdminRequests.post(ROOT, Manifest.JSON.valueToTree(Map.of("keyspaces", keyspaces)));
+    long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
+    AdminRequests.Answer answer = admin.once(request);
+    if (answer.isProblem("cut-in-use")) {
+      err.println(
+          "another backup is running, or was killed: waiting for up to %d s"
+              .formatted(IN_USE_MAX.toSeconds()));
+    }
+    while (answer.isProblem("cut-in-use") && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(
+          ThreadLocalRandom.current().nextLong(IN_USE_PAUSE.toNanos() / 2, IN_USE_PAUSE.toNanos()));
+      answer = admin.once(request);
+    }
+    return new ClusterCut(admin, answer.json(Cut.class), bytesPerSecond, err);
+  }
+
+  @Override
+  public Cut cut() {
+    return cut;
+  }
+
+  @Override
+  public RowPage page(CutShard shard, int number, int bytesMax) {
+    LockSupport.parkNanos(nextPageNanos - System.nanoTime());
+    long begun = System.nanoTime();
+    byte[] page = get(shard, number, "&bytes=" + bytesMax);
+    nextPageNanos = begun + TimeUnit.SECONDS.toNanos(page.length) / bytesPerSecond;
+    return decode(page);
+  }
+
+  /** The sum of all rows of the cut; no row leaves its node. */
+  RowSum sum(RowProgress progress) {
+    RowSum sum = RowSum.ZERO;
+    for (CutShard shard :
+        cut.keyspaces().stream().flatMap(keyspace -> keyspace.shards().stream()).toList()) {
+      var page = new RowPage(List.of(), RowSum.ZERO, true);
+      for (int number = 0; page.more(); number++) {
+        long before = page.sum().rows();
+        page = decode(get(shard, number, "&sum-only=true"));
+        progress.add(page.sum().rows() - before);
+      }
+      sum = sum.plus(page.sum());
+    }
+    return sum;
+  }
+
+  private byte[] get(CutShard shard, int number, String more) {
+    String target =
+        path() + "/rows?shard=" + shard.id() + "&node=" + shard.node() + "&page=" + number + more;
+    return admin.repeat(Request.get(target)).bytes();
+  }
+
+  private static RowPage decode(byte[] page) {
+    try {
+      return RowPage.decode(page);
+    } catch (IllegalArgumentException e) {
+      throw BackupFailures.failed(
+          "a node has sent " + e.getMessage(), "Use the kv of the nodes' version.");
+    }
+  }
+
+  private void renewUntilInterrupted() {
+    try {
+      while (true) {
+        Thread.sleep(RENEWAL);
+        tell(AdminRequests.request("POST", path() + "/renew"), "renewed");
+      }
+    } catch (InterruptedException closed) {
+      // The cut is being released.
+    }
+  }
+
+  private void release() {
+    renewer.interrupt();
+    tell(AdminRequests.request("DELETE", path()), "released");
+  }
+
+  /** A failure ends no backup: the next page shows whether the cut is still there. */
+  private void tell(Request request, String done) {
+    try {
+      admin.once(request).bytes();
+    } catch (CommandFailedException e) {
+      err.println("the cut was not " + done + ": " + e.getMessage());
+    }
+  }
+
+  private String path() {
+    return ROOT + "/" + cut.id();
+  }
+
+  @Override
+  public void close() {
+    atSignal.close();
+    release();
+  }
+}

@@ -1,0 +1,152 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.meta.HashRange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * The description of a backup, as {@code manifest.json} has it with these names. Readers ignore
+ * members that they don't know.
+ *
+ * @param source {@link #CUT} or {@link #SALVAGE}
+ * @param writtenBy the version of {@code kv}
+ * @param atMillis its moment by the wall clock
+ * @param pauseMicros for how long writes have waited
+ */
+record Manifest(
+    int format,
+    String id,
+    String source,
+    String writtenBy,
+    String cluster,
+    long atMillis,
+    long pauseMicros,
+    List<Contents> keyspaces,
+    List<Cut.LeftOut> leftOut) {
+
+  static final int FORMAT = 1;
+
+  /** All shards of a running cluster at one moment. */
+  static final String CUT = "cut";
+
+  /** The replicas on the disk of one stopped node. */
+  static final String SALVAGE = "salvage";
+
+  static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+          .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+          .build();
+
+  /**
+   * The rows of one keyspace.
+   *
+   * @param sum as the nodes have computed it: see {@link RowSum}
+   */
+  record Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts) {
+
+    RowSum rowSum() {
+      return RowSum.parse(rows, sum);
+    }
+
+    long highestVersion() {
+      return keyspace.shards().stream().mapToLong(CutShard::version).max().orElse(0);
+    }
+
+    long bytes() {
+      return parts.stream().mapToLong(Part::bytes).sum();
+    }
+
+    private boolean isValid() {
+      return sum.matches("[0-9a-f]{64}")
+          && parts.stream()
+              .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*/\\d+\\.ndjson\\.gz"))
+          && keyspace.shards().stream()
+              .allMatch(
+                  shard ->
+                      0 <= shard.from()
+                          && shard.from() < shard.to()
+                          && shard.to() <= HashRange.END);
+    }
+  }
+
+  /**
+   * A file with rows.
+   *
+   * @param bytes as it is stored, like its digest
+   */
+  record Part(String name, long bytes, String sha256) {}
+
+  boolean isSalvage() {
+    return source.equals(SALVAGE);
+  }
+
+  List<String> keyspaceNames() {
+    return keyspaces.stream().map(contents -> contents.keyspace().name()).sorted().toList();
+  }
+
+  /** Fails with the names that the backup has. */
+  Contents contents(String keyspace) {
+    return keyspaces.stream()
+        .filter(contents -> contents.keyspace().name().equals(keyspace))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandFailedException(
+                    ExitCode.NOT_FOUND,
+                    "backup %s has no keyspace %s".formatted(id, keyspace),
+                    "--keyspace takes " + String.join(", ", keyspaceNames()) + "."));
+  }
+
+  long rows() {
+    return keyspaces.stream().mapToLong(Contents::rows).sum();
+  }
+
+  long bytes() {
+    return keyspaces.stream().mapToLong(Contents::bytes).sum();
+  }
+
+  byte[] encode() {
+    return (JSON.valueToTree(this).toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  static Manifest decode(byte[] bytes, BackupName backup) throws DamagedBackupException {
+    try {
+      JsonNode json = JSON.readTree(bytes);
+      if (json.path("format").asInt() > FORMAT) {
+        throw BackupFailures.failed(
+            "backup %s has format %s".formatted(backup.id(), json.path("format")),
+            "Use kv " + json.path("writtenBy").asText() + " or a later one.");
+      }
+      Manifest manifest = json.isObject() ? JSON.treeToValue(json, Manifest.class) : null;
+      if (manifest == null || !manifest.keyspaces.stream().allMatch(Contents::isValid)) {
+        throw new DamagedBackupException(backup, "manifest.json is no manifest");
+      }
+      if (!new BackupName(manifest.cluster, manifest.id).equals(backup)) {
+        throw new DamagedBackupException(
+            backup, "manifest.json is that of " + manifest.cluster + "/" + manifest.id);
+      }
+      return manifest;
+    } catch (IOException e) {
+      throw new DamagedBackupException(backup, "manifest.json is no manifest");
+    }
+  }
+}

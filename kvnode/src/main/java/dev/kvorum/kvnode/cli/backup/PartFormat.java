@@ -1,0 +1,167 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import dev.kvorum.kvnode.http.JsonLines;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * Rows as gzipped lines of JSON. A line is that of a scan, with the end of the key's life by the
+ * wall clock.
+ *
+ * <pre>{@code
+ * {"key":"a","value":"1","etag":"\"7\""}
+ * {"key64":"_w","value64":"AAE","etag":"\"8\"","expiresAtMillis":1798250000000}
+ * }</pre>
+ */
+final class PartFormat {
+
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private PartFormat() {}
+
+  /** Writes rows as lines. */
+  static final class LineWriter implements Closeable {
+
+    private final JsonLines lines = new JsonLines();
+    private final JsonGenerator json;
+
+    /** Closing it leaves {@code out} open. */
+    LineWriter(OutputStream out) throws IOException {
+      json = lines.open(out);
+    }
+
+    void write(BackupRow row) throws IOException {
+      json.writeStartObject();
+      lines.member(json, "key", row.key());
+      lines.member(json, "value", row.value());
+      json.writeStringField("etag", "\"" + row.version() + "\"");
+      if (row.expiresAtMillis() != StoredValue.NEVER) {
+        json.writeNumberField("expiresAtMillis", row.expiresAtMillis());
+      }
+      json.writeEndObject();
+      json.writeRaw('\n');
+    }
+
+    @Override
+    public void close() throws IOException {
+      json.close();
+    }
+  }
+
+  /** Packs rows into one part in memory. */
+  static final class Packer {
+
+    private final ByteArrayOutputStream packed = new ByteArrayOutputStream(BUFFER_BYTES);
+    private final GZIPOutputStream gzip = new FastGzip(packed);
+    private final LineWriter lines = new LineWriter(gzip);
+
+    Packer() throws IOException {}
+
+    void add(BackupRow row) throws IOException {
+      lines.write(row);
+    }
+
+    int bytes() {
+      return packed.size();
+    }
+
+    byte[] finish() throws IOException {
+      lines.close();
+      gzip.close();
+      return packed.toByteArray();
+    }
+  }
+
+  /** Packs at the fastest level: packing is the slowest step of a backup. */
+  private static final class FastGzip extends GZIPOutputStream {
+
+    FastGzip(OutputStream out) throws IOException {
+      super(out, BUFFER_BYTES);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
+  }
+
+  /** The bytes are no gzipped rows. */
+  static final class NoPartException extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    NoPartException(Exception cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /** Reads the rows of one part. */
+  static final class Unpacker implements Closeable {
+
+    private final JsonParser parser;
+
+    Unpacker(byte[] part) throws NoPartException {
+      try {
+        parser =
+            JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(part), BUFFER_BYTES));
+      } catch (IOException e) {
+        throw new NoPartException(e);
+      }
+    }
+
+    /** The next rows, until they have some bytes; none at the end. */
+    List<BackupRow> next(int bytesMin) throws NoPartException {
+      List<BackupRow> rows = new ArrayList<>();
+      try {
+        for (int bytes = 0;
+            bytes < bytesMin && parser.nextToken() != null;
+            bytes += rows.getLast().bytes()) {
+          rows.add(row());
+        }
+      } catch (IOException | IllegalArgumentException e) {
+        throw new NoPartException(e);
+      }
+      return rows;
+    }
+
+    private BackupRow row() throws IOException {
+      byte[] key = null;
+      byte[] value = null;
+      long version = 0;
+      long expiresAtMillis = StoredValue.NEVER;
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        parser.nextToken();
+        switch (name) {
+          case "key" -> key = parser.getText().getBytes(StandardCharsets.UTF_8);
+          case "key64" -> key = Base64.getUrlDecoder().decode(parser.getText());
+          case "value" -> value = parser.getText().getBytes(StandardCharsets.UTF_8);
+          case "value64" -> value = Base64.getUrlDecoder().decode(parser.getText());
+          case "etag" -> version = Long.parseLong(parser.getText().replace("\"", ""));
+          case "expiresAtMillis" -> expiresAtMillis = parser.getLongValue();
+          default -> parser.skipChildren();
+        }
+      }
+      if (key == null || value == null || version == 0) {
+        throw new IOException("line " + parser.currentLocation().getLineNr() + " is no row");
+      }
+      return new BackupRow(key, value, version, expiresAtMillis);
+    }
+
+    @Override
+    public void close() throws IOException {
+      parser.close();
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/**
+ * Restores one keyspace: makes a new one, loads its rows, compares the sum of its shards with that
+ * of the backup, and only then opens it. After a failure it deletes the new keyspace.
+ */
+record Restore(AdminRequests admin, PrintStream err) {
+
+  private static final String ROOT = "/admin/restores";
+  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final int SUM_ATTEMPTS = 10;
+  private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
+  private static final Duration PHASE_MAX = Duration.ofMinutes(2);
+
+  /**
+   * @param settings as {@code PUT /admin/keyspaces} takes them
+   */
+  record Destination(String name, boolean replaces, JsonNode settings) {}
+
+  /**
+   * @param replaced the id of the keyspace that had the name
+   */
+  record Result(String name, String id, long rows, Optional<String> replaced) {}
+
+  Result run(RestorePlan plan, Destination destination) throws IOException, DamagedBackupException {
+    refuseSecondRestore(destination.name());
+    Optional<String> holder =
+        find("name", destination.name()).map(keyspace -> keyspace.path("id").asText());
+    if (holder.isPresent() && !destination.replaces()) {
+      throw BackupFailures.failed(
+          "there is a keyspace %s, and a restore writes over none".formatted(destination.name()),
+          "--as gives the new keyspace another name; --replace lets it take this one at the end.");
+    }
+    String id = begin(plan, destination, holder);
+    RowSum loaded;
+    try (var _ = new StopAtSignal(() -> cancel(id))) {
+      awaitPhase(id, "restoring");
+      loaded = load(plan, id);
+      checkSum(id, loaded);
+    } catch (IOException | DamagedBackupException | CommandFailedException e) {
+      cancel(id);
+      throw e;
+    }
+    finish(id);
+    return new Result(destination.name(), id, loaded.rows(), holder);
+  }
+
+  /** Nothing tells a restore that runs from one that was killed. */
+  private void refuseSecondRestore(String name) {
+    for (JsonNode keyspace : keyspaces()) {
+      if (keyspace.path("phase").asText().equals("restoring")
+          && keyspace.path("name").asText().matches(name + "(\\+\\d+)?")) {
+        throw BackupFailures.failed(
+            "another restore of keyspace %s is running, or was killed".formatted(name),
+            "If it was killed, delete its rows: kv keyspaces drop %s --yes"
+                .formatted(keyspace.path("id").asText()));
+      }
+    }
+  }
+
+  private String begin(RestorePlan plan, Destination destination, Optional<String> holder) {
+    ObjectNode body =
+        Manifest.JSON
+            .createObjectNode()
+            .put("name", destination.name())
+            .put("replace", holder.isPresent())
+            .put("atMillis", plan.atMillis())
+            .put("highestVersion", plan.highestVersion())
+            .set("settings", destination.settings());
+    JsonNode made = admin.once(AdminRequests.post(ROOT, body)).json(JsonNode.class);
+    err.println("loading keyspace " + made.path("name").asText());
+    return made.path("id").asText();
+  }
+
+  private RowSum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
+    var progress = new RowProgress(err, "loaded");
+    try (var sender = new RowSender(admin, ROOT + "/" + id + "/rows")) {
+      for (RestorePlan.Source source : plan.needed()) {
+        Predicate<BackupRow> isTaken = plan.rowsOf(source);
+        new BackupReader(source.folder(), err)
+            .read(
+                source.contents(),
+                rows -> {
+                  List<BackupRow> taken = rows.stream().filter(isTaken).toList();
+                  taken.forEach(sender::add);
+                  progress.add(taken.size());
+                });
+      }
+      return sender.finish();
+    }
+  }
+
+  private void checkSum(String id, RowSum loaded) {
+    err.println("comparing the sum of its shards with that of the backup");
+    RowSum found = sum(id);
+    if (!found.equals(loaded)) {
+      throw BackupFailures.failed(
+          "the new keyspace has %s, and the backup %s".formatted(found, loaded),
+          "Keep the backup, and try again.");
+    }
+  }
+
+  /** A node that restarts loses its views. That must not cost the rows that are loaded. */
+  private RowSum sum(String id) {
+    for (int attempt = 1; ; attempt++) {
+      try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
+        return cut.sum(new RowProgress(err, "compared"));
+      } catch (CommandFailedException e) {
+        if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
+          throw e;
+        }
+        err.println("comparing again: " + e.getMessage());
+        LockSupport.parkNanos(SUM_PAUSE.toNanos());
+      }
+    }
+  }
+
+  /** The keyspace stays after any failure: an earlier try of the request may still open it. */
+  private void finish(String id) {
+    err.println("opening it");
+    try {
+      admin.repeat(AdminRequests.request("POST", ROOT + "/" + id + "/finish")).bytes();
+      awaitPhase(id, "active");
+    } catch (CommandFailedException e) {
+      throw new CommandFailedException(
+          ExitCode.UNKNOWN,
+          "the keyspace with id %s has all rows, and may not be open yet: %s"
+              .formatted(id, e.getMessage()),
+          e.advice() + "\n'kv keyspaces list' shows its phase; docs/backup.md says how to go on.");
+    }
+  }
+
+  private void cancel(String id) {
+    try {
+      AdminRequests.Answer answer = admin.once(AdminRequests.request("DELETE", ROOT + "/" + id));
+      if (!answer.isProblem("keyspace-not-found")) {
+        answer.bytes();
+      }
+    } catch (CommandFailedException e) {
+      err.println(
+          "the unfinished keyspace with id %s stays until it is dropped: %s"
+              .formatted(id, e.getMessage()));
+    }
+  }
+
+  /** The node that answers may not have heard of the keyspace yet. */
+  private void awaitPhase(String id, String wanted) {
+    long deadline = System.nanoTime() + PHASE_MAX.toNanos();
+    while (true) {
+      Optional<String> phase = find("id", id).map(keyspace -> keyspace.path("phase").asText());
+      if (phase.equals(Optional.of(wanted))) {
+        return;
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        throw BackupFailures.failed(
+            "the new keyspace is " + phase.map(now -> "still " + now).orElse("gone"),
+            "'kv status' shows what the cluster waits for.");
+      }
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+  }
+
+  private Optional<JsonNode> find(String member, String value) {
+    return keyspaces().stream()
+        .filter(keyspace -> keyspace.path(member).asText().equals(value))
+        .findFirst();
+  }
+
+  private List<JsonNode> keyspaces() {
+    return admin
+        .repeat(Request.get("/admin/keyspaces"))
+        .json(JsonNode.class)
+        .path("keyspaces")
+        .valueStream()
+        .toList();
+  }
+}

@@ -1,0 +1,157 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.Tiling;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Says from which backup each hash of a keyspace is restored. One cut has all of them. Among
+ * salvaged disks, each shard comes from the log with the highest last term, and then the highest
+ * index: as in an election, that one has all committed entries that any of them has.
+ *
+ * @param parts in the order of their hashes
+ * @param gaps the hashes that no backup has
+ */
+record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps) {
+
+  private static final Comparator<CutShard> BY_LOG =
+      Comparator.comparingLong(CutShard::term).thenComparingLong(CutShard::index);
+
+  /** One keyspace of one backup. */
+  record Source(BackupFolder folder, Manifest manifest, Manifest.Contents contents) {}
+
+  record Part(Source source, CutShard shard) {}
+
+  static RestorePlan of(List<Source> sources) {
+    checkOneKeyspace(sources);
+    List<Part> copies =
+        sources.stream()
+            .flatMap(
+                source ->
+                    source.contents().keyspace().shards().stream()
+                        .map(shard -> new Part(source, shard)))
+            .toList();
+    // A log that is behind still counts for hashes that its shard has split off since, if no disk
+    // has the child.
+    Comparator<Part> order =
+        Comparator.<Part, Boolean>comparing(copy -> isBehind(copy.shard(), copies))
+            .thenComparing(Part::shard, Tiling.NEWEST_FIRST);
+    var tiling = new Tiling();
+    List<Part> parts = new ArrayList<>();
+    for (Part copy : copies.stream().sorted(order).toList()) {
+      tiling
+          .claim(copy.shard().range())
+          .forEach(range -> parts.add(new Part(copy.source(), copy.shard().within(range))));
+    }
+    parts.sort(Comparator.comparingLong(part -> part.shard().from()));
+    return new RestorePlan(sources, parts, tiling.gaps());
+  }
+
+  private static boolean isBehind(CutShard shard, List<Part> copies) {
+    return copies.stream()
+        .anyMatch(
+            other ->
+                other.shard().id().equals(shard.id()) && BY_LOG.compare(other.shard(), shard) > 0);
+  }
+
+  private static void checkOneKeyspace(List<Source> sources) {
+    if (sources.size() > 1 && !sources.stream().allMatch(source -> source.manifest().isSalvage())) {
+      throw CommandFailedException.usage(
+          "only salvaged disks are restored together", "Name one backup: it has all keys.");
+    }
+    if (sources.stream()
+            .map(source -> List.of(source.manifest().cluster(), source.contents().keyspace().id()))
+            .distinct()
+            .count()
+        > 1) {
+      throw CommandFailedException.usage(
+          "these backups are of different clusters, or of different keyspaces with one name",
+          "Restore them one by one, with --as.");
+    }
+  }
+
+  /** The settings of the keyspace. */
+  CutKeyspace keyspace() {
+    return sources.getFirst().contents().keyspace();
+  }
+
+  List<String> ids() {
+    return sources.stream().map(source -> source.manifest().id()).toList();
+  }
+
+  long atMillis() {
+    return sources.stream().mapToLong(source -> source.manifest().atMillis()).max().orElseThrow();
+  }
+
+  long highestVersion() {
+    return sources.stream()
+        .mapToLong(source -> source.contents().highestVersion())
+        .max()
+        .orElseThrow();
+  }
+
+  /** The sources that have a part. */
+  List<Source> needed() {
+    return sources.stream()
+        .filter(source -> parts.stream().anyMatch(part -> part.source() == source))
+        .toList();
+  }
+
+  /** Selects the rows that are taken from a source. */
+  Predicate<BackupRow> rowsOf(Source source) {
+    var ranges = new TreeMap<Long, HashRange>();
+    parts.stream()
+        .filter(part -> part.source() == source)
+        .forEach(part -> ranges.put(part.shard().from(), part.shard().range()));
+    return row -> {
+      int hash = PartitionKey.hash(row.key());
+      Map.Entry<Long, HashRange> below = ranges.floorEntry(Integer.toUnsignedLong(hash));
+      return below != null && below.getValue().contains(hash);
+    };
+  }
+
+  /** A line for each salvaged shard. */
+  List<String> describeSalvage() {
+    return parts.stream()
+        .filter(part -> part.source().manifest().isSalvage())
+        .map(part -> part.source().manifest().id() + ": " + describe(part.shard()))
+        .toList();
+  }
+
+  static String describe(CutShard shard) {
+    return "shard %s, hashes %s, term %d, index %d, %s"
+        .formatted(
+            shard.id(),
+            describe(shard.range()),
+            shard.term(),
+            shard.index(),
+            shard.stampMillis() == 0
+                ? "no write"
+                : "last write at " + BackupSummary.time(shard.stampMillis()));
+  }
+
+  String describeGaps() {
+    double share = gaps.stream().mapToLong(HashRange::size).sum() * 100.0 / HashRange.END;
+    return String.format(
+        Locale.ROOT,
+        "the hashes %s, about %.1f %% of the keys",
+        gaps.stream().map(RestorePlan::describe).collect(Collectors.joining(", ")),
+        share);
+  }
+
+  private static String describe(HashRange range) {
+    return "%08x-%08x".formatted(range.from(), range.to() - 1);
+  }
+}

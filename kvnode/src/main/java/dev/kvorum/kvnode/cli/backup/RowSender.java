@@ -1,0 +1,83 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Sends rows to a keyspace that is being restored, in a few large requests at a time. */
+final class RowSender implements AutoCloseable {
+
+  private static final int REQUESTS_MAX = 4;
+
+  private final AdminRequests admin;
+  private final String path;
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(
+          REQUESTS_MAX, Thread.ofPlatform().daemon().name("kv-restore-", 0).factory());
+  private final Deque<CompletableFuture<RowSum>> underWay = new ArrayDeque<>();
+  private List<BackupRow> gathered = new ArrayList<>();
+  private int gatheredBytes;
+  private RowSum sent = RowSum.ZERO;
+
+  RowSender(AdminRequests admin, String path) {
+    this.admin = admin;
+    this.path = path;
+  }
+
+  void add(BackupRow row) {
+    if (gatheredBytes + row.bytes() > RowPage.BYTES_MAX) {
+      send();
+    }
+    gathered.add(row);
+    gatheredBytes += row.bytes();
+  }
+
+  /** Waits until all rows are committed, and returns their sum. */
+  RowSum finish() {
+    send();
+    while (!underWay.isEmpty()) {
+      awaitOldest();
+    }
+    return sent;
+  }
+
+  private void send() {
+    if (gathered.isEmpty()) {
+      return;
+    }
+    if (underWay.size() == REQUESTS_MAX) {
+      awaitOldest();
+    }
+    List<BackupRow> rows = gathered;
+    gathered = new ArrayList<>();
+    gatheredBytes = 0;
+    underWay.add(CompletableFuture.supplyAsync(() -> load(rows), threads));
+  }
+
+  private RowSum load(List<BackupRow> rows) {
+    admin.repeat(AdminRequests.request("POST", path, RowPage.encodeRows(rows))).bytes();
+    return RowSum.of(rows);
+  }
+
+  private void awaitOldest() {
+    try {
+      sent = sent.plus(underWay.remove().join());
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof CommandFailedException failure ? failure : e;
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdown();
+  }
+}

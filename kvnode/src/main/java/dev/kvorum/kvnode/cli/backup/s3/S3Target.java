@@ -1,0 +1,114 @@
+package dev.kvorum.kvnode.cli.backup.s3;
+
+import dev.kvorum.kvnode.cli.backup.BackupTarget;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
+/**
+ * The objects below a prefix of a bucket. Each file is one PUT, so a repeat after a lost answer
+ * writes the same object again. The SDK repeats requests.
+ */
+record S3Target(S3Client client, String bucket, String prefix) implements BackupTarget {
+
+  private static final int NOT_FOUND = 404;
+
+  @Override
+  public void put(String path, byte[] content) throws IOException {
+    call(
+        "writing " + path,
+        () ->
+            client.putObject(
+                request -> request.bucket(bucket).key(prefix + path),
+                RequestBody.fromContentProvider(
+                    () -> new ByteArrayInputStream(content),
+                    content.length,
+                    "application/octet-stream")));
+  }
+
+  @Override
+  public Optional<byte[]> get(String path) throws IOException {
+    return call(
+        "reading " + path,
+        () -> {
+          try {
+            return Optional.of(
+                client.getObject(
+                    request -> request.bucket(bucket).key(prefix + path), S3Target::whole));
+          } catch (AwsServiceException e) {
+            if (e.statusCode() == NOT_FOUND) { // its code is in a body that may be cut off
+              return Optional.empty();
+            }
+            throw e;
+          }
+        });
+  }
+
+  /**
+   * A connection that breaks may look like the end of the body. That is no damage: the SDK asks
+   * again.
+   */
+  private static byte[] whole(GetObjectResponse response, InputStream body) {
+    try {
+      byte[] bytes = body.readAllBytes();
+      if (response.contentLength() != null && bytes.length != response.contentLength()) {
+        throw new EOFException("the answer ended after " + bytes.length + " bytes");
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw RetryableException.create(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public List<String> list(String folder) throws IOException {
+    return call(
+        "listing",
+        () ->
+            client
+                .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix + folder))
+                .contents()
+                .stream()
+                .map(object -> object.key().substring(prefix.length()))
+                .toList());
+  }
+
+  @Override
+  public void delete(String path) throws IOException {
+    call(
+        "deleting " + path,
+        () -> client.deleteObject(request -> request.bucket(bucket).key(prefix + path)));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  private static <T> T call(String action, Supplier<T> request) throws IOException {
+    try {
+      return request.get();
+    } catch (AwsServiceException e) {
+      AwsErrorDetails error = e.awsErrorDetails();
+      String code =
+          error == null || error.errorCode() == null
+              ? ""
+              : " " + error.errorCode() + ": " + error.errorMessage();
+      throw new IOException(action + " failed with " + e.statusCode() + code, e);
+    } catch (SdkException | UncheckedIOException e) {
+      throw new IOException(action + " failed: " + e.getMessage(), e);
+    }
+  }
+}

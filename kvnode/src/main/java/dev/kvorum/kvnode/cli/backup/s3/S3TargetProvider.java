@@ -1,0 +1,152 @@
+package dev.kvorum.kvnode.cli.backup.s3;
+
+import dev.kvorum.kvnode.cli.backup.BackupTarget;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.StsClientBuilder;
+import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+
+/**
+ * Opens {@code s3://bucket/prefix} by the usual variables of AWS. It reads no profile, and never
+ * asks the metadata service of the machine: a backup must not act as the machine that it runs on.
+ */
+public final class S3TargetProvider implements BackupTarget.Provider {
+
+  private static final Pattern LOCATION =
+      Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]*)(?:/+(.*?))?/*");
+  private static final int ATTEMPTS = 9;
+
+  /** All pauses together take about 40 s, in which a store can restart. */
+  private static final BackoffStrategy PAUSES =
+      BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(250), Duration.ofSeconds(20));
+
+  /** For a store that stops reading: the timeout of a socket is only for its answers. */
+  private static final Duration ATTEMPT_MAX = Duration.ofMinutes(10);
+
+  /** For {@link java.util.ServiceLoader}. */
+  public S3TargetProvider() {}
+
+  @Override
+  public String scheme() {
+    return "s3";
+  }
+
+  @Override
+  public BackupTarget open(String location, Map<String, String> environment) {
+    Matcher parts = LOCATION.matcher(location);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException("'s3://" + location + "' is not s3://bucket/prefix");
+    }
+    Region region =
+        Region.of(variable(environment, "AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1"));
+    S3ClientBuilder builder =
+        configured(S3Client.builder(), region)
+            .credentialsProvider(credentials(environment, region))
+            // Other stores refuse the checksums that the SDK adds by default; a backup is read back
+            // anyway.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
+    endpoint(environment, "AWS_ENDPOINT_URL_S3")
+        .ifPresent(url -> builder.endpointOverride(url).forcePathStyle(true));
+    String prefix = Objects.requireNonNullElse(parts.group(2), "");
+    return new S3Target(builder.build(), parts.group(1), prefix.isEmpty() ? "" : prefix + "/");
+  }
+
+  private static <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configured(
+      B builder, Region region) {
+    RetryStrategy retries =
+        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+            .maxAttempts(ATTEMPTS)
+            .backoffStrategy(PAUSES)
+            .throttlingBackoffStrategy(PAUSES)
+            .circuitBreakerEnabled(false)
+            .build();
+    return builder
+        .region(region)
+        .defaultsMode(DefaultsMode.STANDARD) // "auto" would ask the metadata service
+        .httpClientBuilder(
+            UrlConnectionHttpClient.builder()
+                .connectionTimeout(Duration.ofSeconds(10))
+                .socketTimeout(Duration.ofSeconds(60)))
+        .overrideConfiguration(
+            options ->
+                options
+                    .retryStrategy(retries)
+                    .apiCallAttemptTimeout(ATTEMPT_MAX)
+                    .defaultProfileFile(ProfileFile.aggregator().build()));
+  }
+
+  private static AwsCredentialsProvider credentials(
+      Map<String, String> environment, Region region) {
+    Optional<String> id = variable(environment, "AWS_ACCESS_KEY_ID");
+    Optional<String> secret = variable(environment, "AWS_SECRET_ACCESS_KEY");
+    if (id.isPresent() && secret.isPresent()) {
+      return StaticCredentialsProvider.create(
+          variable(environment, "AWS_SESSION_TOKEN")
+              .<AwsCredentials>map(
+                  token -> AwsSessionCredentials.create(id.get(), secret.get(), token))
+              .orElseGet(() -> AwsBasicCredentials.create(id.get(), secret.get())));
+    }
+    Optional<String> role = variable(environment, "AWS_ROLE_ARN");
+    Optional<String> tokenFile = variable(environment, "AWS_WEB_IDENTITY_TOKEN_FILE");
+    if (role.isEmpty() || tokenFile.isEmpty()) {
+      throw new IllegalArgumentException(
+          "s3:// needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE");
+    }
+    StsClientBuilder sts =
+        configured(StsClient.builder(), region)
+            .credentialsProvider(AnonymousCredentialsProvider.create());
+    endpoint(environment, "AWS_ENDPOINT_URL_STS").ifPresent(sts::endpointOverride);
+    return StsWebIdentityTokenFileCredentialsProvider.builder()
+        .stsClient(sts.build())
+        .roleArn(role.get())
+        .roleSessionName(variable(environment, "AWS_ROLE_SESSION_NAME").orElse("kvorum-backup"))
+        .webIdentityTokenFile(Path.of(tokenFile.get()))
+        .build();
+  }
+
+  private static Optional<URI> endpoint(Map<String, String> environment, String ofService) {
+    Optional<String> url = variable(environment, ofService, "AWS_ENDPOINT_URL");
+    if (url.filter(text -> !text.matches("https?://[^/\\s]+\\S*")).isPresent()) {
+      throw new IllegalArgumentException(
+          "the endpoint '" + url.get() + "' is not http://host:port or https://host");
+    }
+    return url.map(URI::create);
+  }
+
+  /** The first of some variables that is set. Values of Secrets often end with a line break. */
+  private static Optional<String> variable(Map<String, String> environment, String... names) {
+    return Stream.of(names)
+        .map(name -> environment.getOrDefault(name, "").strip())
+        .filter(value -> !value.isEmpty())
+        .findFirst();
+  }
+}

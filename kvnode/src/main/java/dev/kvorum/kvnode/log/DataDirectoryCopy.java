@@ -1,0 +1,90 @@
+package dev.kvorum.kvnode.log;
+
+import dev.kvorum.kvnode.engine.disk.Directories;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * A copy of the data directory of a stopped node. It never writes to that one (safety rule B11).
+ */
+public final class DataDirectoryCopy {
+
+  private DataDirectoryCopy() {}
+
+  /**
+   * Copies a data directory into a new folder of another directory, and returns that folder.
+   *
+   * @param skipped names at the top that the copy doesn't need
+   * @throws DataDirectoryException if it is no data directory, or its node runs
+   */
+  public static Path make(Path data, Path scratch, Predicate<String> skipped) throws IOException {
+    Path lock = data.resolve(DataDirectory.LOCK);
+    if (!Files.isRegularFile(data.resolve("node.json"))) {
+      throw new DataDirectoryException(
+          data + " has no node.json: name the data directory of a node");
+    }
+    Path source = data.toRealPath();
+    if (realPath(scratch).startsWith(source)) {
+      throw new DataDirectoryException(
+          "the scratch directory must not be in " + data + ", which stays as it is");
+    }
+    try (FileChannel channel =
+            FileChannel.open(
+                Files.exists(lock) ? lock : source.resolve("node.json"), StandardOpenOption.READ);
+        FileLock held = channel.tryLock(0, Long.MAX_VALUE, true)) {
+      if (held == null) {
+        throw new DataDirectoryException("the node of " + data + " runs: stop it first");
+      }
+      Path copy = Files.createTempDirectory(Files.createDirectories(scratch), "salvage-");
+      try {
+        copy(
+            source,
+            copy,
+            skipped.or(
+                Set.of(DataDirectory.LOCK, DiskSpaceMonitor.RESERVE, "lost+found")::contains));
+        return copy;
+      } catch (IOException e) {
+        Directories.delete(copy);
+        throw e;
+      }
+    }
+  }
+
+  /** Of a path whose last folders may not exist yet. */
+  private static Path realPath(Path path) throws IOException {
+    Path whole = path.toAbsolutePath().normalize();
+    Path existing = whole;
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    return existing.toRealPath().resolve(existing.relativize(whole));
+  }
+
+  /** Follows links: a link in the copy would lead its writes to the original. */
+  private static void copy(Path from, Path to, Predicate<String> skipped) throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(from)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (skipped.test(name)) {
+          continue;
+        }
+        if (Files.isDirectory(entry)) {
+          copy(entry, Files.createDirectory(to.resolve(name)), _ -> false);
+        } else {
+          try (InputStream in = Files.newInputStream(entry)) {
+            Files.copy(in, to.resolve(name)); // without the mode, which may be read-only
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.kvorum.kvnode.meta;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+
+/** Commands by which a backup becomes a keyspace, and by which a keyspace replaces another. */
+public sealed interface RestoreCommand extends MetaCommand.StateChange {
+
+  /** The highest version that a backup may have, so that all versions fit a JSON number. */
+  long VERSION_MAX = 1L << 53;
+
+  @Override
+  default int featureLevel() {
+    return FeatureLevel.RESTORES;
+  }
+
+  /**
+   * Makes a keyspace whose shards take the rows of a backup, and serve no client. A restore never
+   * writes to any other keyspace (safety rule B6).
+   *
+   * @param highestVersion of the backup; later writes get higher ones (safety rule B7)
+   * @param replaces whether it is to take the name from the keyspace that has it
+   */
+  record Begin(KeyspaceCommand.Create keyspace, long highestVersion, boolean replaces)
+      implements RestoreCommand {
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      boolean isPossible =
+          keyspace.mode() == KeyspaceMode.RAFT
+              && highestVersion <= VERSION_MAX
+              && keyspace.fitsInto(before)
+              && (replaces
+                  ? before.keyspaceMadeAt(keyspace.name(), keyspace.atMillis()).isEmpty()
+                  : before.isFree(keyspace.name()));
+      return isPossible
+          ? keyspace.create(before.with(before.next().above(highestVersion)), this::loading)
+          : before;
+    }
+
+    private Keyspace loading(Keyspace made) {
+      return made.with(made.settings().asLoading())
+          .named(replaces ? made.nameWhileReplacing() : made.name());
+    }
+  }
+
+  /** Deletes a keyspace that is still being restored, and never one that has been opened. */
+  record Cancel(long keyspace, long atMillis) implements RestoreCommand {
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return before
+          .keyspace(keyspace)
+          .filter(Keyspace::takesRows)
+          .map(found -> KeyspaceStep.remove(before, found, atMillis))
+          .orElse(before);
+    }
+  }
+
+  /** Opens a restored keyspace that has its name. */
+  record Open(long keyspace, long atMillis) implements RestoreCommand {
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return before
+          .keyspace(keyspace)
+          .filter(found -> found.settings().loading() && found.hasPlainName())
+          .filter(found -> !before.isFounding(found.name()))
+          .map(found -> KeyspaceCommand.open(before, found, atMillis))
+          .orElse(before);
+    }
+  }
+
+  /**
+   * Lets a restored or dropped keyspace take its name from another one. That one is closed now, and
+   * {@link KeyspaceStep.TakeName} follows.
+   *
+   * @param keepHours how long the data of the other one is kept
+   */
+  record Replace(long keyspace, long keepHours, long atMillis) implements RestoreCommand {
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      if (KeyspaceValidation.replace(before, keyspace).isPresent()) {
+        return before;
+      }
+      Keyspace successor = before.keyspace(keyspace).orElseThrow();
+      ClusterState after = before.with(successor.awaitingName(true));
+      return before
+          .keyspace(successor.plainName())
+          .filter(holder -> !holder.settings().closed())
+          .map(holder -> KeyspaceCommand.close(after, holder, keepHours, atMillis))
+          .orElse(after);
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.identity.ClusterMapCache;
+import dev.kvorum.kvnode.log.DataDirectory;
+import dev.kvorum.kvnode.log.RecoveredReplica;
+import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.log.WalListener;
+import dev.kvorum.kvnode.log.WalOptions;
+import dev.kvorum.kvnode.log.WalWriter;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.peer.PeerResponseHandler;
+import dev.kvorum.kvnode.peer.Peers;
+import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.ReplicaThread;
+import dev.kvorum.kvnode.shard.route.LocalShards;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The replicas of a data directory, opened as a start opens them but without any port. Each applies
+ * all that its log holds: a follower learns only from the next message what is committed.
+ */
+final class OfflineReplicas implements AutoCloseable {
+
+  private static final long CACHE_BYTES = 32 << 20;
+  private static final long LOOK_NANOS = Duration.ofMillis(200).toNanos();
+
+  /** An entry that waits for so long waits for a replica that this disk doesn't have. */
+  private static final long STUCK_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final Peers NOBODY =
+      new Peers() {
+        @Override
+        public void send(long node, Message message) {}
+
+        @Override
+        public void pulse(long node) {}
+
+        @Override
+        public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
+          handler.answered(new PeerResponse.NotTaken("this node has no network"));
+          return () -> {};
+        }
+      };
+
+  private final NodeThreads threads = new NodeThreads();
+  private final ClusterMap map = new ClusterMap();
+  private final LocalShards local = new LocalShards(Clock.SYSTEM, () -> true);
+  private final ReplicaThread scheduler = new ReplicaThread(Clock.SYSTEM, Optional.empty());
+  private final BackgroundThreads background = new BackgroundThreads(threads);
+  private final Map<Long, LogPosition> lastEntries = new HashMap<>();
+  private final DataDirectory directory;
+  private final Engines engines;
+  private final WalWriter walWriter;
+
+  OfflineReplicas(Path data) throws IOException {
+    directory = DataDirectory.open(data);
+    map.update(
+        new ClusterMapCache(directory.disk())
+            .read()
+            .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
+    Wal wal = Wal.open(directory.disk(), WalOptions.DEFAULTS, WalListener.NONE);
+    wal.recovered().forEach(log -> lastEntries.put(log.replica(), lastEntry(log)));
+    walWriter = new WalWriter(wal);
+    engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
+    var context =
+        new ReplicaContext(
+            Clock.SYSTEM,
+            directory.disk(),
+            wal,
+            NOBODY,
+            map,
+            background.queues(),
+            scheduler,
+            ReplicaContext.Limits.DEFAULT,
+            new LongAdder());
+    var replicas =
+        new LocalReplicas(
+            node(),
+            context,
+            scheduler,
+            new ReplicaStorage(context, engines, local),
+            RaftOptions.DEFAULT);
+    replicas.begin();
+    map.addListener(_ -> replicas.review());
+    replicas.review();
+    scheduler.everyTick(replicas::tick);
+    threads.start("wal", walWriter);
+    threads.start("replicas", scheduler);
+  }
+
+  private static LogPosition lastEntry(RecoveredReplica log) {
+    LogPosition ofLastTerm = log.terms().isEmpty() ? log.base().position() : log.terms().getLast();
+    return new LogPosition(log.lastIndex(), ofLastTerm.term());
+  }
+
+  long node() {
+    return directory.home().identity().nodeId();
+  }
+
+  ClusterState state() {
+    return map.state().orElseThrow();
+  }
+
+  Optional<RaftReplica> replicaOf(long shard) {
+    return local.replicaOfShard(shard);
+  }
+
+  /**
+   * The last entry of the disk that a replica has applied, with the last term of its log. The only
+   * voter of a shard elects itself, and adds entries that don't count.
+   */
+  LogPosition position(RaftReplica replica) {
+    LogPosition last = lastOnDisk(replica);
+    return new LogPosition(
+        Math.min(replica.machine().engine().appliedIndex(), last.index()), last.term());
+  }
+
+  private LogPosition lastOnDisk(RaftReplica replica) {
+    return lastEntries.getOrDefault(replica.id(), LogPosition.FOUNDING);
+  }
+
+  /**
+   * Returns when no replica has more to apply, the children of applied splits included.
+   *
+   * @return the shards whose logs have entries that can't be applied
+   */
+  List<Long> applyAll() {
+    Map<Long, Long> before = Map.of();
+    long changedNanos = System.nanoTime();
+    while (true) {
+      local.replicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
+      LockSupport.parkNanos(LOOK_NANOS);
+      CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
+      Map<Long, Long> applied = new HashMap<>();
+      local.replicas().forEach(replica -> applied.put(replica.id(), position(replica).index()));
+      List<Long> behind =
+          local.replicas().stream()
+              .filter(
+                  replica ->
+                      applied.getOrDefault(replica.id(), 0L)
+                          < Math.min(lastOnDisk(replica).index(), replica.status().last()))
+              .map(RaftReplica::shard)
+              .sorted()
+              .toList();
+      if (!applied.equals(before)) {
+        before = applied;
+        changedNanos = System.nanoTime();
+      } else if (System.nanoTime() - changedNanos
+          >= (behind.isEmpty() ? 2 * LOOK_NANOS : STUCK_NANOS)) {
+        return behind;
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    scheduler.stop();
+    threads.join("replicas");
+    background.close();
+    walWriter.stop();
+    threads.join("wal");
+    engines.close();
+    directory.close();
+  }
+}

@@ -1,0 +1,171 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.KeyspaceChoice;
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.Tiling;
+import dev.kvorum.kvnode.backup.ViewPages;
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.identity.NodeDisk;
+import dev.kvorum.kvnode.log.DataDirectoryCopy;
+import dev.kvorum.kvnode.log.DataDirectoryException;
+import dev.kvorum.kvnode.log.WalDamagedException;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * The keys that the disk of one stopped node has, for a cluster that has lost its majority. All
+ * work is done on a copy. Unlike a cut of a running cluster, its shards are not of one moment.
+ */
+public final class SalvagedDisk implements CutSource {
+
+  /** Replicas log elections, which mean nothing here. Held, as a level is lost with its logger. */
+  private static final Logger OWN_LOG = Logger.getLogger("dev.kvorum");
+
+  private final Path copy;
+  private final OfflineReplicas replicas;
+  private final Map<CutShard, ViewPages> views = new HashMap<>();
+  private final Cut cut;
+
+  /**
+   * @param report gets lines for the user
+   * @throws IOException also where the disk can't be used; the message says why
+   */
+  public static SalvagedDisk open(Path data, Path scratch, Consumer<String> report)
+      throws IOException {
+    OWN_LOG.setLevel(Level.SEVERE);
+    try {
+      report.accept("copying %s to %s".formatted(data, scratch));
+      Path copy =
+          DataDirectoryCopy.make(data, scratch, name -> name.startsWith(NodeDisk.REMOVED_PREFIX));
+      try {
+        report.accept("applying its log");
+        return new SalvagedDisk(copy, stoppedMillis(data), report);
+      } catch (IOException | RuntimeException e) {
+        Directories.delete(copy);
+        throw e;
+      }
+    } catch (DataDirectoryException
+        | WalDamagedException
+        | EngineException
+        | IllegalStateException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private SalvagedDisk(Path copy, long stoppedMillis, Consumer<String> report) throws IOException {
+    this.copy = copy;
+    replicas = new OfflineReplicas(copy);
+    for (long shard : replicas.applyAll()) {
+      report.accept(
+          "shard %d: the end of its log needs a replica that this disk lacks, and is left out"
+              .formatted(shard));
+    }
+    ClusterState state = replicas.state();
+    KeyspaceChoice choice = KeyspaceChoice.all(state);
+    List<CutKeyspace> keyspaces =
+        choice.taken().stream()
+            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis)))
+            .toList();
+    cut =
+        new Cut(
+            "",
+            state.clusterId().toString(),
+            System.currentTimeMillis(),
+            0,
+            keyspaces,
+            choice.leftOut());
+  }
+
+  /** When the node last wrote to its log, by the wall clock. */
+  private static long stoppedMillis(Path data) throws IOException {
+    long newest = 0;
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(data.resolve("wal"))) {
+      for (Path segment : segments) {
+        newest = Math.max(newest, Files.getLastModifiedTime(segment).toMillis());
+      }
+    }
+    return newest;
+  }
+
+  /**
+   * Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. The
+   * time of a shard may be days behind the wall clock, so a key keeps the rest of its life from
+   * when the node has stopped (safety rule B8).
+   */
+  private List<CutShard> view(Keyspace keyspace, ClusterState state, long stoppedMillis) {
+    Map<CutShard, RaftReplica> here = new LinkedHashMap<>();
+    state
+        .allShardsOf(keyspace.name())
+        .flatMap(shard -> replicas.replicaOf(shard.id()).stream())
+        .forEach(replica -> describe(replica).ifPresent(shard -> here.put(shard, replica)));
+    var tiling = new Tiling();
+    List<CutShard> parts = new ArrayList<>();
+    for (CutShard shard : here.keySet().stream().sorted(Tiling.NEWEST_FIRST).toList()) {
+      for (HashRange range : tiling.claim(shard.range())) {
+        ShardView view =
+            ShardView.of(Objects.requireNonNull(here.get(shard)).machine().engine()).orElseThrow();
+        views.put(
+            shard.within(range),
+            new ViewPages(
+                view,
+                new ShardView.Selection(range, Math.max(0, stoppedMillis - shard.stampMillis()))));
+        parts.add(shard.within(range));
+      }
+    }
+    return parts;
+  }
+
+  private Optional<CutShard> describe(RaftReplica replica) {
+    return ShardView.of(replica.machine().engine())
+        .map(
+            view -> {
+              try (view) {
+                return CutShard.of(view, replicas.node(), replicas.position(replica));
+              }
+            });
+  }
+
+  @Override
+  public Cut cut() {
+    return cut;
+  }
+
+  @Override
+  public RowPage page(CutShard shard, int number, int bytesMax) {
+    return Objects.requireNonNull(views.get(shard)).read(number, bytesMax).orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    try {
+      views.values().forEach(ViewPages::close);
+      replicas.close();
+      Directories.delete(copy);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the copy in " + copy + " can't be deleted", e);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package dev.kvorum.kvnode.shard.replica;
+
+import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.WriteResult;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the writes of a leader wait while a cut takes its views of all shards. A hold needs no log
+ * entry, and ends by itself (safety rule B2). Used on the replica thread.
+ */
+public final class WriteHold {
+
+  /** The longest hold. */
+  public static final long NANOS_MAX = Duration.ofMillis(500).toNanos();
+
+  private static final long ROUND_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  private final RaftCore core;
+  private final StateMachine machine;
+  private final Proposals proposals;
+  private final PendingReads reads;
+  private final int queuedMax;
+  private final Queue<PendingWrite> waiting = new ArrayDeque<>();
+  private @Nullable Hold hold;
+  private long sinceNanos;
+
+  /** Waits for the view of the current hold. */
+  private Optional<Consumer<HoldResult>> unanswered = Optional.empty();
+
+  /**
+   * @param lastIndex of the log, which has an entry of the leader's own term by then
+   */
+  private record Hold(long cut, long term, long lastIndex, long stampMillis) {}
+
+  WriteHold(
+      RaftCore core, StateMachine machine, Proposals proposals, PendingReads reads, int queuedMax) {
+    this.core = core;
+    this.machine = machine;
+    this.proposals = proposals;
+    this.reads = reads;
+    this.queuedMax = queuedMax;
+  }
+
+  boolean isOn() {
+    return hold != null;
+  }
+
+  /** The number of writes that wait. */
+  int size() {
+    return waiting.size();
+  }
+
+  /** Proposes a write or a step of the shard, or lets it wait for the end of the hold. */
+  void take(PendingWrite write, long now) {
+    if (!isOn()) {
+      proposals.take(write, now);
+    } else if (waiting.size() < queuedMax) {
+      waiting.add(write);
+    } else {
+      write.end(new Outcome.Busy());
+    }
+  }
+
+  void begin(long cut, Consumer<HoldResult> answer, long now) {
+    if (!core.acceptsProposals()) {
+      answer.accept(new HoldResult.Refused("its leader has just changed"));
+    } else if (hold != null) {
+      answer.accept(new HoldResult.Refused("its leader holds writes for another cut"));
+    } else {
+      hold = new Hold(cut, core.term(), core.status().last(), Math.abs(proposals.stamp()));
+      sinceNanos = now;
+      unanswered = Optional.of(answer);
+      takeViewIfApplied();
+    }
+  }
+
+  /** Answers with a view once the engine has the whole log. */
+  void takeViewIfApplied() {
+    Hold current = hold;
+    if (current != null
+        && unanswered.isPresent()
+        && leadsIn(current.term())
+        && core.applied() >= current.lastIndex()) {
+      answer(
+          ShardView.of(machine.engine())
+              .<HoldResult>map(
+                  view -> new HoldResult.Held(view, current.term(), current.stampMillis()))
+              .orElseGet(() -> new HoldResult.Refused("it has not begun yet")));
+    }
+  }
+
+  /**
+   * Ends the hold, and proves by a round that no other replica has led since it began (safety rule
+   * B1). Writes need not wait for the round: they are committed after the moment of the cut.
+   *
+   * @param answer gets the duration of the hold; nothing if it was broken
+   */
+  void confirm(long cut, long term, Consumer<OptionalLong> answer, long now) {
+    if (!hasHeld(cut, term)) {
+      answer.accept(OptionalLong.empty());
+      return;
+    }
+    long heldNanos = now - sinceNanos;
+    end(now);
+    Consumer<ReadResult> afterRound =
+        round ->
+            answer.accept(
+                isOwnRound(round, term) ? OptionalLong.of(heldNanos) : OptionalLong.empty());
+    reads.add(
+        new PendingRead(PendingRead.Proof.ROUND, now + ROUND_NANOS_MAX, afterRound), core, now);
+  }
+
+  private boolean hasHeld(long cut, long term) {
+    return hold != null && hold.cut() == cut && hold.term() == term && unanswered.isEmpty();
+  }
+
+  /** A replica that has lost its leadership gets its read granted, too: by the new leader. */
+  private boolean isOwnRound(ReadResult round, long term) {
+    return round instanceof ReadResult.Granted && leadsIn(term);
+  }
+
+  /** The cut is void. */
+  void release(long cut, long now) {
+    if (hold != null && hold.cut() == cut) {
+      end(now);
+    }
+  }
+
+  /** Ends a hold that has lasted for too long, or whose leader no longer leads. */
+  void endIfBroken(long now) {
+    if (hold != null && (!leadsIn(hold.term()) || now - sinceNanos >= NANOS_MAX)) {
+      end(now);
+    }
+  }
+
+  /** The replica ends; no waiting write was proposed. */
+  void endAll() {
+    hold = null;
+    answer(new HoldResult.Refused("its leader has stopped"));
+    waiting.forEach(write -> write.end(new WriteResult.NotLeader(OptionalLong.empty())));
+    waiting.clear();
+  }
+
+  private void end(long now) {
+    hold = null;
+    answer(new HoldResult.Refused("its leader has changed, or didn't apply its log in time"));
+    for (PendingWrite write = waiting.poll(); write != null; write = waiting.poll()) {
+      proposals.take(write, now);
+    }
+  }
+
+  private void answer(HoldResult result) {
+    Optional<Consumer<HoldResult>> asking = unanswered;
+    unanswered = Optional.empty();
+    asking.ifPresent(answer -> answer.accept(result));
+  }
+
+  private boolean leadsIn(long term) {
+    return core.leads() && core.term() == term;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Each hash is restored from the salvaged disk that has its newest keys. */
+class RestorePlanTest {
+
+  private static final long HALF = HashRange.END / 2;
+  private static final long END = HashRange.END;
+
+  @Test
+  void theLastTermCountsBeforeTheIndex() {
+    assertEquals(
+        List.of("b: 1 from 0", "a: 2 from " + HALF),
+        parts(
+            disk("a", shard(1, 0, HALF, 2, 90), shard(2, HALF, END, 3, 41)),
+            disk("b", shard(1, 0, HALF, 3, 80), shard(2, HALF, END, 3, 40))));
+  }
+
+  @Test
+  void theChildOfASplitCountsBeforeAParentThatHasNotSplit() {
+    assertEquals(
+        List.of("a: 1 from 0", "b: 5 from " + HALF),
+        parts(disk("a", shard(1, 0, END, 2, 90)), disk("b", shard(5, HALF, END, 1, 95))));
+  }
+
+  @Test
+  void aParentThatIsBehindStandsInForAChildThatNoDiskHas() {
+    assertEquals(
+        List.of("b: 1 from 0", "a: 1 from " + HALF),
+        parts(disk("a", shard(1, 0, END, 2, 90)), disk("b", shard(1, 0, HALF, 2, 99))));
+  }
+
+  @Test
+  void aShardThatHasAbsorbedAnotherCountsBeforeThatOne() {
+    assertEquals(
+        List.of("b: 1 from 0"),
+        parts(disk("a", shard(2, HALF, END, 7, 90)), disk("b", shard(1, 0, END, 2, 91))));
+  }
+
+  @Test
+  void hashesThatNoDiskHasAreNamed() {
+    assertEquals(
+        "the hashes 80000000-ffffffff, about 50.0 % of the keys",
+        RestorePlan.of(List.of(disk("a", shard(1, 0, HALF, 2, 90)))).describeGaps());
+  }
+
+  @Test
+  void eachRowIsTakenFromOneDisk() {
+    RestorePlan plan =
+        RestorePlan.of(
+            List.of(disk("a", shard(1, 0, END, 2, 90)), disk("b", shard(5, HALF, END, 1, 95))));
+    for (BackupRow row : FixedCut.randomRows(20)) {
+      boolean isUpper = PartitionKey.hash(row.key()) < 0;
+      assertEquals(
+          List.of(!isUpper, isUpper),
+          plan.sources().stream().map(source -> plan.rowsOf(source).test(row)).toList());
+    }
+  }
+
+  /** Its last version is its index. */
+  private static CutShard shard(long id, long from, long to, long term, long index) {
+    return new CutShard(Long.toString(id), "7", from, to, term, index, index, 0);
+  }
+
+  private static RestorePlan.Source disk(String id, CutShard... shards) {
+    var contents =
+        new Manifest.Contents(
+            new CutKeyspace("default", "0", "memory", 3, 2, 0, 0, 0, List.of(shards)),
+            0,
+            "0",
+            List.of());
+    var manifest =
+        new Manifest(
+            1, id, Manifest.SALVAGE, "1", FixedCut.CLUSTER, 0, 0, List.of(contents), List.of());
+    return new RestorePlan.Source(null, manifest, contents);
+  }
+
+  private static List<String> parts(RestorePlan.Source... disks) {
+    RestorePlan plan = RestorePlan.of(List.of(disks));
+    assertEquals(List.of(), plan.gaps());
+    return plan.parts().stream()
+        .map(
+            part ->
+                part.source().manifest().id()
+                    + ": "
+                    + part.shard().id()
+                    + " from "
+                    + part.shard().from())
+        .toList();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.backup.CutRefusedException;
+import dev.kvorum.kvnode.backup.CutReply;
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The requests of backups and restores, and their refusals. */
+class BackupsOverHttpTest {
+
+  private static final String ROWS = "GET /admin/cuts/5f0c2a9be1d47c01/rows?shard=1&node=7";
+  private static final String BEGIN =
+      "{\"name\":\"%s\",\"replace\":%s,\"atMillis\":%d,\"highestVersion\":17,\"settings\":{}}";
+
+  private final TestServers servers = new TestServers();
+
+  @BeforeEach
+  void finishUpgrade() throws IOException {
+    servers.admin("POST /admin/upgrade");
+    var led = new ObservedCluster.ShardSight(FakeCluster.FIRST, Map.of());
+    servers.cluster.observed =
+        Optional.of(
+            new ObservedCluster(List.of(), Map.of(), Map.of(1L, led, 2L, led, 3L, led), Map.of()));
+  }
+
+  @AfterEach
+  void close() {
+    servers.close();
+  }
+
+  @Test
+  void aCutIsThisText() throws IOException {
+    assertAnswer(
+        201,
+        """
+        {"id":"5f0c2a9be1d47c01","cluster":"00000000-0000-0001-0000-000000000002","atMillis":1700000000000,"pauseMicros":1500,\
+        "keyspaces":[{"name":"default","id":"0","engine":"rocksdb","replicationFactor":3,"shardsWanted":1,"defaultTtlMillis":0,\
+        "historyMillis":0,"quotaBytes":0,"shards":[{"id":"1","node":"7","from":0,"to":4294967296,"term":2,"index":30,"version":17,\
+        "stampMillis":1700000000000}]}],"leftOut":[{"name":"carts","reason":"leaderless"}]}
+        """,
+        "POST /admin/cuts",
+        "");
+  }
+
+  @Test
+  void badRequestsForCutsGetAReason() throws IOException {
+    assertAnswer(400, "bad-body", "POST /admin/cuts", "{\"keyspaces\":\"default\"}");
+    assertAnswer(400, "page takes a number", ROWS, "");
+    servers.cluster.backups.page = new CutReply.Gone();
+    assertAnswer(410, "cut-gone", ROWS + "&page=0", "");
+    servers.cluster.backups.refusal =
+        Optional.of(new CutRefusedException(CutRefusedException.Reason.IN_USE, "it is read"));
+    assertAnswer(409, "cut-in-use", "POST /admin/cuts", "");
+  }
+
+  @Test
+  void rowsGoToNoKeyspaceButOneThatIsBeingRestored() throws IOException {
+    assertAnswer(409, "is not being restored", "POST /admin/restores/0/rows", rows("k", 1));
+    assertAnswer(409, "is not being restored", "DELETE /admin/restores/0", "");
+    assertAnswer(
+        409,
+        "a keyspace default already",
+        "POST /admin/restores",
+        BEGIN.formatted("default", false, 0));
+    assertAnswer(
+        201, "\"name\":\"default+1\"", "POST /admin/restores", BEGIN.formatted("default", true, 0));
+    assertAnswer(400, "bad-body", "POST /admin/restores/1/rows", "junk");
+    assertAnswer(400, "bad-body", "POST /admin/restores/1/rows", rows("", 1));
+    assertAnswer(400, "bad-body", "POST /admin/restores/1/rows", rows("k", Long.MAX_VALUE));
+    assertEquals(List.of(), servers.cluster.backups.loaded);
+    assertAnswer(204, "", "POST /admin/restores/1/rows", rows("k", 17));
+    assertAnswer(200, "\"name\":\"default\"", "POST /admin/restores/1/finish", "");
+    assertAnswer(200, "\"phase\":\"active\"", "POST /admin/restores/1/finish", "");
+    assertAnswer(409, "is not being restored", "DELETE /admin/restores/1", "");
+    assertAnswer(
+        200,
+        "\"id\":\"0\",\"phase\":\"active\"",
+        "POST /admin/keyspaces/0/undrop?replace=true",
+        "");
+  }
+
+  @Test
+  void aBackupFromTheFutureIsRefused() throws IOException {
+    assertAnswer(
+        409,
+        "correct the clock",
+        "POST /admin/restores",
+        BEGIN.formatted("orders", false, FakeCluster.NOW_MILLIS + 1));
+  }
+
+  @Test
+  void aKeyspaceWithAShardWithoutALeaderIsNotClosed() throws IOException {
+    servers.cluster.observed = Optional.empty();
+    assertAnswer(201, "restoring", "POST /admin/restores", BEGIN.formatted("default", true, 0));
+    assertAnswer(503, "no leader of shard 1", "POST /admin/restores/1/finish", "");
+    assertFalse(servers.cluster.state().isClosed("default"));
+  }
+
+  private static String rows(String key, long version) {
+    byte[] body =
+        RowPage.encodeRows(
+            List.of(new BackupRow(key.getBytes(), new byte[0], version, StoredValue.NEVER)));
+    return new String(body, StandardCharsets.ISO_8859_1);
+  }
+
+  private void assertAnswer(int status, String words, String request, String body)
+      throws IOException {
+    var response = servers.admin(request, body);
+    assertEquals(status, response.status(), response.text());
+    assertTrue(response.text().contains(words), response.text());
+  }
+}

@@ -1,0 +1,60 @@
+package dev.kvorum.kvnode.http;
+
+import dev.kvorum.kvnode.backup.BackupControl;
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutRefusedException;
+import dev.kvorum.kvnode.backup.CutReply;
+import dev.kvorum.kvnode.backup.CutRequest;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A cluster whose keyspaces are empty, and that takes all rows. */
+final class FakeBackups implements BackupControl {
+
+  final List<BackupRow> loaded = new CopyOnWriteArrayList<>();
+  volatile Optional<CutRefusedException> refusal = Optional.empty();
+  volatile CutReply page = new CutReply.Page(new RowPage(List.of(), RowSum.ZERO, false).encode());
+
+  @Override
+  public Cut cut(List<String> keyspaces) {
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, FakeCluster.NOW_MILLIS);
+    var keyspace = new CutKeyspace("default", "0", "rocksdb", 3, 1, 0, 0, 0, List.of(shard));
+    return new Cut(
+        "5f0c2a9be1d47c01",
+        new UUID(1, 2).toString(),
+        FakeCluster.NOW_MILLIS,
+        1_500,
+        List.of(keyspace),
+        List.of(new Cut.LeftOut("carts", "leaderless")));
+  }
+
+  @Override
+  public CutReply read(long node, CutRequest.ReadPage request) {
+    return page;
+  }
+
+  @Override
+  public void renew(long cut) {}
+
+  @Override
+  public void release(long cut) {}
+
+  @Override
+  public Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows) {
+    loaded.addAll(rows);
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,235 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv backup} with real nodes. */
+@Tag("process")
+@Timeout(1800)
+class BackupProcessTest {
+
+  private static final List<String> ENGINES = List.of("memory", "rocksdb", "lmdb", "leveldb");
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @Test
+  void everyEngineIsRestoredToEveryEngine() throws Exception {
+    try (var cluster = start("nodes", 3)) {
+      for (String engine : ENGINES) {
+        kv(
+            cluster,
+            "keyspaces",
+            "create",
+            engine,
+            "--engine",
+            engine,
+            "--shards",
+            "2",
+            "--history",
+            "1h");
+        fill(cluster, engine);
+      }
+      kv(cluster, "keyspaces", "create", "carts", "--mode", "leaderless", "--shards", "1");
+      String said = kv(cluster, "backup", "create", "--to", backups());
+      assertTrue(
+          said.matches("backup \\S+ is verified: .* left out: carts \\(leaderless\\)\n"), said);
+      for (String from : ENGINES) {
+        String rows = rows(cluster, from);
+        for (String to : ENGINES) {
+          restore(
+              cluster,
+              "--keyspace",
+              from,
+              "--as",
+              "copy",
+              "--engine",
+              to,
+              "--shards",
+              from.equals(to) ? "1" : "3");
+          assertEquals(rows, rows(cluster, "copy"), from + " to " + to);
+          kv(cluster, "keyspaces", "drop", "copy", "--keep", "0h", "--yes");
+        }
+      }
+      assertTrue(
+          restore(cluster, "--as", "empty").startsWith("keyspace empty is restored: 0 rows"));
+      assertFails(
+          cluster, "a restore writes over none", "backup", "restore", "latest", "--in", backups());
+      assertFails(
+          cluster, "use 'kv export'", "backup", "create", "--to", backups(), "--keyspace", "carts");
+    }
+  }
+
+  @Test
+  void everyWriteDuringAReplacementIsInTheOldKeyspaceOrTheNewOne() throws Exception {
+    try (var cluster = start("nodes", 3);
+        var writers = new KeyWriters(cluster, 4)) {
+      ProcessCluster.await("some writes", () -> writers.written() > 50);
+      Set<String> before = Set.copyOf(writers.acknowledged());
+      kv(cluster, "backup", "create", "--to", backups());
+      String said = restore(cluster, "--replace");
+      int written = writers.written();
+      ProcessCluster.await("more writes", () -> writers.written() > written + 50);
+      writers.stop();
+      Set<String> keys = keys(cluster);
+      assertTrue(keys.containsAll(before), "the backup has all writes before it");
+      assertTrue(said.contains("'kv keyspaces undrop 0 --replace'"), said);
+      kv(cluster, "keyspaces", "undrop", "0", "--replace");
+      assertTrue(keys.addAll(keys(cluster)), "the old keyspace has writes from after the backup");
+      assertEquals(
+          List.of(), writers.acknowledged().stream().filter(key -> !keys.contains(key)).toList());
+    }
+  }
+
+  /**
+   * Node 1 is down, so node 2 has each acknowledged write in its log, and doesn't know that the
+   * last are committed.
+   */
+  @Test
+  void theDiskOfOneKilledNodeIsSalvagedAndStaysAsItIs() throws Exception {
+    Set<String> acknowledged;
+    Path data;
+    try (var cluster = start("old", 3);
+        var writers = new KeyWriters(cluster, 4)) {
+      data = cluster.data(2);
+      assertFails(cluster, "stop it first", salvage(data));
+      kv(cluster, "shards", "set", "6");
+      cluster.kill(1);
+      int written = writers.written();
+      ProcessCluster.await("writes to all shards", () -> writers.written() > written + 300);
+      cluster.killAll();
+      writers.stop();
+      acknowledged = Set.copyOf(writers.acknowledged());
+    }
+    Map<Path, String> files = files(data);
+    try (var cluster = start("new", 1)) {
+      kv(cluster, salvage(data));
+      assertEquals(files, files(data));
+      assertEquals(Map.of(), files(folder.resolve("scratch")));
+      restore(cluster, "--replace", "--replicas", "1");
+      Set<String> keys = keys(cluster);
+      assertEquals(List.of(), acknowledged.stream().filter(key -> !keys.contains(key)).toList());
+    }
+  }
+
+  private String[] salvage(Path data) {
+    return new String[] {
+      "backup",
+      "salvage",
+      "--data",
+      data.toString(),
+      "--scratch",
+      folder.resolve("scratch").toString(),
+      "--to",
+      backups()
+    };
+  }
+
+  private ProcessCluster start(String name, int nodes) throws IOException {
+    var cluster =
+        new ProcessCluster(
+            Files.createDirectory(folder.resolve(name)), nodes, "rocksdb", List.of());
+    cluster.awaitReady();
+    cluster.awaitNewestLevel();
+    return cluster;
+  }
+
+  /** Keys and values of all bytes, the largest of both, and a key with a TTL. */
+  private static void fill(ProcessCluster cluster, String keyspace) {
+    var random = new SplittableRandom(24);
+    for (int i = 0; i < 12; i++) {
+      byte[] key = new byte[i == 0 ? 1 << 10 : random.nextInt(1, 20)];
+      byte[] value = new byte[i < 2 ? 1 << 20 : random.nextInt(300)];
+      random.nextBytes(key);
+      random.nextBytes(value);
+      Typed typed = typed(cluster).in(value);
+      String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(key);
+      assertEquals(
+          0,
+          typed.run("put", "--keyspace", keyspace, "--key64=" + encoded, "--timeout", "60s", "-"),
+          typed.err());
+    }
+    kv(cluster, "put", "--keyspace", keyspace, "--ttl", "2h", "session", "v");
+  }
+
+  /** With ETags, and with the hours of TTLs. */
+  private static String rows(ProcessCluster cluster, String keyspace) {
+    String rows =
+        kv(cluster, "export", "--keyspace", keyspace)
+            .replaceAll("\"ttlMs\":[4-7]\\d{6}}", "\"ttl\":\"over an hour\"}");
+    assertEquals(13, rows.lines().filter(line -> line.contains("\"etag\"")).count());
+    assertTrue(rows.contains("over an hour"));
+    return rows;
+  }
+
+  private static Set<String> keys(ProcessCluster cluster) {
+    return kv(cluster, "export")
+        .lines()
+        .map(line -> line.split("\"")[3])
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static Map<Path, String> files(Path root) throws IOException {
+    Map<Path, String> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path file : all.filter(each -> !each.equals(root)).toList()) {
+        files.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
+      }
+    }
+    return files;
+  }
+
+  private String backups() {
+    return folder.resolve("backups").toString();
+  }
+
+  private String restore(ProcessCluster cluster, String... options) {
+    return kv(
+        cluster,
+        Stream.concat(
+                Stream.of("backup", "restore", "latest", "--in", backups()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private static String kv(ProcessCluster cluster, String... arguments) {
+    Typed typed = typed(cluster);
+    int code = typed.run(arguments);
+    if (code == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
+      throw new OutOfTime(typed.err());
+    }
+    assertEquals(0, code, typed.err());
+    return typed.out();
+  }
+
+  private static void assertFails(ProcessCluster cluster, String words, String... arguments) {
+    Typed typed = typed(cluster);
+    assertNotEquals(0, typed.run(arguments), typed.err());
+    assertTrue(typed.err().contains(words), typed.err());
+  }
+
+  private static Typed typed(ProcessCluster cluster) {
+    return Typed.with("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(0))
+        .and("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(0));
+  }
+}

@@ -83,6 +83,26 @@ cluster:
     ingress:
       enabled: true
 
+# A CronJob that backs the cluster above up, with the KVUser NAME-backup where it needs one: docs/backup.md.
+backup:
+  # As s3://bucket/prefix. Empty: no backups.
+  to: ""
+  schedule: "0 2 * * *"
+  # How many verified backups stay.
+  keep: 14
+  # A Secret with the variables for S3, and KV_BACKUP_KEY to encrypt, in the cluster's namespace.
+  secretName: ""
+  # In place of that Secret's keys: an account for which the cloud projects an identity token.
+  serviceAccountName: ""
+  # Default: docker.io/kvorum/backup with the chart's appVersion.
+  image: ""
+  resources:
+    requests:
+      cpu: 250m
+      memory: 256Mi
+    limits:
+      memory: 512Mi
+
 # The pod of helm test, which puts, gets and deletes a key of the cluster above.
 test:
   # Default: the image of the cluster's nodes.

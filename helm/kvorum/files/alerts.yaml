@@ -170,6 +170,23 @@ groups:
       description: Nodes of {{ $labels.job }} go on with their former certificate. A node that restarts doesn't start.
       runbook: docs/operations.md#alerts
 
+  - alert: KvorumBackupMissing
+    # It needs kube-state-metrics, and takes the CronJob NAME-backup for that of the cluster with the pods NAME-0, NAME-1. A CronJob that has
+    # never succeeded counts from its creation.
+    expr: |
+      time() - (
+        max by (cluster, namespace, cronjob) (kube_cronjob_status_last_successful_time)
+          or max by (cluster, namespace, cronjob) (kube_cronjob_created)
+      ) > 26 * 3600
+        and on (cluster, namespace, cronjob) label_replace(last_over_time(kvorum_node_info[1d]), "cronjob", "$1-backup", "pod", "(.+)-[0-9]+")
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: No successful backup for 26 hours
+      description: The CronJob {{ $labels.namespace }}/{{ $labels.cronjob }} has made no verified backup for {{ humanizeDuration $value }}.
+      runbook: docs/operations.md#alerts
+
 - name: kvorum-operator
   rules:
   - alert: KvorumOperatorDown

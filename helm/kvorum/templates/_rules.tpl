@@ -4,6 +4,9 @@ without Helm the API server checks the same by the CRD. Defaults are the CRD's.
 */}}
 {{- define "kvorum.rules" -}}
 {{- include "kvorum.rules.forgotten" . }}
+{{- if and (.Values.backup | default dict).to (not .Values.cluster.enabled) }}
+  {{- fail "\n\nbackup.to is for the cluster of this chart, and cluster.enabled is false: for another cluster, apply manifests/41-backup-cronjob.yaml" }}
+{{- end }}
 {{- if .Values.cluster.enabled }}
 {{- /*
 The cluster isn't a hook, which could be in the first install: Helm 3 adopts the object of a hook into the release later without comparing

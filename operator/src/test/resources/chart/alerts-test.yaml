@@ -308,3 +308,37 @@ tests:
       value: 1
   - expr: ALERTS{alertstate="firing"}
     eval_time: 45m
+
+- name: a backup that has stopped, one that has never succeeded, one that works, and that of another application
+  interval: 5m
+  input_series:
+  - series: kvorum_node_info{namespace="shop", job="shop/orders", pod="orders-0"}
+    values: 1x400
+  - series: kvorum_node_info{namespace="shop", job="shop/carts", pod="carts-0"}
+    values: 1x400
+  - series: kvorum_node_info{namespace="shop", job="shop/users", pod="users-0"}
+    values: 1x400
+  - series: kube_cronjob_created{namespace="shop", cronjob="orders-backup"}
+    values: 0x400
+  - series: kube_cronjob_created{namespace="shop", cronjob="carts-backup"}
+    values: 0x400
+  - series: kube_cronjob_created{namespace="shop", cronjob="users-backup"}
+    values: 0x400
+  - series: kube_cronjob_created{namespace="shop", cronjob="postgres-backup"}
+    values: 0x400
+  - series: kube_cronjob_status_last_successful_time{namespace="shop", cronjob="orders-backup"}
+    values: 7200x400
+  - series: kube_cronjob_status_last_successful_time{namespace="shop", cronjob="users-backup"}
+    values: 0+300x400
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 26h
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 27h
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumBackupMissing", alertstate="firing", namespace="shop", cronjob="carts-backup", severity="warning"}
+      value: 1
+  - expr: count(ALERTS{alertstate="firing"})
+    eval_time: 29h
+    exp_samples:
+    - value: 2

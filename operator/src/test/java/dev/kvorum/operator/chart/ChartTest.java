@@ -88,6 +88,20 @@ class ChartTest {
   }
 
   @Test
+  void backupIsThatOfTheSample() throws Exception {
+    List<JsonNode> objects =
+        rendered(
+            "cluster.enabled=true",
+            "cluster.user=false",
+            "backup.to=s3://backups/demo",
+            "backup.secretName=demo-backup");
+    assertEquals(
+        Yaml.file("manifests/41-backup-cronjob.yaml").path("spec"),
+        one(objects, "CronJob").path("spec"));
+    assertEquals("all", one(objects, "KVUser").at("/spec/admin").asText());
+  }
+
+  @Test
   void rightToSecretsIsBoundWhereTheOthersAreAndCanBeLeftOut() throws Exception {
     assertEquals(List.of("ClusterRoleBinding in "), bindingsOfSecrets());
     assertEquals(List.of("RoleBinding in shop"), bindingsOfSecrets("operator.namespaces={shop}"));

@@ -1,0 +1,62 @@
+# Makes a backup from the volume of the stopped node demo-0, when the cluster has lost its majority for good: docs/backup.md. Change the
+# claim for the other nodes. It needs the Secret of 41-backup-cronjob.yaml.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  generateName: demo-salvage-
+  labels:
+    app.kubernetes.io/name: kvorum-backup
+    app.kubernetes.io/instance: demo
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: kvorum-backup
+        app.kubernetes.io/instance: demo
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: backup
+        image: docker.io/kvorum/backup:0.2.0
+        imagePullPolicy: IfNotPresent
+        args: [backup, salvage, --data, /data/kvorum, --scratch, /tmp, --to, "s3://backups/demo"]
+        envFrom:
+        - secretRef:
+            name: demo-backup
+        env:
+        # Keyspaces of the engine memory need as much as they had in the node.
+        - name: KV_BACKUP_HEAP
+          value: 512m
+        resources:
+          requests:
+            cpu: 250m
+            memory: 256Mi
+          limits:
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities:
+            drop: [ALL]
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: data
+          mountPath: /data
+          readOnly: true
+      volumes:
+      # It needs room for a copy of the volume.
+      - name: tmp
+        emptyDir: {}
+      - name: data
+        persistentVolumeClaim:
+          claimName: data-demo-0
+          readOnly: true

@@ -35,14 +35,21 @@ record CertificateRotation(
       TlsSettings settings, NodeCertificates files, List<TrustedCa> remembered, Instant now) {
     List<TrustedCa> trusted = new ArrayList<>(remembered);
     trusted.removeIf(
-        ca ->
-            !files.cas().contains(ca.certificate())
-                && ca.isReplacedFor(settings.oldCaTrust(), now));
+        ca -> !files.cas().contains(ca.certificate()) && endsAtStart(ca, settings, now));
     files.cas().stream()
         .distinct()
         .filter(ca -> remembered.stream().noneMatch(known -> known.certificate().equals(ca)))
         .forEach(ca -> trusted.add(new TrustedCa(ca, Instant.EPOCH, Optional.empty())));
     return new CertificateRotation(settings, files, files, trusted).next(files, now);
+  }
+
+  /**
+   * Whether the trust in a CA that the files lack ends before the first reload. The node may have
+   * stopped before it saw the CA go, and must still drop the CA of a stolen key.
+   */
+  private static boolean endsAtStart(TrustedCa ca, TlsSettings settings, Instant now) {
+    Instant end = ca.replacedAt().orElse(now).plus(settings.oldCaTrust());
+    return end.isBefore(now.plus(LiveTls.RELOAD_INTERVAL));
   }
 
   /**

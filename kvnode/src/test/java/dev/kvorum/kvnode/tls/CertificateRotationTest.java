@@ -25,6 +25,13 @@ class CertificateRotationTest {
   private static final TlsSettings SETTINGS =
       TestCa.settings(
           TlsSettings.Mode.REQUIRED, new KeyFiles(Path.of("c"), Path.of("k"), Path.of("a")));
+  private static final TlsSettings BRIEF =
+      new TlsSettings(
+          SETTINGS.mode(),
+          SETTINGS.files(),
+          TestCa.NAME,
+          SETTINGS.newCaDelay(),
+          Duration.ofSeconds(1));
   private static final List<TestCa> CAS =
       List.of(new TestCa("0"), new TestCa("1"), new TestCa("2"));
 
@@ -51,19 +58,28 @@ class CertificateRotationTest {
   @Test
   void aShortTrustInOldCasCountsAtAStartAndCutsNoRunningNodeOff() throws Exception {
     List<NodeCertificates> contents = contents();
-    var brief =
-        new TlsSettings(
-            SETTINGS.mode(),
-            SETTINGS.files(),
-            TestCa.NAME,
-            SETTINGS.newCaDelay(),
-            Duration.ofSeconds(1));
-    var late = CertificateRotation.start(brief, contents.get(0), List.of(), BEGIN);
+    var late = CertificateRotation.start(BRIEF, contents.get(0), List.of(), BEGIN);
     Instant later = BEGIN.plusSeconds(700);
     var early = late.next(contents.get(2), BEGIN).next(contents.get(2), later);
     assertTrue(trusts(early, late));
     assertFalse(
-        trusts(CertificateRotation.start(brief, contents.get(2), stored(early), later), late));
+        trusts(CertificateRotation.start(BRIEF, contents.get(2), stored(early), later), late));
+  }
+
+  /** Kubelet gives a new pod the Secret at once, and a running one a minute later. */
+  @Test
+  void aShortTrustAlsoEndsACaWhoseRemovalTheNodeHasNotSeenOrOnlyJust() throws Exception {
+    List<NodeCertificates> contents = contents();
+    var thief = CertificateRotation.start(SETTINGS, contents.get(0), List.of(), BEGIN);
+    var unaware = CertificateRotation.start(SETTINGS, contents.get(1), List.of(), BEGIN);
+    NodeCertificates without = contents.get(2);
+    for (CertificateRotation node : List.of(unaware, unaware.next(without, BEGIN))) {
+      assertTrue(trusts(CertificateRotation.start(SETTINGS, without, stored(node), BEGIN), thief));
+      var brief = CertificateRotation.start(BRIEF, without, stored(node), BEGIN);
+      assertFalse(trusts(brief, thief));
+      assertFalse(
+          trusts(CertificateRotation.start(SETTINGS, without, stored(brief), BEGIN), thief));
+    }
   }
 
   /** Two certificates of each CA: one with that CA alone, one with the next beside it. */

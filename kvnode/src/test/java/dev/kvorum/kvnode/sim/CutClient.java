@@ -5,13 +5,18 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Makes cuts of the keyspace that the other clients write to, through any node, and compares each
@@ -19,33 +24,70 @@ import java.util.SplittableRandom;
  */
 final class CutClient {
 
-  /** A release may be lost, and its views would block all later cuts of the run. */
-  private static final int RELEASED_AGAIN = 3;
+  /**
+   * The views of a cut whose node has died, or whose release is lost, would block all later cuts.
+   */
+  private static final int RELEASED_AGAIN = 4;
+
+  private static final String PREFIX = "cut";
+  private static final int OWN_KEYS = 16;
 
   private final SimContext context;
+  private final WriteSender sender;
   private final List<SimNode> nodes;
   private final SplittableRandom random;
   private final Deque<Long> finished = new ArrayDeque<>();
+  private long cutAtNanos;
   private boolean stopped;
 
   CutClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
     this.context = context;
     this.nodes = nodes;
     this.random = random;
+    sender = new WriteSender("cuts", ClusterState.DEFAULT_KEYSPACE, context, nodes, random.split());
   }
 
   void begin() {
+    cutLater();
+    writeLater();
+  }
+
+  /** It waits for no answer: the other clients soon all wait for shards that hold their writes. */
+  private void writeLater() {
     context
         .events()
         .after(
-            random.nextLong(200 * EventQueue.MILLI),
+            random.nextLong(30 * EventQueue.MILLI),
             () -> {
-              if (!stopped) {
+              if (!stopped && context.now() < context.scenario().nanos()) {
+                byte[] key = SimClient.bytes(ownKey(random.nextInt(OWN_KEYS)));
+                sender.write(
+                    new Command.Put(key, new byte[0], Condition.ALWAYS, Optional.empty()), _ -> {});
+                writeLater();
+              }
+            });
+  }
+
+  static boolean isOwnKey(byte[] key) {
+    return new String(key, StandardCharsets.UTF_8).startsWith(PREFIX);
+  }
+
+  private static String ownKey(int number) {
+    return PREFIX + number;
+  }
+
+  private void cutLater() {
+    context
+        .events()
+        .after(
+            random.nextLong((context.scenario().hasLateHolds() ? 200 : 40) * EventQueue.MILLI),
+            () -> {
+              if (!stopped && context.now() < context.scenario().nanos() + EventQueue.SECOND) {
                 SimNode node = nodes.get(random.nextInt(nodes.size()));
                 if (node.map().isPresent()) {
                   node.serveBackup(this::cut);
                 }
-                begin();
+                cutLater();
               }
             });
   }
@@ -58,17 +100,18 @@ final class CutClient {
     long askedAt = context.history().keys().moment();
     Cut cut;
     try {
-      cut = node.cut(List.of(ClusterState.DEFAULT_KEYSPACE));
+      cut = node.cut(random.nextBoolean() ? List.of() : List.of(ClusterState.DEFAULT_KEYSPACE));
     } catch (CutRefusedException e) {
       context.totals().count("cuts refused: " + e.reason());
       if (e.reason() == CutRefusedException.Reason.IN_USE) {
-        List.copyOf(finished).forEach(node::release);
+        releaseStale(node);
       }
       return;
     }
+    cutAtNanos = context.now();
     context.trace().note("cuts", 0, cut.hashCode(), cut::toString);
     CutRows.read(node, cut, random.nextInt(1, 400))
-        .ifPresent(found -> check(askedAt, found.rows()));
+        .ifPresent(found -> check(cut, askedAt, found.rows()));
     finished.add(CutRows.id(cut));
     if (finished.size() > RELEASED_AGAIN) {
       finished.remove();
@@ -76,17 +119,29 @@ final class CutClient {
     node.release(CutRows.id(cut));
   }
 
-  private void check(long askedAt, List<BackupRow> rows) {
+  private void releaseStale(BackupControl node) {
+    if (context.now() - cutAtNanos > EventQueue.SECOND) {
+      cutAtNanos = context.now();
+      Stream.concat(
+              finished.stream(),
+              context.history().keys().cuts().reversed().stream().limit(RELEASED_AGAIN))
+          .toList()
+          .forEach(node::release);
+    }
+  }
+
+  private void check(Cut cut, long askedAt, List<BackupRow> rows) {
     Map<String, Long> all = new HashMap<>();
     for (BackupRow row : rows) {
       String key = new String(row.key(), StandardCharsets.UTF_8);
       SimFailure.check(all.put(key, row.version()) == null, "a cut has each key once", key);
     }
     Map<String, Long> shown = new HashMap<>();
-    for (int i = 0; i < context.scenario().keys(); i++) {
-      shown.put(SimClient.key(i), all.getOrDefault(SimClient.key(i), 0L));
-    }
-    context.history().keys().cutShows(askedAt, shown);
+    Stream.concat(
+            IntStream.range(0, context.scenario().keys()).mapToObj(SimClient::key),
+            IntStream.range(0, OWN_KEYS).mapToObj(CutClient::ownKey))
+        .forEach(key -> shown.put(key, all.getOrDefault(key, 0L)));
+    context.history().keys().cutShows(CutRows.id(cut), askedAt, shown);
     context.totals().count("cuts checked");
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All rows of a cut, read in small pages through one node.
+ * The rows of the first keyspace of a cut, read in small pages through one node.
  *
  * @param sum as the nodes have computed it
  */

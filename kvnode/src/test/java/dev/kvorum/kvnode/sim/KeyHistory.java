@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.sim.KeyChanges.Change;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class KeyHistory {
 
   private final RunTotals runTotals;
   private final Map<String, Outcome.OfWrite> outcomeOfName = new HashMap<>();
+  private final Map<Long, Long> lastHolds = new LinkedHashMap<>();
   private final KeyChanges keyChanges = new KeyChanges();
 
   /** The highest version of a key that was acknowledged by a time. */
@@ -70,15 +72,26 @@ final class KeyHistory {
     return keyChanges.moments();
   }
 
+  /** A leader gets the request for its view of a cut. */
+  void holdArrives(long cut) {
+    lastHolds.put(cut, moment());
+  }
+
+  /** The ids of all cuts that have reached a leader, the oldest first. */
+  List<Long> cuts() {
+    return List.copyOf(lastHolds.keySet());
+  }
+
   /**
-   * A cut that was asked for at a {@link #moment} has these keys (safety rule B1).
+   * A cut that was asked for at a {@link #moment} has these keys. They must be those of a moment
+   * after its last view was taken (safety rule B1).
    *
    * @param shown the version of each key; 0 if it is missing
    */
-  void cutShows(long askedAt, Map<String, Long> shown) {
+  void cutShows(long cut, long askedAt, Map<String, Long> shown) {
     SimFailure.check(
-        keyChanges.holdOnceSince(askedAt, shown),
-        "a cut has what was committed at one moment after it was asked for",
+        keyChanges.holdOnceSince(Math.max(askedAt, lastHolds.getOrDefault(cut, 0L)), shown),
+        "a cut has what was committed when its last view was taken",
         new TreeMap<>(shown));
   }
 

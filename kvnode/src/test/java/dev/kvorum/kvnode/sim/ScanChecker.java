@@ -45,7 +45,9 @@ final class ScanChecker {
    */
   void page(List<ScanResult.Row> rows, Collection<List<String>> told) {
     for (ScanResult.Row row : rows) {
-      if (LockClient.isLock(row.key()) || BatchClient.isCounter(row.key())) {
+      if (LockClient.isLock(row.key())
+          || BatchClient.isCounter(row.key())
+          || CutClient.isOwnKey(row.key())) {
         continue;
       }
       String key = new String(row.key(), StandardCharsets.UTF_8);

@@ -190,6 +190,11 @@ record Scenario(
     return kind == Kind.BACKED_UP;
   }
 
+  /** Whether the requests of a cut reach its shards at very different times. */
+  boolean hasLateHolds() {
+    return hasBackups() && seed % 2 == 0;
+  }
+
   /** Whether clients use keys with a TTL, and one node begins with a version that knows none. */
   boolean hasLocks() {
     return isMixed() && seed % 3 == 0;

@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.sim.EventQueue.MICRO;
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
+import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.JoinTransport;
 import dev.kvorum.kvnode.peer.PeerAddress;
@@ -12,6 +13,7 @@ import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.shard.replica.WriteHold;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -325,21 +327,34 @@ final class SimNetwork {
     context
         .events()
         .at(
-            arrival(there) + heldBack(),
-            () ->
-                to.receive(
-                    from,
-                    payload,
-                    answer -> {
-                      if (!isLost(back, to, from)) {
-                        context.events().at(arrival(back), () -> request.replied(answer));
-                      }
-                    }));
+            arrival(there) + heldBack() + lateHold(payload),
+            () -> {
+              if (CutRequest.decode(payload).orElse(null) instanceof CutRequest.Hold hold) {
+                context.history().keys().holdArrives(hold.cut());
+              }
+              to.receive(
+                  from,
+                  payload,
+                  answer -> {
+                    if (!isLost(back, to, from)) {
+                      context.events().at(arrival(back), () -> request.replied(answer));
+                    }
+                  });
+            });
   }
 
   private long heldBack() {
     return conditions.heldBack() > 0 && random.nextDouble() < conditions.heldBack()
         ? random.nextLong(HELD_BACK_NANOS_MAX)
+        : 0;
+  }
+
+  /** Some leaders then hold for long before the last view is taken, and much happens meanwhile. */
+  private long lateHold(byte[] request) {
+    return context.scenario().hasLateHolds()
+            && (request[0] & 0xff) == CutRequest.HOLD
+            && random.nextInt(4) == 0
+        ? random.nextLong(WriteHold.NANOS_MAX / 2, WriteHold.NANOS_MAX)
         : 0;
   }
 

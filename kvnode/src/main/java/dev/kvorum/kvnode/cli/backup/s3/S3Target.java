@@ -108,7 +108,12 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
               : " " + error.errorCode() + ": " + error.errorMessage();
       throw new IOException(action + " failed with " + e.statusCode() + code, e);
     } catch (SdkException | UncheckedIOException e) {
-      throw new IOException(action + " failed: " + e.getMessage(), e);
+      // A store that refuses a large object closes the connection, and its answer is lost.
+      String hint =
+          String.valueOf(e.getMessage()).contains("writing request body")
+              ? "; is the store full, or over its quota?"
+              : "";
+      throw new IOException(action + " failed: " + e.getMessage() + hint, e);
     }
   }
 }

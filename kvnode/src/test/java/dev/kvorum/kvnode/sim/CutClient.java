@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.replica.WriteHold;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,6 +39,10 @@ final class CutClient {
   private final SplittableRandom random;
   private final Deque<Long> finished = new ArrayDeque<>();
   private long cutAtNanos;
+
+  /** Cuts at the same time refuse each other, so the next one waits, unless this one takes long. */
+  private long busyUntil;
+
   private boolean stopped;
 
   CutClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
@@ -80,12 +85,17 @@ final class CutClient {
     context
         .events()
         .after(
-            random.nextLong((context.scenario().hasLateHolds() ? 200 : 40) * EventQueue.MILLI),
+            random.nextLong(40 * EventQueue.MILLI),
             () -> {
               if (!stopped && context.now() < context.scenario().nanos() + EventQueue.SECOND) {
                 SimNode node = nodes.get(random.nextInt(nodes.size()));
-                if (node.map().isPresent()) {
-                  node.serveBackup(this::cut);
+                if (node.map().isPresent() && context.now() >= busyUntil) {
+                  busyUntil = context.now() + WriteHold.NANOS_MAX;
+                  node.serveBackup(
+                      control -> {
+                        cut(control);
+                        busyUntil = 0;
+                      });
                 }
                 cutLater();
               }

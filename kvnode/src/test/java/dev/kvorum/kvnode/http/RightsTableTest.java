@@ -170,7 +170,9 @@ class RightsTableTest {
           what);
       assertEquals(keys, servers.ports.store.version, what);
       assertEquals(cluster, servers.ports.cluster.state(), what);
-    } else if (call.body().equals(LINES) && call.parameter("atomic").isEmpty()) {
+    } else if (call.path().startsWith("/kv")
+        && call.body().equals(LINES)
+        && call.parameter("atomic").isEmpty()) {
       List<Boolean> lines =
           response
               .text()

@@ -24,7 +24,7 @@ class AgreementTest {
       List.of("README.md", "docs", "helm", "manifests", "rbac", "operator/Dockerfile");
 
   private static final Pattern IMAGE =
-      Pattern.compile("kvorum/(?:kvnode|operator|chaos):(\\d[\\w.-]*\\w)");
+      Pattern.compile("kvorum/(?:kvnode|operator|chaos|backup):(\\d[\\w.-]*\\w)");
 
   private static final String SPEC = "/properties/cluster/properties/spec";
 

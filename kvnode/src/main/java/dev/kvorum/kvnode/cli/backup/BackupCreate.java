@@ -28,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
       "  kv backup create --to /backups",
       "  kv backup create --to s3://backups/demo --keep 14 --key-file backup.key",
       "",
-      "It exits with 0 only if the backup is verified. Writes wait for some milliseconds."
+      "It exits with 0 only if the backup is verified. Writes wait about as long as one put takes."
     })
 final class BackupCreate implements Callable<Integer> {
 

@@ -35,6 +35,7 @@ finish() {
 run() { begin "$@"; finish; }
 
 kv() { run "$here/kv" "$@"; }
+quietly() { kv "$@" >"$dir/kv.log" 2>&1 || { cat "$dir/kv.log" >&2; fail "kv $1 $2 failed"; }; }
 
 # kv bench, with its report in a file.
 bench() {

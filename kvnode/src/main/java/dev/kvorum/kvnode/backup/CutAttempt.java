@@ -96,12 +96,12 @@ final class CutAttempt {
 
   private void hold(Map<Long, Long> leaderOfShard, long atMillis) {
     leaders.putAll(leaderOfShard);
-    ask(
+    held.putAll(
+        ask(
             leaderOfShard,
             shard -> new CutRequest.Hold(id, shard, atMillis),
             CutReply.Held.class,
-            WriteHold.NANOS_MAX)
-        .forEach(held::put);
+            WriteHold.NANOS_MAX));
   }
 
   /** The children of splits that their parents have applied, and that the map has only as plans. */

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
@@ -23,7 +23,7 @@ public record RowSum(long rows, BigInteger value) {
   private static final BigInteger MASK = BigInteger.ONE.shiftLeft(BITS).subtract(BigInteger.ONE);
 
   public static RowSum of(List<BackupRow> rows) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     ByteBuffer head =
         ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     BigInteger sum = BigInteger.ZERO;
@@ -52,13 +52,5 @@ public record RowSum(long rows, BigInteger value) {
   @Override
   public String toString() {
     return rows + " rows with the sum " + hex();
-  }
-
-  public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
   }
 }

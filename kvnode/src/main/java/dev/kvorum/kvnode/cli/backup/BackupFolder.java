@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -169,6 +169,6 @@ final class BackupFolder {
   }
 
   private static String sha256(byte[] bytes) {
-    return HexFormat.of().formatHex(RowSum.sha256().digest(bytes));
+    return HexFormat.of().formatHex(Sha256.newDigest().digest(bytes));
   }
 }

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ final class BackupKey {
 
   private BackupKey(byte[] bytes) {
     key = new SecretKeySpec(bytes, "AES");
-    MessageDigest digest = RowSum.sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(MAGIC);
     fingerprint = Arrays.copyOf(digest.digest(bytes), FINGERPRINT_BYTES);
   }

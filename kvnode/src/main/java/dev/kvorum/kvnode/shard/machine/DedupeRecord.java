@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -36,13 +36,9 @@ public record DedupeRecord(
 
   /** The first 16 bytes of the SHA-256 of an encoded command without its stamp. */
   public static byte[] digestOf(byte[] encodedCommand) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      CommandCodec.digestUnstamped(encodedCommand, sha256);
-      return Arrays.copyOf(sha256.digest(), DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    MessageDigest sha256 = Sha256.newDigest();
+    CommandCodec.digestUnstamped(encodedCommand, sha256);
+    return Arrays.copyOf(sha256.digest(), DIGEST_BYTES);
   }
 
   /** The same record with a later stamp. */

@@ -1,10 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -35,7 +34,7 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
     for (Row row : rows) {
       versions.bytes(row.key()).u64(row.value().version());
     }
-    return Arrays.copyOf(sha256().digest(versions.done()), DIGEST_BYTES);
+    return Arrays.copyOf(Sha256.newDigest().digest(versions.done()), DIGEST_BYTES);
   }
 
   /** A page that ends with the last of these rows, before the end of the range. */
@@ -47,14 +46,6 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
           case REVERSE -> new KeyRange(last, range.end());
         },
         rows);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /** Adds it to a message. */

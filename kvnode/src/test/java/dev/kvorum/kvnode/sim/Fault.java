@@ -66,9 +66,15 @@ enum Fault {
   /**
    * Some requests between nodes arrive many seconds late. Only in {@link Scenario.Kind#LEADERLESS}.
    */
-  HELD_BACK;
+  HELD_BACK,
+  /**
+   * A node transfers its leaderships and then gets no Raft messages for a while, so it believes
+   * that it still leads. Requests still reach it. Only in {@link Scenario.Kind#BACKED_UP}, while a
+   * cut waits for a late view.
+   */
+  UNNOTICED_TRANSFER;
 
-  private static final Set<Fault> OF_ONE_KIND = EnumSet.of(IMPOSTOR, HELD_BACK);
+  private static final Set<Fault> OF_ONE_KIND = EnumSet.of(IMPOSTOR, HELD_BACK, UNNOTICED_TRANSFER);
 
   /** The faults of all kinds of scenarios, in the order of their declaration. */
   static final List<Fault> OF_ALL =

@@ -531,6 +531,12 @@ enum Mutant {
           "shard.machine.RegisterCommand.decode",
           BrokenCalls::copyInAnyEpoch)),
 
+  /** A leader confirms a hold without asking a majority (rule B1). */
+  CONFIRMS_WITHOUT_A_ROUND(Scenario.Kind.BACKED_UP, BackupMutations.withoutRound()),
+
+  /** A shard splits or merges during its hold (rule B1). */
+  HOLDS_WRITES_BUT_NO_STEPS(Scenario.Kind.BACKED_UP, BackupMutations.stepsPass()),
+
   /** A leader confirms a hold that has ended, by time or with its term (rule B2). */
   CONFIRMS_A_BROKEN_HOLD(Scenario.Kind.BACKED_UP, BackupMutations.afterBreak()),
 

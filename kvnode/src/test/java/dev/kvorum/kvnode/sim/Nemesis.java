@@ -64,6 +64,7 @@ final class Nemesis {
   void begin() {
     nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
     context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
+    network.onLateHold(this::disturbCut);
     keepRunning();
   }
 
@@ -119,6 +120,27 @@ final class Nemesis {
       return;
     }
     Fault kind = kinds.get(random.nextInt(kinds.size()));
+    boolean done = injectAtRandomNode(kind);
+    long pause = done ? 2 * context.scenario().faultEveryNanos() : 50 * MILLI;
+    context.events().after(random.nextLong(pause), this::injectRandomFault);
+  }
+
+  /** Other faults seldom strike in the short time between a leader's view and its confirmation. */
+  private void disturbCut() {
+    if (random.nextBoolean()) {
+      context
+          .events()
+          .after(
+              random.nextLong(200 * MILLI),
+              () -> {
+                if (!stopped) {
+                  injectAtRandomNode(Fault.UNNOTICED_TRANSFER);
+                }
+              });
+    }
+  }
+
+  private boolean injectAtRandomNode(Fault kind) {
     SimNode victim = nodes.get(random.nextInt(nodes.size()));
     context
         .trace()
@@ -127,8 +149,7 @@ final class Nemesis {
     if (done) {
       context.totals().fault(kind);
     }
-    long pause = done ? 2 * context.scenario().faultEveryNanos() : 50 * MILLI;
-    context.events().after(random.nextLong(pause), this::injectRandomFault);
+    return done;
   }
 
   /** Returns whether the fault was possible. */
@@ -184,6 +205,7 @@ final class Nemesis {
       }
       case WIPED_DISK -> wipe(victim);
       case TRANSFER -> transfer(victim);
+      case UNNOTICED_TRANSFER -> transfer(victim) && dropRaftMessages(victim);
       case IMPOSTOR -> impersonate(victim);
       case HELD_BACK -> setConditions(network.conditions().withHeldBack(random.nextDouble(0.3)));
     };
@@ -440,6 +462,12 @@ final class Nemesis {
     List<RaftReplica> leaders = victim.replicas().stream().filter(RaftReplica::leads).toList();
     leaders.forEach(leader -> leader.transferLeadership(OptionalLong.empty()));
     return !leaders.isEmpty();
+  }
+
+  private boolean dropRaftMessages(SimNode victim) {
+    network.dropRaftMessagesTo(victim);
+    later(random.nextLong(100 * MILLI, 600 * MILLI), () -> network.deliverRaftMessagesTo(victim));
+    return true;
   }
 
   private void later(long nanos, Runnable remedy) {

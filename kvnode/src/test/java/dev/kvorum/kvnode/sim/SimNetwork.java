@@ -15,9 +15,11 @@ import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -81,6 +83,8 @@ final class SimNetwork {
   private final Map<Link, Integer> cuts = new HashMap<>();
   private final Map<Link, Long> lastArrival = new HashMap<>();
   private final Map<Integer, Long> lateness = new HashMap<>();
+  private final Set<SimNode> withoutRaftMessages = new HashSet<>();
+  private Runnable lateHoldListener = () -> {};
   private Conditions conditions = Conditions.CALM;
   private final Map<Integer, Long> onlyShard = new HashMap<>();
   private final Map<Integer, PeerRefusal> impostors = new HashMap<>();
@@ -134,6 +138,20 @@ final class SimNetwork {
 
   void unmask(SimNode node) {
     impostors.remove(node.ordinal());
+  }
+
+  /** Until {@link #deliverRaftMessagesTo}; requests and their answers still arrive. */
+  void dropRaftMessagesTo(SimNode node) {
+    withoutRaftMessages.add(node);
+  }
+
+  void deliverRaftMessagesTo(SimNode node) {
+    withoutRaftMessages.remove(node);
+  }
+
+  /** Calls the listener whenever a cut's request for a view is delayed. */
+  void onLateHold(Runnable listener) {
+    lateHoldListener = listener;
   }
 
   /** Delays messages to a node by this much from now on. */
@@ -286,7 +304,10 @@ final class SimNetwork {
 
   private void carry(SimNode from, SimNode to, Message message) {
     var link = new Link(from.ordinal(), to.ordinal());
-    boolean lost = isLost(link, from, to) || isRestricted(link, message.route().shard());
+    boolean lost =
+        isLost(link, from, to)
+            || isRestricted(link, message.route().shard())
+            || withoutRaftMessages.contains(to);
     context
         .trace()
         .note(
@@ -351,11 +372,13 @@ final class SimNetwork {
 
   /** Some leaders then hold for long before the last view is taken, and much happens meanwhile. */
   private long lateHold(byte[] request) {
-    return context.scenario().hasLateHolds()
-            && (request[0] & 0xff) == CutRequest.HOLD
-            && random.nextInt(4) == 0
-        ? random.nextLong(WriteHold.NANOS_MAX / 2, WriteHold.NANOS_MAX)
-        : 0;
+    if (!context.scenario().hasLateHolds()
+        || (request[0] & 0xff) != CutRequest.HOLD
+        || random.nextInt(4) > 0) {
+      return 0;
+    }
+    lateHoldListener.run();
+    return random.nextLong(WriteHold.NANOS_MAX / 2, WriteHold.NANOS_MAX);
   }
 
   private boolean isLost(Link link, SimNode from, SimNode to) {

@@ -2,13 +2,21 @@ package dev.kvorum.operator.tls;
 
 import dev.kvorum.operator.model.ObjectNames;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.ECFieldFp;
+import java.security.spec.EllipticCurve;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A private key and its certificate.
@@ -16,6 +24,9 @@ import java.util.Map;
  * @param chain the key's certificate first, then those of intermediate CAs
  */
 record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
+
+  private static final int RSA_BITS_MIN = 2048;
+  private static final Set<Integer> NIST_BITS = Set.of(256, 384, 521);
 
   CertifiedKey {
     chain = List.copyOf(chain);
@@ -26,6 +37,11 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
     List<X509Certificate> chain =
         Pem.certificates(
             ObjectNames.CERTIFICATE_KEY, files.getOrDefault(ObjectNames.CERTIFICATE_KEY, ""));
+    if (!isAcceptedByNodes(chain.getFirst().getPublicKey())) {
+      throw CertificateProblem.unusable(
+          "tls.crt has a key that nodes refuse: use RSA from 2048 bits on, EC with P-256, P-384 or"
+              + " P-521, or Ed25519");
+    }
     PrivateKey key =
         Pem.privateKey(
             files.getOrDefault(ObjectNames.PRIVATE_KEY, ""), chain.getFirst().getPublicKey());
@@ -50,6 +66,22 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
     store.load(null, null);
     store.setKeyEntry(alias, key, password, chain.toArray(X509Certificate[]::new));
     return store;
+  }
+
+  /** The rule of the nodes. A roll to another key would end with a pod that can't start. */
+  private static boolean isAcceptedByNodes(PublicKey key) {
+    return switch (key) {
+      case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= RSA_BITS_MIN;
+      case ECPublicKey ec -> isNistCurve(ec.getParams().getCurve());
+      default -> key instanceof EdECPublicKey;
+    };
+  }
+
+  /** Unlike other curves of their sizes, they have the coefficient a = -3. */
+  private static boolean isNistCurve(EllipticCurve curve) {
+    return curve.getField() instanceof ECFieldFp field
+        && NIST_BITS.contains(field.getFieldSize())
+        && field.getP().subtract(curve.getA()).equals(BigInteger.valueOf(3));
   }
 
   private boolean isPair() {

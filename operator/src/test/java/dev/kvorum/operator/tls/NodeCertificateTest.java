@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeCertificateTest {
 
@@ -38,6 +39,18 @@ class NodeCertificateTest {
     var read = NodeCertificate.of(ca.issue(TLS_NAME, format, 30), TLS_NAME, Instant.now());
     assertEquals(29, Duration.between(Instant.now(), read.expiry().certificate()).toDays());
     assertEquals(364, Duration.between(Instant.now(), read.expiry().ca()).toDays());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RSA -pkeyopt rsa_keygen_bits:1024",
+        "EC -pkeyopt ec_paramgen_curve:P-224",
+        "EC -pkeyopt ec_paramgen_curve:secp256k1",
+        "EC -pkeyopt ec_paramgen_curve:brainpoolP384r1"
+      })
+  void keysThatNodesRefuseAreRefused(String algorithm) throws IOException {
+    refused("tls.crt has a key that nodes refuse", ca.issueWithKey(TLS_NAME, algorithm));
   }
 
   @Test

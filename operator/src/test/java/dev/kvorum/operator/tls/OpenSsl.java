@@ -59,6 +59,21 @@ public final class OpenSsl {
       throws IOException {
     run("genpkey -out made.key -algorithm " + format.algorithm);
     run("pkey -in made.key -out tls.key" + format.option);
+    Map<String, String> files = certify(name, days, usages);
+    assertEquals(
+        "-----BEGIN " + format.label + "-----", files.get("tls.key").lines().findFirst().get());
+    return files;
+  }
+
+  /**
+   * @param algorithm with its options, as {@code openssl genpkey} takes it
+   */
+  Map<String, String> issueWithKey(String name, String algorithm) throws IOException {
+    run("genpkey -out tls.key -algorithm " + algorithm);
+    return certify(name, 30, "serverAuth,clientAuth");
+  }
+
+  private Map<String, String> certify(String name, int days, String usages) throws IOException {
     run(
         ("req -x509 -key tls.key -CA ca.crt -CAkey ca.key -subj / -days %d -out tls.crt"
                 + " -addext basicConstraints=CA:false -addext subjectAltName=critical,DNS:%s"
@@ -68,8 +83,6 @@ public final class OpenSsl {
     for (String file : new String[] {"tls.crt", "tls.key", "ca.crt"}) {
       files.put(file, Files.readString(folder.resolve(file)));
     }
-    assertEquals(
-        "-----BEGIN " + format.label + "-----", files.get("tls.key").lines().findFirst().get());
     return files;
   }
 

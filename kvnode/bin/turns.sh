@@ -33,12 +33,12 @@ measure() {
   local name=$1 pids before
   mapfile -t pids < <(pids_of "$2")
   before=$(ticks "${pids[@]}")
-  run "$dir/kvload" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" >"$dir/round" 2>"$dir/bench.log" || {
-    jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/round" >>"$dir/bench.log"
-    load_failed "$dir/round"
+  run "$dir/kvload" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" >"$dir/$name.round" 2>"$dir/bench.log" || {
+    jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/$name.round" >>"$dir/bench.log"
+    load_failed "$dir/$name.round"
   }
   jq -c --argjson ticks $(($(ticks "${pids[@]}") - before)) --argjson hertz "$(getconf CLK_TCK)" \
-    '. + {cpuMicros: ($ticks / $hertz * 1e6 / ([.keys, 1] | max))}' "$dir/round" >>"$dir/$name"
+    '. + {cpuMicros: ($ticks / $hertz * 1e6 / ([.keys, 1] | max))}' "$dir/$name.round" >>"$dir/$name"
   [ "$name" != watch ] || sleep 10 # until the node has noticed that all clients have gone
 }
 

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
@@ -104,7 +103,7 @@ public final class CutCalls {
             .map()
             .state()
             .flatMap(state -> state.node(call.node()))
-            .map(NodeInfo::label)
+            .map(node -> node.label() + " at " + node.address())
             .orElse("node " + Long.toUnsignedString(call.node()));
     return new CutReply.Failed(name + " " + what);
   }

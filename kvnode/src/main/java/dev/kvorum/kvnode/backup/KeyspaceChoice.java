@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The keyspaces that a cut has, and those that it names as left out. */
 public record KeyspaceChoice(List<Keyspace> taken, List<Cut.LeftOut> leftOut) {
@@ -23,6 +24,16 @@ public record KeyspaceChoice(List<Keyspace> taken, List<Cut.LeftOut> leftOut) {
       }
     }
     return new KeyspaceChoice(taken, leftOut);
+  }
+
+  /** Also names the keyspaces that have no name of their own: their data ends with the disk. */
+  public static KeyspaceChoice ofSalvage(ClusterState state) {
+    KeyspaceChoice all = all(state);
+    Stream<Cut.LeftOut> unnamed =
+        state.keyspaces().stream()
+            .filter(keyspace -> !keyspace.hasPlainName())
+            .map(each -> new Cut.LeftOut(each.name(), each.isDropped() ? "dropped" : "new"));
+    return new KeyspaceChoice(all.taken, Stream.concat(all.leftOut.stream(), unnamed).toList());
   }
 
   /**

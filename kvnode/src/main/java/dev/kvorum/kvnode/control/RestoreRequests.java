@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import dev.kvorum.kvnode.meta.NextIds;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreCommand;
 import java.time.Instant;
@@ -36,10 +37,11 @@ public final class RestoreRequests {
             plan,
             state ->
                 clockBehind(backup)
+                    .or(() -> impossibleVersion(backup))
                     .or(
                         () ->
                             backup.replaces()
-                                ? Optional.empty()
+                                ? KeyspaceValidation.leaderlessHolder(state, name)
                                 : KeyspaceValidation.nameTaken(state, name)),
             create -> new RestoreCommand.Begin(create, backup.highestVersion(), backup.replaces()));
   }
@@ -52,6 +54,13 @@ public final class RestoreRequests {
             "the backup is of %s, and the clock of this node says %s: correct the clock"
                 .formatted(Instant.ofEpochMilli(backup.atMillis()), Instant.ofEpochMilli(now)))
         : Optional.empty();
+  }
+
+  /** All later keyspaces begin above this version, and their backups must stay restorable. */
+  private Optional<RequestRefusal> impossibleVersion(Source backup) {
+    return NextIds.isPossibleVersion(backup.highestVersion(), control.nowMillis())
+        ? Optional.empty()
+        : conflict("no cluster has given out version %d yet".formatted(backup.highestVersion()));
   }
 
   /** Deletes a keyspace that is still being restored. */

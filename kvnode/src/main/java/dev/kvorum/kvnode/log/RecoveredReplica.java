@@ -22,4 +22,14 @@ public record RecoveredReplica(
     HardState hardState,
     List<LogPosition> terms,
     List<Entry> membershipEntries,
-    long lastIndex) {}
+    long lastIndex) {
+
+  /** The term of an entry of this log; that of the base for an earlier one. */
+  public long termAt(long index) {
+    return terms.reversed().stream()
+        .filter(first -> first.index() <= index)
+        .findFirst()
+        .orElse(base.position())
+        .term();
+  }
+}

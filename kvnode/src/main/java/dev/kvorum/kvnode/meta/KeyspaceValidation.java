@@ -107,13 +107,25 @@ public final class KeyspaceValidation {
       return conflict(
           "a keyspace %s is being made or restored: wait for that, or drop it".formatted(name));
     }
-    if (found.get().isLeaderless()
-        || state.keyspace(name).filter(Keyspace::isLeaderless).isPresent()) {
-      return conflict(
-          "a leaderless keyspace neither replaces another nor is replaced: drop %s first"
-              .formatted(name));
+    if (found.get().isLeaderless()) {
+      return leaderlessNotReplaced(name);
     }
-    return state.successor(name).flatMap(_ -> awaited(name));
+    return leaderlessHolder(state, name)
+        .or(() -> state.successor(name).flatMap(_ -> awaited(name)));
+  }
+
+  /** Refuses to replace a keyspace that is leaderless. */
+  public static Optional<RequestRefusal> leaderlessHolder(ClusterState state, String name) {
+    return state
+        .keyspace(name)
+        .filter(Keyspace::isLeaderless)
+        .flatMap(_ -> leaderlessNotReplaced(name));
+  }
+
+  private static Optional<RequestRefusal> leaderlessNotReplaced(String name) {
+    return conflict(
+        "a leaderless keyspace neither replaces another nor is replaced: drop %s first"
+            .formatted(name));
   }
 
   private static Optional<RequestRefusal> awaited(String name) {

@@ -21,6 +21,9 @@ public record NextIds(
 
   private static final long VERSIONS_OF_ONE_OPENING = 1L << 32;
 
+  /** That of 34 years, or of 262,144 keyspaces that are opened at once. */
+  private static final long VERSIONS_AHEAD_MAX = 1L << 50;
+
   NextIds(long replica, long shard, long operation) {
     this(replica, shard, operation, 0, 0, 0);
   }
@@ -51,6 +54,15 @@ public record NextIds(
         replica, shard, operation, keyspaces, Math.max(version, restored), nodeNumbers);
   }
 
+  /** Whether a cluster can have given out a version by this time. */
+  public static boolean isPossibleVersion(long version, long atMillis) {
+    return version <= versionByClock(atMillis) + VERSIONS_AHEAD_MAX;
+  }
+
+  private static long versionByClock(long atMillis) {
+    return atMillis / 1000 << VERSION_BITS_PER_SECOND;
+  }
+
   /** The next node number; one comes again after all others. */
   long nodeNumber() {
     return nodeNumbers % Version.NODE_NUMBER_MAX + 1;
@@ -62,13 +74,12 @@ public record NextIds(
    * ahead of the last opening, nobody knows how many that keyspace has given out since.
    */
   NextIds openingAt(long atMillis) {
-    long byClock = atMillis / 1000 << VERSION_BITS_PER_SECOND;
     return new NextIds(
         replica,
         shard,
         operation,
         keyspaces,
-        Math.max(byClock, version + VERSIONS_OF_ONE_OPENING),
+        Math.max(versionByClock(atMillis), version + VERSIONS_OF_ONE_OPENING),
         nodeNumbers);
   }
 }

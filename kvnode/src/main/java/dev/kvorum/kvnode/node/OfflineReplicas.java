@@ -65,7 +65,7 @@ final class OfflineReplicas implements AutoCloseable {
   private final LocalShards local = new LocalShards(Clock.SYSTEM, () -> true);
   private final ReplicaThread scheduler = new ReplicaThread(Clock.SYSTEM, Optional.empty());
   private final BackgroundThreads background = new BackgroundThreads(threads);
-  private final Map<Long, LogPosition> lastEntries = new HashMap<>();
+  private final Map<Long, RecoveredReplica> logs = new HashMap<>();
   private final DataDirectory directory;
   private final Engines engines;
   private final WalWriter walWriter;
@@ -77,7 +77,7 @@ final class OfflineReplicas implements AutoCloseable {
             .read()
             .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
     Wal wal = Wal.open(directory.disk(), WalOptions.DEFAULTS, WalListener.NONE);
-    wal.recovered().forEach(log -> lastEntries.put(log.replica(), lastEntry(log)));
+    wal.recovered().forEach(log -> logs.put(log.replica(), log));
     walWriter = new WalWriter(wal);
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
     var context =
@@ -106,11 +106,6 @@ final class OfflineReplicas implements AutoCloseable {
     threads.start("replicas", scheduler);
   }
 
-  private static LogPosition lastEntry(RecoveredReplica log) {
-    LogPosition ofLastTerm = log.terms().isEmpty() ? log.base().position() : log.terms().getLast();
-    return new LogPosition(log.lastIndex(), ofLastTerm.term());
-  }
-
   long node() {
     return directory.home().identity().nodeId();
   }
@@ -124,17 +119,18 @@ final class OfflineReplicas implements AutoCloseable {
   }
 
   /**
-   * The last entry of the disk that a replica has applied, with the last term of its log. The only
-   * voter of a shard elects itself, and adds entries that don't count.
+   * The last entry of the disk that a replica has applied. The only voter of a shard elects itself,
+   * and adds entries that don't count.
    */
   LogPosition position(RaftReplica replica) {
-    LogPosition last = lastOnDisk(replica);
-    return new LogPosition(
-        Math.min(replica.machine().engine().appliedIndex(), last.index()), last.term());
+    long index = Math.min(replica.machine().engine().appliedIndex(), lastOnDisk(replica));
+    RecoveredReplica log = logs.get(replica.id());
+    return new LogPosition(index, log == null ? LogPosition.FOUNDING.term() : log.termAt(index));
   }
 
-  private LogPosition lastOnDisk(RaftReplica replica) {
-    return lastEntries.getOrDefault(replica.id(), LogPosition.FOUNDING);
+  private long lastOnDisk(RaftReplica replica) {
+    RecoveredReplica log = logs.get(replica.id());
+    return log == null ? LogPosition.FOUNDING.index() : log.lastIndex();
   }
 
   /**
@@ -156,7 +152,7 @@ final class OfflineReplicas implements AutoCloseable {
               .filter(
                   replica ->
                       applied.getOrDefault(replica.id(), 0L)
-                          < Math.min(lastOnDisk(replica).index(), replica.status().last()))
+                          < Math.min(lastOnDisk(replica), replica.status().last()))
               .map(RaftReplica::shard)
               .sorted()
               .toList();

@@ -24,6 +24,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -61,8 +63,11 @@ public final class SalvagedDisk implements CutSource {
       Path copy =
           DataDirectoryCopy.make(data, scratch, name -> name.startsWith(NodeDisk.REMOVED_PREFIX));
       try {
-        report.accept("applying its log");
-        return new SalvagedDisk(copy, stoppedMillis(data), report);
+        long stoppedMillis = stoppedMillis(data);
+        report.accept(
+            "applying its log, which was last written at "
+                + Instant.ofEpochMilli(stoppedMillis).truncatedTo(ChronoUnit.SECONDS));
+        return new SalvagedDisk(copy, stoppedMillis, report);
       } catch (IOException | RuntimeException e) {
         Directories.delete(copy);
         throw e;
@@ -84,7 +89,7 @@ public final class SalvagedDisk implements CutSource {
               .formatted(shard));
     }
     ClusterState state = replicas.state();
-    KeyspaceChoice choice = KeyspaceChoice.all(state);
+    KeyspaceChoice choice = KeyspaceChoice.ofSalvage(state);
     List<CutKeyspace> keyspaces =
         choice.taken().stream()
             .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis)))
@@ -138,12 +143,15 @@ public final class SalvagedDisk implements CutSource {
     return parts;
   }
 
+  /** Empty for a replica that has no state yet, or may lack rows of its restore. */
   private Optional<CutShard> describe(RaftReplica replica) {
     return ShardView.of(replica.machine().engine())
-        .map(
+        .flatMap(
             view -> {
               try (view) {
-                return CutShard.of(view, replicas.node(), replicas.position(replica));
+                return view.state().settings().loading()
+                    ? Optional.<CutShard>empty()
+                    : Optional.of(CutShard.of(view, replicas.node(), replicas.position(replica)));
               }
             });
   }

@@ -103,6 +103,24 @@ class BackupsOverHttpTest {
   }
 
   @Test
+  void aVersionThatNoClusterHasReachedRaisesNone() throws IOException {
+    long before = servers.cluster.state().next().version();
+    assertAnswer(
+        409,
+        "No cluster has given out version 9007199254740992",
+        "POST /admin/restores",
+        BEGIN.formatted("orders", false, 0).replace("17", "9007199254740992"));
+    assertEquals(before, servers.cluster.state().next().version());
+  }
+
+  @Test
+  void aLeaderlessKeyspaceIsRefusedBeforeAnyRowIsLoaded() throws IOException {
+    assertAnswer(201, "leaderless", "PUT /admin/keyspaces/carts", "{\"mode\":\"leaderless\"}");
+    assertAnswer(
+        409, "drop carts first", "POST /admin/restores", BEGIN.formatted("carts", true, 0));
+  }
+
+  @Test
   void aKeyspaceWithAShardWithoutALeaderIsNotClosed() throws IOException {
     servers.cluster.observed = Optional.empty();
     assertAnswer(201, "restoring", "POST /admin/restores", BEGIN.formatted("default", true, 0));

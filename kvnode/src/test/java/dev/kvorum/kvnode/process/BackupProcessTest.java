@@ -133,6 +133,30 @@ class BackupProcessTest {
     }
   }
 
+  @Test
+  void aDiskThatIsOlderThanTheLastBackupIsNotTheLatest() throws Exception {
+    try (var cluster = start("nodes", 3)) {
+      kv(cluster, "keyspaces", "create", "gone", "--shards", "1");
+      kv(cluster, "keyspaces", "drop", "gone", "--yes");
+      kv(cluster, "put", "early", "v");
+      Typed.with("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(2)).run("get", "early");
+      cluster.kill(2);
+      kv(cluster, "put", "--timeout", "60s", "late", "v");
+      String newer = kv(cluster, "backup", "create", "--to", backups()).split(" ", -1)[1];
+      String said = kv(cluster, salvage(cluster.data(2)));
+      assertTrue(said.endsWith("left out: gone~1 (dropped)\n"), said);
+      assertFails(
+          cluster,
+          "backup " + newer + " has writes that the salvaged disks lack",
+          "backup",
+          "restore",
+          "latest",
+          "--in",
+          backups(),
+          "--replace");
+    }
+  }
+
   private String[] salvage(Path data) {
     return new String[] {
       "backup",

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,11 +36,13 @@ final class AdminRequests implements AutoCloseable {
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(45);
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Set<Integer> TRANSIENT = Set.of(502, 503, 504);
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
+  private final PrintStream err;
   private final Queue<HttpConnection> idle = new ConcurrentLinkedQueue<>();
 
   /** Counts through the endpoints, and after each round through the addresses of their hosts. */
@@ -48,6 +51,7 @@ final class AdminRequests implements AutoCloseable {
   private volatile boolean wasAnswered;
 
   AdminRequests(AdminTarget target, CommandEnvironment commandEnvironment) {
+    err = commandEnvironment.err();
     endpoints = target.endpoints(commandEnvironment);
     timeout = target.timeout().compareTo(TIMEOUT_MIN) > 0 ? target.timeout() : TIMEOUT_MIN;
   }
@@ -94,19 +98,29 @@ final class AdminRequests implements AutoCloseable {
 
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */
   Answer repeat(Request request) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long begun = System.nanoTime();
+    boolean hasTold = false;
     while (true) {
-      boolean isLast = !wasAnswered || System.nanoTime() - deadline >= 0;
+      long waited = System.nanoTime() - begun;
+      boolean isLast = waited >= PATIENCE.toNanos();
+      boolean isFirstContact = !wasAnswered;
+      String why;
       try {
         Answer answer = exchange(request);
-        if (!TRANSIENT.contains(answer.status()) || System.nanoTime() - deadline >= 0) {
+        if (!TRANSIENT.contains(answer.status()) || isLast) {
           return answer;
         }
+        why = ProblemDetail.of(answer.status(), answer.body()).detail();
         preferNext();
       } catch (IOException e) {
-        if (isLast) {
+        if (isLast || isFirstContact) {
           throw unreachable(e);
         }
+        why = String.valueOf(e.getMessage());
+      }
+      if (!hasTold && waited >= SILENCE_MAX.toNanos()) {
+        hasTold = true;
+        err.println("trying again for up to %d s: %s".formatted(PATIENCE.toSeconds(), why));
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }

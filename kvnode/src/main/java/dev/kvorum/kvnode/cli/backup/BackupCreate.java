@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -9,6 +10,8 @@ import dev.kvorum.kvnode.http.SizeText;
 import dev.kvorum.kvnode.meta.Keyspace;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,9 @@ import picocli.CommandLine.TypeConversionException;
       "It exits with 0 only if the backup is verified. Writes wait about as long as one put takes."
     })
 final class BackupCreate implements Callable<Integer> {
+
+  /** As much as S3 allows between its clock and a client's. */
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(15);
 
   private final CommandEnvironment commandEnvironment;
   private final String version;
@@ -87,7 +93,9 @@ final class BackupCreate implements Callable<Integer> {
     try (var admin = new AdminRequests(target, commandEnvironment)) {
       manifest =
           new NewBackup(repository, version, BackupWriter.PART_BYTES, err)
-              .make(ClusterCut.make(admin, keyspaces, bandwidth, err), Manifest.CUT);
+              .make(
+                  checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
+                  Manifest.CUT);
     }
     try {
       if (keep.isPresent()) {
@@ -98,6 +106,22 @@ final class BackupCreate implements Callable<Integer> {
       err.println("--keep has not deleted the older backups: " + BackupFailures.describe(e));
     }
     BackupSummary.printVerified(manifest, output, commandEnvironment.out());
+  }
+
+  /**
+   * The date of a cut orders the backups and ends their TTLs, and no node restores one from its
+   * future.
+   */
+  static CutSource checkDate(CutSource source, Instant now) {
+    long atMillis = source.cut().atMillis();
+    if (Duration.between(Instant.ofEpochMilli(atMillis), now).abs().compareTo(CLOCK_SKEW_MAX) > 0) {
+      source.close();
+      throw BackupFailures.failed(
+          "the clock of the node says %s, and that of this machine %s"
+              .formatted(BackupSummary.time(atMillis), BackupSummary.time(now.toEpochMilli())),
+          "Correct the wrong one, or ask another node.");
+    }
+    return source;
   }
 
   /** Reads a size above 0. */

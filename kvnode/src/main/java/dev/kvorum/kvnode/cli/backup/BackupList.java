@@ -55,7 +55,9 @@ final class BackupList implements Callable<Integer> {
       }
     }
     if (all.isEmpty()) {
-      commandEnvironment.err().println(location.url() + " has no backup");
+      commandEnvironment
+          .err()
+          .println(location.url() + " has no backup. " + BackupRepository.LAYOUT);
     }
     commandEnvironment
         .out()

@@ -18,6 +18,10 @@ final class BackupRepository implements AutoCloseable {
   /** Stands for the id of the newest verified backup. */
   static final String LATEST = "latest";
 
+  /** For a user who has named the folder of one backup, or has copied only that. */
+  static final String LAYOUT =
+      "A backup is a folder CLUSTER-ID/BACKUP-ID below it, with a manifest.json.";
+
   private final String url;
   private final BackupTarget target;
   private final Optional<BackupKey> key;
@@ -98,7 +102,7 @@ final class BackupRepository implements AutoCloseable {
                 ExitCode.NOT_FOUND,
                 "%s has no %s"
                     .formatted(url, id.equals(LATEST) ? "verified backup" : "backup " + id),
-                "'kv backup list' shows what it has."));
+                all.isEmpty() ? LAYOUT : "'kv backup list' shows what it has."));
   }
 
   /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
@@ -132,6 +136,20 @@ final class BackupRepository implements AutoCloseable {
           url + " has several salvaged disks, and 'latest' would take only one of them",
           "Name all in its place: " + String.join(" ", ids));
     }
+  }
+
+  /** The newest verified backup that a running cluster has made of a keyspace. */
+  Optional<Manifest> newestCut(String cluster, String keyspace) throws IOException {
+    for (BackupFolder backup : backupsOf(cluster).reversed()) {
+      Optional<Manifest> cut =
+          backup
+              .readableManifest()
+              .filter(each -> !each.isSalvage() && each.keyspaceNames().contains(keyspace));
+      if (cut.isPresent() && backup.isVerified()) {
+        return cut;
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

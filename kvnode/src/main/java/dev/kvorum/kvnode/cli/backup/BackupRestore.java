@@ -120,6 +120,7 @@ final class BackupRestore implements Callable<Integer> {
     }
     RestorePlan plan = RestorePlan.of(sources);
     plan.describeSalvage().forEach(commandEnvironment.err()::println);
+    compareWithNewestCut(plan, repository);
     if (!plan.gaps().isEmpty() && !isIncomplete) {
       throw BackupFailures.failed(
           "no backup has " + plan.describeGaps(),
@@ -130,6 +131,31 @@ final class BackupRestore implements Callable<Integer> {
           new Restore.Destination(name.orElse(keyspace), replaces, settings(plan.keyspace()));
       print(new Restore(admin, commandEnvironment.err()).run(plan, destination), plan);
     }
+  }
+
+  /** A salvage has the date of its run, but its node may have been down for days before. */
+  private void compareWithNewestCut(RestorePlan plan, BackupRepository repository)
+      throws IOException {
+    Manifest first = plan.sources().getFirst().manifest();
+    if (!first.isSalvage()) {
+      return;
+    }
+    Optional<Manifest> newer =
+        repository
+            .newestCut(first.cluster(), keyspace)
+            .filter(cut -> plan.isBehind(cut.contents(keyspace).keyspace()));
+    if (newer.isEmpty()) {
+      return;
+    }
+    String warning =
+        "backup %s has writes that the salvaged disks lack".formatted(newer.get().id());
+    if (ids.contains(BackupRepository.LATEST)) {
+      throw CommandFailedException.usage(
+          warning,
+          "In place of 'latest' name %s, or %s for the salvaged disk."
+              .formatted(newer.get().id(), first.id()));
+    }
+    commandEnvironment.err().println(warning);
   }
 
   private JsonNode settings(CutKeyspace saved) {

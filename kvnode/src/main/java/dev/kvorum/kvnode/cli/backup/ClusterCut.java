@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.CutViews;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
@@ -101,7 +102,14 @@ final class ClusterCut implements CutSource {
   private byte[] get(CutShard shard, int number, String more) {
     String target =
         path() + "/rows?shard=" + shard.id() + "&node=" + shard.node() + "&page=" + number + more;
-    return admin.repeat(Request.get(target)).bytes();
+    AdminRequests.Answer answer = admin.repeat(Request.get(target));
+    if (answer.isProblem("busy")) {
+      throw BackupFailures.failed(
+          "the rows of shard %s are out of reach".formatted(shard.id()),
+          ProblemDetail.of(answer.status(), answer.body()).detail()
+              + "\nRun it again: the next cut uses the nodes that are up.");
+    }
+    return answer.bytes();
   }
 
   private static RowPage decode(byte[] page) {

@@ -7,6 +7,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -63,6 +64,9 @@ final class FolderTarget implements BackupTarget {
 
   @Override
   public List<String> list(String folder) throws IOException {
+    if (Files.isRegularFile(root)) {
+      throw new NotDirectoryException(root.toString());
+    }
     List<String> paths = new ArrayList<>();
     if (Files.exists(root.resolve(folder))) {
       collect(root.resolve(folder), paths);

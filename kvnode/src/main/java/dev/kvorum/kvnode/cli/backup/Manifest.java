@@ -77,6 +77,7 @@ record Manifest(
 
     private boolean isValid() {
       return sum.matches("[0-9a-f]{64}")
+          && keyspace.id().matches("\\d{1,18}")
           && parts.stream()
               .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*/\\d+\\.ndjson\\.gz"))
           && keyspace.shards().stream()

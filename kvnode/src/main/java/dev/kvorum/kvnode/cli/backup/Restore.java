@@ -23,6 +23,7 @@ import java.util.function.Predicate;
 record Restore(AdminRequests admin, PrintStream err) {
 
   private static final String ROOT = "/admin/restores";
+  private static final int GATEWAY_TIMEOUT = 504;
   private static final Duration LOOK = Duration.ofMillis(100);
   private static final int SUM_ATTEMPTS = 10;
   private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
@@ -83,9 +84,24 @@ record Restore(AdminRequests admin, PrintStream err) {
             .put("atMillis", plan.atMillis())
             .put("highestVersion", plan.highestVersion())
             .set("settings", destination.settings());
-    JsonNode made = admin.once(AdminRequests.post(ROOT, body)).json(JsonNode.class);
+    AdminRequests.Answer answer;
+    try {
+      answer = admin.once(AdminRequests.post(ROOT, body));
+    } catch (CommandFailedException e) {
+      throw mayHaveBegun(e.getMessage());
+    }
+    if (answer.status() == GATEWAY_TIMEOUT) {
+      throw mayHaveBegun("the node has not learnt the outcome");
+    }
+    JsonNode made = answer.json(JsonNode.class);
     err.println("loading keyspace " + made.path("name").asText());
     return made.path("id").asText();
+  }
+
+  private static CommandFailedException mayHaveBegun(String why) {
+    return BackupFailures.failed(
+        "no row was restored, but an empty keyspace may have been made: " + why,
+        "Restore again. If there is such a keyspace, that says how to delete it.");
   }
 
   private RowSum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
@@ -142,7 +158,9 @@ record Restore(AdminRequests admin, PrintStream err) {
           ExitCode.UNKNOWN,
           "the keyspace with id %s has all rows, and may not be open yet: %s"
               .formatted(id, e.getMessage()),
-          e.advice() + "\n'kv keyspaces list' shows its phase; docs/backup.md says how to go on.");
+          e.advice()
+              + "\n'kv keyspaces list' shows its phase; if that is still 'restoring', open it by POST %s/%s/finish,\nor delete it by 'kv keyspaces drop %2$s --yes'."
+                  .formatted(ROOT, id));
     }
   }
 

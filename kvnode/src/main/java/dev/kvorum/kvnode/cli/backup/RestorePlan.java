@@ -46,7 +46,7 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
     // A log that is behind still counts for hashes that its shard has split off since, if no disk
     // has the child.
     Comparator<Part> order =
-        Comparator.<Part, Boolean>comparing(copy -> isBehind(copy.shard(), copies))
+        Comparator.<Part, Boolean>comparing(copy -> hasOlderLog(copy.shard(), copies))
             .thenComparing(Part::shard, Tiling.NEWEST_FIRST);
     var tiling = new Tiling();
     List<Part> parts = new ArrayList<>();
@@ -59,7 +59,7 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
     return new RestorePlan(sources, parts, tiling.gaps());
   }
 
-  private static boolean isBehind(CutShard shard, List<Part> copies) {
+  private static boolean hasOlderLog(CutShard shard, List<Part> copies) {
     return copies.stream()
         .anyMatch(
             other ->
@@ -71,14 +71,21 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
       throw CommandFailedException.usage(
           "only salvaged disks are restored together", "Name one backup: it has all keys.");
     }
-    if (sources.stream()
-            .map(source -> List.of(source.manifest().cluster(), source.contents().keyspace().id()))
-            .distinct()
-            .count()
-        > 1) {
+    if (sources.stream().map(source -> source.manifest().cluster()).distinct().count() > 1) {
       throw CommandFailedException.usage(
-          "these backups are of different clusters, or of different keyspaces with one name",
-          "Restore them one by one, with --as.");
+          "these backups are of different clusters", "Restore them one by one, with --as.");
+    }
+    Map<Long, List<String>> byKeyspace =
+        sources.stream()
+            .collect(
+                Collectors.groupingBy(
+                    source -> Long.valueOf(source.contents().keyspace().id()),
+                    TreeMap::new,
+                    Collectors.mapping(source -> source.manifest().id(), Collectors.toList())));
+    if (byKeyspace.size() > 1) {
+      throw CommandFailedException.usage(
+          "the keyspace was replaced, and only some of these disks have the new one",
+          "Name the backups of one keyspace. By its id, the oldest first: " + byKeyspace);
     }
   }
 
@@ -100,6 +107,17 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
         .mapToLong(source -> source.contents().highestVersion())
         .max()
         .orElseThrow();
+  }
+
+  /** Whether a backup of the same cluster has later writes of some hashes than this plan. */
+  boolean isBehind(CutKeyspace other) {
+    return parts.stream()
+        .map(Part::shard)
+        .anyMatch(
+            own ->
+                other.shards().stream()
+                    .filter(shard -> shard.from() < own.to() && own.from() < shard.to())
+                    .anyMatch(shard -> shard.version() > own.version()));
   }
 
   /** The sources that have a part. */
@@ -139,7 +157,7 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
             shard.index(),
             shard.stampMillis() == 0
                 ? "no write"
-                : "last write at " + BackupSummary.time(shard.stampMillis()));
+                : "last write at " + BackupSummary.time(shard.stampMillis()) + " or later");
   }
 
   String describeGaps() {

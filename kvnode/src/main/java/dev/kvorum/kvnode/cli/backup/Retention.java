@@ -19,14 +19,15 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
    * An unverified or damaged backup goes when it is older than all that are kept: some of its
    * keyspaces may be whole.
    *
-   * @param newest was verified just now; it stays whatever the clocks say
+   * @param newest was verified just now. It stays, and so do later ones: otherwise two runs at the
+   *     same time could delete each other's backup
    */
   void apply(Manifest newest) throws IOException {
     List<BackupFolder> backups = repository.backupsOf(newest.cluster());
     int verified = 1;
     int others = 0;
     for (BackupFolder backup : backups.reversed()) {
-      if (backup.name().id().equals(newest.id())) {
+      if (backup.name().id().compareTo(newest.id()) >= 0) {
         continue;
       }
       if (!isLike(newest, backup)) {

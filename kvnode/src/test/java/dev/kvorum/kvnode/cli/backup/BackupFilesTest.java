@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,6 +90,19 @@ class BackupFilesTest {
     }
     target.files.remove(second);
     assertDamaged(repository, "default/000002.ndjson.gz is missing");
+  }
+
+  @Test
+  void aCutWithTheDateOfAWrongClockIsRefused() {
+    var cut = FixedCut.of(List.of());
+    Instant at = Instant.ofEpochMilli(FixedCut.AT);
+    assertEquals(cut, BackupCreate.checkDate(cut, at.plusSeconds(15 * 60)));
+    for (Instant now : List.of(at.plusSeconds(16 * 60), at.minusSeconds(16 * 60))) {
+      var refusal =
+          assertThrows(CommandFailedException.class, () -> BackupCreate.checkDate(cut, now));
+      assertTrue(
+          refusal.getMessage().startsWith("the clock of the node says 2026-12-26T01:53:20Z"));
+    }
   }
 
   @Test

@@ -1,9 +1,12 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -54,6 +57,14 @@ class RestorePlanTest {
   }
 
   @Test
+  void disksFromBeforeAndAfterAReplacementAreToldApart() {
+    CutShard whole = shard(1, 0, END, 2, 90);
+    var disks = List.of(disk("a", "10", whole), disk("b", "9", whole), disk("c", "10", whole));
+    var refusal = assertThrows(CommandFailedException.class, () -> RestorePlan.of(disks));
+    assertTrue(refusal.advice().endsWith("the oldest first: {9=[b], 10=[a, c]}"), refusal.advice());
+  }
+
+  @Test
   void eachRowIsTakenFromOneDisk() {
     RestorePlan plan =
         RestorePlan.of(
@@ -72,9 +83,13 @@ class RestorePlanTest {
   }
 
   private static RestorePlan.Source disk(String id, CutShard... shards) {
+    return disk(id, "0", shards);
+  }
+
+  private static RestorePlan.Source disk(String id, String keyspaceId, CutShard... shards) {
     var contents =
         new Manifest.Contents(
-            new CutKeyspace("default", "0", "memory", 3, 2, 0, 0, 0, List.of(shards)),
+            new CutKeyspace("default", keyspaceId, "memory", 3, 2, 0, 0, 0, List.of(shards)),
             0,
             "0",
             List.of());

@@ -42,10 +42,20 @@ class RetentionTest {
 
   @Test
   void theNewBackupStaysWhateverTheClockSays() throws Exception {
-    backUp(1_000);
+    Manifest ofTheFuture = backUp(1_000);
     Manifest made = backUp(0);
     keep(1, made);
-    assertEquals(ids(made), ids());
+    assertEquals(ids(made, ofTheFuture), ids());
+  }
+
+  @Test
+  void ofTwoRunsAtOnceOnlyTheLaterDeletesTheOther() throws Exception {
+    Manifest earlier = backUp(0);
+    Manifest later = backUp(1);
+    keep(1, earlier);
+    assertEquals(ids(earlier, later), ids());
+    keep(1, later);
+    assertEquals(ids(later), ids());
   }
 
   @Test

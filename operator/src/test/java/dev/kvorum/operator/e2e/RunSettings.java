@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param operatorImage of the operator, unless one runs already
  * @param otherOperatorImage the same image by another tag
  * @param chaosImage of the chaos job
+ * @param backupImage of the Jobs for backups
+ * @param hostAddress of this machine, which pods reach; empty: none
  * @param captureInterface where tcpdump sees the traffic between machines; empty: nowhere
  * @param isLong whether suites run in their long forms instead of a few minutes
  */
@@ -25,6 +27,8 @@ record RunSettings(
     String operatorImage,
     String otherOperatorImage,
     String chaosImage,
+    String backupImage,
+    String hostAddress,
     String captureInterface,
     boolean isLong) {
 
@@ -40,6 +44,8 @@ record RunSettings(
         setting("operator.image", "docker.io/kvorum/operator:0.2.0"),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
         setting("chaos.image", "docker.io/kvorum/chaos:0.2.0"),
+        setting("backup.image", "docker.io/kvorum/backup:0.2.0"),
+        setting("host", ""),
         setting("capture", ""),
         !setting("long", "").isEmpty());
   }

@@ -16,8 +16,11 @@ import java.nio.file.StandardOpenOption;
  */
 final class RealFile implements DiskFile {
 
-  /** Shared by all files, because memory outside the heap is freed late. */
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(1 << 20).asReadOnlyBuffer();
+  /**
+   * Shared by all files, because memory outside the heap is freed late. It is small because Linux
+   * caches a file in units as large as its first writes, and each later force walks a whole unit.
+   */
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10).asReadOnlyBuffer();
 
   private final Path path;
   private final FileChannel writer;

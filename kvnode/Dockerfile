@@ -23,10 +23,10 @@ ENV MALLOC_ARENA_MAX=2
 WORKDIR /opt/kvorum
 COPY --from=program /opt/kvorum ./
 
-# The cache of what a start loads fits only the very runtime that it is made by. Without the compiler's profiles it is 6 MB
-# smaller, and a start no slower.
+# The cache of what a start loads fits only the very runtime that it is made by. It has the compiler's profiles, but no
+# machine code, which would be for the builder's processor.
 RUN mkdir /tmp/training \
- && java -XX:AOTCacheOutput=/opt/kvorum/kvnode.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTReplayTraining \
+ && java -XX:AOTCacheOutput=/opt/kvorum/kvnode.aot -XX:+UnlockDiagnosticVMOptions \
       -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
       @jvm.options -Djava.library.path=/opt/kvorum/lib -Xmx256m -cp /opt/kvorum/kvnode.jar \
       dev.kvorum.kvnode.StartupTraining /tmp/training \

@@ -12,8 +12,8 @@ public final class JavaProcess {
       List.of(
           "-XX:+UseSerialGC",
           // As in jvm.options: new nodes compile half as much.
-          "-XX:InlineSmallCode=1000",
-          "-XX:FreqInlineSize=120",
+          "-XX:InlineSmallCode=500",
+          "-XX:FreqInlineSize=60",
           // Libraries that the build has unpacked: a killed process would leave its own copy
           // behind.
           "-Djava.library.path=" + System.getProperty("java.library.path"),

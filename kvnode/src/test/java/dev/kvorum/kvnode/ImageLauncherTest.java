@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * How the image's {@code kv} divides a container's memory; a fake {@code java} prints its
@@ -34,6 +36,44 @@ class ImageLauncherTest {
         java,
         "#!/bin/sh\necho \"$@\"\necho cache=${KVORUM_BLOCK_CACHE:-} buffers=${KVORUM_WRITE_BUFFERS:-}\n");
     assertTrue(java.toFile().setExecutable(true));
+    processors(1);
+  }
+
+  private void processors(int count) throws IOException {
+    Path nproc = Files.writeString(folder.resolve("nproc"), "#!/bin/sh\necho " + count + "\n");
+    assertTrue(nproc.toFile().setExecutable(true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, max 100000, 1024, '', 467",
+    "4, max 100000, 1024, Parallel, 449",
+    "64, 250000 100000, 1024, '', 467",
+    "64, 350000 100000, 1024, Parallel, 449",
+    "2, 800000 100000, 8192, G1, 3846",
+    "64, 100000 100000, 8192, '', 4195"
+  })
+  void theCollectorFollowsProcessorsAndHeap(
+      int machine, String quota, int memory, String collector, int heap) throws Exception {
+    processors(machine);
+    Files.writeString(folder.resolve("cpu.max"), quota + "\n");
+    limit(memory);
+    Result result = run(Map.of(), "serve");
+    assertEquals(
+        !collector.isEmpty(),
+        result.text().contains("-XX:-UseSerialGC -XX:+Use" + collector),
+        result.text());
+    assertEquals(heap, result.number("-Xmx(\\d+)m"));
+  }
+
+  @Test
+  void aCollectorThatTheUserChoseStays() throws Exception {
+    processors(8);
+    Result result = run(Map.of("KVORUM_JAVA_OPTS", "-XX:-UseSerialGC -XX:+UseZGC"), "serve");
+    assertFalse(result.text().contains("Parallel"), result.text());
+    String other =
+        run(Map.of("KVORUM_JAVA_OPTS", "-XX:+UseNUMA -XX:MaxGCPauseMillis=50"), "serve").text();
+    assertTrue(other.contains("Parallel"), other);
   }
 
   @Test

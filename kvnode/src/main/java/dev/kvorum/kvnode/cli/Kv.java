@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.admin.Keyspaces;
+import dev.kvorum.kvnode.cli.admin.Leaders;
 import dev.kvorum.kvnode.cli.admin.Nodes;
 import dev.kvorum.kvnode.cli.admin.Operations;
 import dev.kvorum.kvnode.cli.admin.Shards;
@@ -114,6 +115,7 @@ public final class Kv implements Runnable {
     verbs.put("status", () -> new Status(commandEnvironment));
     verbs.put("nodes", () -> Nodes.commandLine(commandEnvironment));
     verbs.put("shards", () -> Shards.commandLine(commandEnvironment));
+    verbs.put("leaders", () -> Leaders.commandLine(commandEnvironment));
     verbs.put("keyspaces", () -> Keyspaces.commandLine(commandEnvironment));
     verbs.put("users", () -> Users.commandLine(commandEnvironment));
     verbs.put("tokens", () -> Tokens.commandLine(commandEnvironment));

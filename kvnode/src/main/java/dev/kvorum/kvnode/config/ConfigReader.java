@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
+import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -34,6 +35,7 @@ public final class ConfigReader {
 
   private static final String PREFIX = "KVORUM_";
   private static final int PORT_MAX = 65_535;
+  private static final int REPLICA_THREADS_MAX = 64;
   private static final String DEFAULT_FILE = "kvorum.yaml";
   private static final int REPLICAS_USUAL = 3;
 
@@ -152,6 +154,7 @@ public final class ConfigReader {
         duration("dead-after"),
         finishUpgradeAfter(),
         duration("sweep-interval"),
+        replicaThreads(),
         bytes("block-cache"),
         bytes("write-buffers"));
   }
@@ -240,6 +243,12 @@ public final class ConfigReader {
       throw wrong(name, "a number from 1 to " + max);
     }
     return Integer.parseInt(text);
+  }
+
+  private int replicaThreads() {
+    return text("replica-threads").equals("auto")
+        ? ReplicaThreads.defaultCount(Runtime.getRuntime().availableProcessors())
+        : number("replica-threads", REPLICA_THREADS_MAX);
   }
 
   private EngineKind engine() {

@@ -73,6 +73,7 @@ public record NodeConfig(
     Duration deadAfter,
     Duration finishUpgradeAfter,
     Duration sweepInterval,
+    int replicaThreads,
     long blockCacheBytes,
     long writeBufferBytes) {
 

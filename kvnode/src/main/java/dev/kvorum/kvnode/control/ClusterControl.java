@@ -162,7 +162,12 @@ public final class ClusterControl {
     return nodeReporter.traffic();
   }
 
-  /** Requests to drain and remove nodes. */
+  /** This node's round trips to the others, as far as they are measured. */
+  public List<NodeReport.RoundTrip> roundTrips() {
+    return nodeReporter.roundTrips();
+  }
+
+  /** Requests to drain and remove nodes, and to prefer some as leaders. */
   public NodeRequests nodes() {
     return new NodeRequests(this);
   }

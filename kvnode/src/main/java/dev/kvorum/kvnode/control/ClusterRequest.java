@@ -58,6 +58,9 @@ sealed interface ClusterRequest {
    */
   record PrepareLevel(int level) implements ClusterRequest {}
 
+  /** Measures the round trip. The answer is empty. Nodes of release 0.1.0 don't know it. */
+  record Ping() implements ClusterRequest {}
+
   int GET_NODE_REPORT = 0x81;
   int TRANSFER_LEADERSHIP = 0x82;
   int GET_CLUSTER_MAP = 0x83;
@@ -66,11 +69,13 @@ sealed interface ClusterRequest {
   int PREPARE_LEVEL = 0x86;
   int GET_BOOTSTRAP_STATUS = 0x8D;
   int GET_CLUSTER_VIEW = 0x90;
+  int PING = 0x92;
 
   default byte[] encode() {
     return switch (this) {
       case GetNodeReport(long backNanos) -> bytes(GET_NODE_REPORT, backNanos);
       case GetClusterView _ -> bytes(GET_CLUSTER_VIEW);
+      case Ping _ -> bytes(PING);
       case GetBootstrapStatus _ -> bytes(GET_BOOTSTRAP_STATUS);
       case TransferLeadership(long shard, long toReplica) ->
           bytes(TRANSFER_LEADERSHIP, shard, toReplica);
@@ -120,6 +125,7 @@ sealed interface ClusterRequest {
       return switch (in.get() & 0xff) {
         case GET_NODE_REPORT -> Optional.of(new GetNodeReport(in.getLong()));
         case GET_CLUSTER_VIEW -> Optional.of(new GetClusterView());
+        case PING -> Optional.of(new Ping());
         case GET_BOOTSTRAP_STATUS -> Optional.of(new GetBootstrapStatus());
         case TRANSFER_LEADERSHIP -> Optional.of(new TransferLeadership(in.getLong(), in.getLong()));
         case GET_CLUSTER_MAP -> Optional.of(new GetClusterMap(in.getLong()));

@@ -57,6 +57,7 @@ public final class ClusterRequestHandler implements RequestHandler {
             .ifPresent(replica -> replica.transferLeadership(OptionalLong.of(toReplica)));
         reply.send(NOTHING);
       }
+      case ClusterRequest.Ping _ -> reply.send(NOTHING);
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->
           levels.prepare(level, () -> reply.send(NOTHING));

@@ -15,9 +15,18 @@ import java.util.Map;
  * @param led the groups whose leader is on it
  * @param here the data replicas on it, by replica id
  * @param traffic its counters
+ * @param roundTrips to other nodes; nodes of feature level 1 don't know it
+ * @param warmingUp whether its JVM still compiles much; nodes of feature level 1 don't know it
  */
 public record NodeReport(
-    boolean stopping, List<ShardReport> led, Map<Long, ReplicaReport> here, Traffic traffic) {
+    boolean stopping,
+    List<ShardReport> led,
+    Map<Long, ReplicaReport> here,
+    Traffic traffic,
+    @OmittedIfDefault List<RoundTrip> roundTrips,
+    @OmittedIfDefault boolean warmingUp) {
+
+  public record RoundTrip(long node, long micros) {}
 
   /**
    * @param reached the highest epoch that the shard has carried out
@@ -87,5 +96,6 @@ public record NodeReport(
   public NodeReport {
     led = List.copyOf(led);
     here = Map.copyOf(here);
+    roundTrips = List.copyOf(roundTrips);
   }
 }

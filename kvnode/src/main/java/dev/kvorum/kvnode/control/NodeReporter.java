@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,14 +37,22 @@ public final class NodeReporter {
   private final Meter meter;
   private volatile Optional<ObservedCluster> clusterView = Optional.empty();
 
-  /** Reads the node's counters. */
-  @FunctionalInterface
+  /** Reads the node's measurements. */
   public interface Meter {
 
     /**
      * @param backNanos the time over which the longest pause is taken
      */
-    Traffic read(long backNanos);
+    Traffic traffic(long backNanos);
+
+    /** To the other nodes in nanoseconds, by node. */
+    default Map<Long, Long> roundTrips() {
+      return Map.of();
+    }
+
+    default boolean isWarmingUp() {
+      return false;
+    }
   }
 
   /** For a node without counters. */
@@ -55,8 +64,7 @@ public final class NodeReporter {
    * @param adopting the replicas that still read the data of another one on this node, or have to
    *     be cleaned
    * @param stopping whether this node is shutting down
-   * @param knowDetails whether all nodes understand reports with the times of shards and the sizes
-   *     of replicas
+   * @param knowDetails whether all nodes understand reports with the members of feature level 2
    * @param versionMillis the time from which this node gives versions to its writes
    */
   public NodeReporter(
@@ -78,16 +86,29 @@ public final class NodeReporter {
    * @param backNanos the time since the same node asked last
    */
   NodeReport report(long backNanos) {
+    boolean isDetailed = knowDetails.getAsBoolean();
     return new NodeReport(
         stopping.getAsBoolean(),
         local.replicas().stream().filter(RaftReplica::leads).map(this::shard).toList(),
         here(),
-        meter.read(backNanos));
+        meter.traffic(backNanos),
+        isDetailed ? roundTrips() : List.of(),
+        isDetailed && meter.isWarmingUp());
+  }
+
+  /** To the other nodes, as far as they are measured. */
+  List<NodeReport.RoundTrip> roundTrips() {
+    return meter.roundTrips().entrySet().stream()
+        .map(
+            each ->
+                new NodeReport.RoundTrip(
+                    each.getKey(), TimeUnit.NANOSECONDS.toMicros(each.getValue())))
+        .toList();
   }
 
   /** The node's counters. */
   Traffic traffic() {
-    return meter.read(0);
+    return meter.traffic(0);
   }
 
   /** The view of the cluster, if this node coordinates operations. */

@@ -9,10 +9,12 @@ import dev.kvorum.kvnode.meta.NodeCommand.NodeUndrained;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.NodeState;
 import dev.kvorum.kvnode.meta.RequestValidation;
+import dev.kvorum.kvnode.meta.SetLeaderZones;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The requests of an operator that concern nodes, by id. */
+/** The requests of an operator that concern nodes. */
 public final class NodeRequests {
 
   private final ClusterControl control;
@@ -55,6 +57,16 @@ public final class NodeRequests {
             state -> RequestValidation.removeLost(state, node),
             _ -> new NodeLost(node),
             (_, now) -> done(now, now.node(node).isEmpty())));
+  }
+
+  /** Prefers the nodes of these zones as leaders; no zones end the preference. */
+  public AdminRequestOutcome preferLeadersIn(List<String> zones) {
+    var command = new SetLeaderZones(zones);
+    return control.submit(
+        new AdminRequest(
+            command::refusal,
+            _ -> command,
+            (_, now) -> done(now, now.leaderZones().equals(command.zones()))));
   }
 
   private static boolean is(ClusterState state, long node, Predicate<NodeState> wanted) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
+import dev.kvorum.kvnode.control.NodeReport.RoundTrip;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
@@ -15,11 +16,14 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.balance.RoundTripMatrix;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 
 /** Builds an observation of the cluster from the nodes' reports. */
 final class ObservationBuilder {
@@ -64,6 +68,24 @@ final class ObservationBuilder {
       nodes.put(node.id(), new NodeSeen(there, there ? 0 : silentNanos / NANOS_PER_MILLI));
     }
     return nodes;
+  }
+
+  List<Long> warmingUp() {
+    return reports.entrySet().stream()
+        .filter(each -> each.getValue().warmingUp())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  RoundTripMatrix roundTrips() {
+    Map<Long, Map<Long, Long>> micros = new HashMap<>();
+    reports.forEach(
+        (node, report) ->
+            micros.put(
+                node,
+                report.roundTrips().stream()
+                    .collect(Collectors.toMap(RoundTrip::node, RoundTrip::micros, Math::min))));
+    return new RoundTripMatrix(micros);
   }
 
   Map<Long, ShardSeen> shards(ClusterState state) {

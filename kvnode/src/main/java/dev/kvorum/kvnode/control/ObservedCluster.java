@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.balance.LeaderFitness;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,12 +21,14 @@ import java.util.stream.Collectors;
  * @param nodes by id
  * @param shards by id; those without a leader are missing
  * @param receipts of running operations, as counted so far
+ * @param leaderFitness nodes of feature level 1 don't know it
  */
 public record ObservedCluster(
     List<BlockedOperation> waiting,
     Map<Long, NodeSeen> nodes,
     Map<Long, ShardSight> shards,
-    Map<Long, OperationImpact> receipts) {
+    Map<Long, OperationImpact> receipts,
+    @OmittedIfDefault List<LeaderFitness> leaderFitness) {
 
   /**
    * @param leader the node that it is on
@@ -48,15 +51,18 @@ public record ObservedCluster(
     nodes = Map.copyOf(nodes);
     shards = Map.copyOf(shards);
     receipts = Map.copyOf(receipts);
+    leaderFitness = List.copyOf(leaderFitness);
   }
 
-  static ObservedCluster of(ClusterObservation seen, List<BlockedOperation> waiting) {
+  static ObservedCluster of(
+      ClusterObservation seen, List<BlockedOperation> waiting, List<LeaderFitness> leaderFitness) {
     return new ObservedCluster(
         waiting,
         seen.nodes(),
         seen.shards().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, shard -> sight(shard.getValue()))),
-        seen.receipts());
+        seen.receipts(),
+        leaderFitness);
   }
 
   private static ShardSight sight(ShardSeen shard) {

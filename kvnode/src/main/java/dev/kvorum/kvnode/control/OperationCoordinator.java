@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -10,17 +11,22 @@ import dev.kvorum.kvnode.meta.balance.BalancerPlan;
 import dev.kvorum.kvnode.meta.balance.BalancerStep;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
+import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.balance.LeaderFitness;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -41,6 +47,7 @@ final class OperationCoordinator {
   private final ClusterPoller clusterPoller;
   private final OperationImpactCounter impactCounter = new OperationImpactCounter();
   private final RecentStarts recentStarts = new RecentStarts();
+  private final UnsteadyLeaders unsteadyLeaders = new UnsteadyLeaders();
   private final StallDetector stallDetector = new StallDetector();
   private final DroppedKeyspaceTimer droppedKeyspaceTimer;
   private final LeadershipTransfers leadershipTransfers;
@@ -83,6 +90,7 @@ final class OperationCoordinator {
       leadershipTransfers.forget();
       impactCounter.forget();
       recentStarts.forget();
+      unsteadyLeaders.forget();
       stallDetector.forget();
       droppedKeyspaceTimer.forget();
       nodeReporter.setClusterView(Optional.empty());
@@ -106,7 +114,12 @@ final class OperationCoordinator {
     stallDetector
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
-    nodeReporter.setClusterView(Optional.of(ObservedCluster.of(seen, balancerPlan.waiting())));
+    List<LeaderFitness> fitness =
+        state.level() >= FeatureLevel.LEADER_ZONES
+            ? LeaderFitness.ofAll(state, seen, balancerLimits)
+            : List.of();
+    nodeReporter.setClusterView(
+        Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), fitness)));
     clusterPoller.setFastPolling(balancerPlan.next().isPresent() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));
   }
@@ -125,15 +138,20 @@ final class OperationCoordinator {
     var observationBuilder =
         new ObservationBuilder(reports, node -> now - clusterPoller.heardAtNanos(node, now));
     Map<Long, ShardSeen> shards = observationBuilder.shards(state);
+    Map<Long, NodeSeen> nodes = observationBuilder.nodes(state, clusterPoller, now);
+    Set<Long> slow = new HashSet<>(recentStarts.young(state.nodes(), now));
+    slow.addAll(observationBuilder.warmingUp());
+    slow.addAll(unsteadyLeaders.nodes(shards, nodes, now));
     long wallMillis = clock.wallMillis();
     return new ClusterObservation(
         wallMillis,
-        observationBuilder.nodes(state, clusterPoller, now),
-        recentStarts.young(state.nodes(), now),
+        nodes,
+        slow,
         shards,
         leadershipTransfers.underWay(shards, now),
         impactCounter.count(reports, state, wallMillis),
-        droppedKeyspaceTimer.over(state.keyspaces(), now));
+        droppedKeyspaceTimer.over(state.keyspaces(), now),
+        observationBuilder.roundTrips());
   }
 
   private void take(
@@ -147,6 +165,7 @@ final class OperationCoordinator {
       case BalancerStep.Commit commit -> commit(commit, meta, now);
       case BalancerStep.TransferLeader transfer -> {
         ShardDescriptor shard = state.shard(transfer.shard()).orElseThrow();
+        unsteadyLeaders.given(shard.id(), transfer.toNode(), now);
         leadershipTransfers.ask(
             transfer, shard, Objects.requireNonNull(seen.shards().get(shard.id())).leader(), now);
       }

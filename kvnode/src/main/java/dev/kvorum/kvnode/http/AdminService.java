@@ -28,7 +28,7 @@ final class AdminService implements Gate.Guarded {
   private static final Pattern SHARD_LEADER = Pattern.compile("/admin/shards/([^/]*)/leader");
 
   private static final String PATHS =
-      "There are /admin/status, /admin/cluster, /admin/safe-to-stop, /admin/operations,"
+      "There are /admin/status, /admin/cluster, /admin/safe-to-stop, /admin/leader-zones, /admin/operations,"
           + " /admin/keyspaces/{name}, /admin/users, /admin/nodes/{id}/drain and more: see docs/http.md.";
 
   private final NodeControl node;

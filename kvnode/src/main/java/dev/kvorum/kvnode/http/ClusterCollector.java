@@ -30,6 +30,7 @@ final class ClusterCollector extends Collector {
         operations(),
         waiting(),
         level(),
+        roundTrips(),
         new CounterMetricFamily(
             "kvorum_detours_total",
             "Requests that found nobody to serve them at the first try.",
@@ -55,6 +56,19 @@ final class ClusterCollector extends Collector {
             "Operations that change the cluster's shape.",
             List.of("kind"));
     KINDS.forEach(kind -> family.addMetric(List.of(kind), running.getOrDefault(kind, 0L)));
+    return family;
+  }
+
+  private MetricFamilySamples roundTrips() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_peer_round_trip_seconds",
+            "Shortest of the latest round trips to another node.",
+            List.of("node"));
+    cluster
+        .roundTrips()
+        .forEach(
+            each -> family.addMetric(List.of(StatusJson.id(each.node())), each.micros() / 1e6));
     return family;
   }
 

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.balance.LeaderFitness;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
@@ -62,6 +63,12 @@ final class ClusterJson {
     return to;
   }
 
+  static ObjectNode leaderZones(ClusterState state) {
+    ObjectNode json = Json.object();
+    state.leaderZones().forEach(json.putArray("zones")::add);
+    return json;
+  }
+
   private ObjectNode whole() {
     ObjectNode json = Json.object();
     json.put("clusterId", state.clusterId().toString());
@@ -69,6 +76,7 @@ final class ClusterJson {
     json.put("conductorHeard", observed.isPresent());
     ArrayNode nodes = json.putArray("nodes");
     state.nodes().forEach(node -> nodes.add(node(node)));
+    state.leaderZones().forEach(json.putArray("leaderZones")::add);
     ArrayNode keyspaces = json.putArray("keyspaces");
     state
         .keyspaces()
@@ -94,15 +102,30 @@ final class ClusterJson {
         state.shards().stream()
             .filter(shard -> leader(shard).filter(id -> id == node.id()).isPresent())
             .count();
-    return Json.object()
-        .put("id", StatusJson.id(node.id()))
-        .put("ordinal", node.ordinal())
-        .put("address", node.address())
-        .put("zone", node.zone())
-        .put("state", name(node.state()))
-        .put("reachable", isReachable(node.id()))
-        .put("replicas", replicas)
-        .put("leaders", leaders);
+    ObjectNode json =
+        Json.object()
+            .put("id", StatusJson.id(node.id()))
+            .put("ordinal", node.ordinal())
+            .put("address", node.address())
+            .put("zone", node.zone())
+            .put("state", name(node.state()))
+            .put("reachable", isReachable(node.id()))
+            .put("replicas", replicas)
+            .put("leaders", leaders);
+    observed.stream()
+        .flatMap(seen -> seen.leaderFitness().stream())
+        .filter(fitness -> fitness.node() == node.id())
+        .forEach(fitness -> put(fitness, json));
+    return json;
+  }
+
+  private static void put(LeaderFitness fitness, ObjectNode node) {
+    if (fitness.majorityMicros() > 0) {
+      node.put("majorityRoundTripMicros", fitness.majorityMicros());
+    }
+    if (!fitness.objection().isEmpty()) {
+      node.put("shouldNotLead", fitness.objection());
+    }
   }
 
   private boolean isReachable(long node) {

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  * curl -X DELETE http://127.0.0.1:9081/admin/operations/5
  * curl http://127.0.0.1:9081/admin/upgrade
  * curl -X POST http://127.0.0.1:9081/admin/upgrade
+ * curl -X PUT -d '{"zones":["a"]}' http://127.0.0.1:9081/admin/leader-zones
  * curl -X POST http://127.0.0.1:9081/admin/nodes/2/drain
  * curl -X DELETE http://127.0.0.1:9081/admin/nodes/2
  * curl -X POST http://127.0.0.1:9081/admin/nodes/2/permit
@@ -59,6 +60,7 @@ final class ClusterService {
       case "/admin/cluster" -> Optional.of(AllowedMethods.read(request, this::whole));
       case "/admin/operations" -> Optional.of(AllowedMethods.read(request, this::operations));
       case "/admin/upgrade" -> Optional.of(upgrade(request));
+      case "/admin/leader-zones" -> Optional.of(leaderZones(request));
       default ->
           matched(OPERATION, path, found -> operation(found.group(1), request))
               .or(() -> matched(NODE, path, found -> node(found.group(1), request)))
@@ -93,6 +95,20 @@ final class ClusterService {
                 AdminRequestResponses.of(
                     cluster.levels().finishUpgrade(),
                     now -> UpgradeJson.of(now, cluster.levels()),
+                    ProblemType.NOT_IN_CLUSTER)));
+  }
+
+  private HttpResponse leaderZones(ServerRequest request) {
+    return AllowedMethods.by(
+        request,
+        Map.of(
+            "GET",
+            () -> Json.answer(Status.OK_200, ClusterJson.leaderZones(state())),
+            "PUT",
+            () ->
+                AdminRequestResponses.of(
+                    cluster.nodes().preferLeadersIn(JsonRequestBody.zones(request)),
+                    ClusterJson::leaderZones,
                     ProblemType.NOT_IN_CLUSTER)));
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.List;
 import java.util.Set;
 
 /** Reads JSON bodies of admin requests; an unknown member is refused. */
@@ -9,6 +10,9 @@ final class JsonRequestBody {
 
   private static final String ENDS =
       "The body is an object such as {\"from\":\"2\",\"to\":\"3\"}, with ids or ordinals of nodes.";
+
+  private static final String ZONES =
+      "The body is an object such as {\"zones\":[\"a\",\"b\"]}; an empty list ends the preference.";
 
   private JsonRequestBody() {}
 
@@ -25,6 +29,14 @@ final class JsonRequestBody {
       throw bad(ENDS);
     }
     return named.asText();
+  }
+
+  static List<String> zones(ServerRequest request) {
+    JsonNode zones = read(request, Set.of("zones"), ZONES).path("zones");
+    if (!zones.isArray() || !zones.valueStream().allMatch(JsonNode::isTextual)) {
+      throw bad(ZONES);
+    }
+    return zones.valueStream().map(JsonNode::asText).toList();
   }
 
   static JsonNode read(ServerRequest request, Set<String> known, String form) {

@@ -37,6 +37,12 @@ public final class FeatureLevel {
   /** Restores of backups. */
   public static final int RESTORES = 2;
 
+  /** Nodes that know it answer pings, whichever level the cluster uses. */
+  public static final int PINGS = 2;
+
+  /** Zones that are preferred for leaders. */
+  public static final int LEADER_ZONES = 2;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 2;
 

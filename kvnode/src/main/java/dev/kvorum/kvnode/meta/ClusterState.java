@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param level the feature level that all nodes know, so that new formats may be used; states of
  *     0.1.0 have none
  * @param access the users
+ * @param leaderZones the zones that are preferred for leaders, sorted; empty if none is
  */
 public record ClusterState(
     long version,
@@ -50,7 +51,8 @@ public record ClusterState(
     @JacksonInject(value = MetaJson.FIRST_LEVEL, useInput = OptBoolean.TRUE)
         @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = MetaJson.IsFirstLevel.class)
         int level,
-    @OmittedIfDefault AccessState access) {
+    @OmittedIfDefault AccessState access,
+    @OmittedIfDefault List<String> leaderZones) {
 
   public static final int SHARDS_MAX = 256;
 
@@ -85,6 +87,7 @@ public record ClusterState(
     finished = List.copyOf(finished);
     removedNodes = List.copyOf(removedNodes);
     permits = List.copyOf(permits);
+    leaderZones = List.copyOf(leaderZones);
     Invariant.check(permits.size() <= 1, "one permit to stop at a time (safety rule 18)");
   }
 
@@ -266,6 +269,7 @@ public record ClusterState(
     private List<StopPermit> permits;
     private int level;
     private AccessState access;
+    private List<String> leaderZones;
 
     Copy(ClusterState state) {
       version = state.version;
@@ -280,6 +284,7 @@ public record ClusterState(
       permits = state.permits;
       level = state.level;
       access = state.access;
+      leaderZones = state.leaderZones;
     }
 
     ClusterState state() {
@@ -295,7 +300,8 @@ public record ClusterState(
           removedNodes,
           permits,
           level,
-          access);
+          access,
+          leaderZones);
     }
   }
 
@@ -416,6 +422,10 @@ public record ClusterState(
 
   ClusterState with(AccessState changed) {
     return change(copy -> copy.access = changed);
+  }
+
+  ClusterState withLeaderZones(List<String> changed) {
+    return change(copy -> copy.leaderZones = changed);
   }
 
   ClusterState withLevel(int raised) {

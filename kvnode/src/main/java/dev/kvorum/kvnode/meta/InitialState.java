@@ -50,7 +50,8 @@ final class InitialState {
         List.of(),
         List.of(),
         FeatureLevel.FIRST,
-        AccessState.EMPTY);
+        AccessState.EMPTY,
+        List.of());
   }
 
   private static NodeInfo member(Member node) {

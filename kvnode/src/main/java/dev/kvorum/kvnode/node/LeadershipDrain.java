@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaThread;
+import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
  * Transfers a node's leaderships to others before it stops, so that no request waits for an
  * election, and finishes the requests that other nodes have forwarded to it.
  */
-record LeadershipDrain(ReplicaThread replicaThread, InFlightForwards forwards) {
+record LeadershipDrain(ReplicaThreads replicaThreads, InFlightForwards forwards) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -35,7 +35,7 @@ record LeadershipDrain(ReplicaThread replicaThread, InFlightForwards forwards) {
   }
 
   private List<RaftReplica> leading() {
-    return replicaThread.replicas().stream().filter(LeadershipDrain::leadsForOthers).toList();
+    return replicaThreads.replicas().stream().filter(LeadershipDrain::leadsForOthers).toList();
   }
 
   private static boolean leadsForOthers(RaftReplica replica) {

@@ -19,7 +19,7 @@ import dev.kvorum.kvnode.peer.PeerLanes;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaThread;
+import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeView;
@@ -105,7 +105,7 @@ public final class Node implements AutoCloseable {
     }
     var _ = spaceMonitor.scheduleWithFixedDelay(this::checkSpace, 200, 200, TimeUnit.MILLISECONDS);
     platform.certificates().start();
-    ReplicaThread replicas = platform.scheduler();
+    ReplicaThreads replicas = platform.scheduler();
     replicas.everyTick(
         now -> {
           core.tick(now);
@@ -113,7 +113,7 @@ public final class Node implements AutoCloseable {
         });
     core.start();
     threads.start("wal", walWriter); // only after the replicas were read from the log
-    threads.start("replicas", replicas);
+    threads.startAll("replicas", replicas.tasks());
     bootstrap.start(threads);
   }
 

@@ -9,8 +9,8 @@ import dev.kvorum.kvnode.control.ClusterRequestHandler;
 import dev.kvorum.kvnode.control.ControlLoop;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
-import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
+import dev.kvorum.kvnode.control.RoundTripProber;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
@@ -38,7 +38,6 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeRegistration;
-import dev.kvorum.kvnode.shard.route.RetryStats;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.SuspendableStore;
 import java.io.IOException;
@@ -46,8 +45,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The parts of a node between its ports and its disk, and the order in which they start. Production
@@ -83,10 +80,10 @@ public final class NodeComponents {
   private final JoinQueue joinQueue = new JoinQueue();
   private final InFlightForwards forwards;
   private final PeerNetwork peers;
+  private final RoundTripProber prober;
   private final NodeContext context;
   private final DeadlineWatch deadlines;
-  private final RetryStats retryStats = new RetryStats();
-  private final LongAdder movedBytes = new LongAdder();
+  private final NodeMeter meter;
   private final Router router;
   private final KeyspaceStores stores;
   private final Sweeper sweeper;
@@ -119,14 +116,10 @@ public final class NodeComponents {
     dispatcher =
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
     var versions = new VersionClock(platform.disk(), platform.clock());
+    meter = new NodeMeter(platform);
     reporter =
         new NodeReporter(
-            local,
-            this::dependentReplicas,
-            () -> draining,
-            this::hasTtls,
-            versions::millis,
-            this::traffic);
+            local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);
     var replicaService =
         new ReplicaService(
             new ReplicaService.Host(
@@ -158,9 +151,11 @@ public final class NodeComponents {
             joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
+    prober = new RoundTripProber(context, peers, meter.network());
     deadlines = new DeadlineWatch(platform.clock());
-    router = new Router(context, deadlines, retryStats, platform.requestThreads());
-    var coordination = new Coordination(context, deadlines, replicaService, versions, movedBytes);
+    router = new Router(context, deadlines, meter.retryStats(), platform.requestThreads());
+    var coordination =
+        new Coordination(context, deadlines, replicaService, versions, meter.movedBytes());
     stores =
         new KeyspaceStores(
             map, router, new LeaderlessStore(coordination, router, platform.requestThreads()));
@@ -196,6 +191,7 @@ public final class NodeComponents {
   public void tick(long now) {
     liveness.tick(now, peers, node -> local.replicas().forEach(replica -> replica.silent(node)));
     replicas.ifPresent(here -> here.tick(now));
+    prober.tick(now);
     control.tick(now);
     cutViews.tick(now);
   }
@@ -359,11 +355,12 @@ public final class NodeComponents {
         platform.disk(),
         log.wal(),
         peers,
+        meter.network(),
         map,
         platform.background(),
         platform.scheduler(),
         options.limits(),
-        movedBytes);
+        meter.movedBytes());
   }
 
   /** Registers this start in meta. */
@@ -392,15 +389,5 @@ public final class NodeComponents {
 
   private Set<Long> dependentReplicas() {
     return replicas.map(LocalReplicas::dependentReplicas).orElse(Set.of());
-  }
-
-  private Traffic traffic(long backNanos) {
-    long since = platform.clock().nanos() - backNanos;
-    return new Traffic(
-        retryStats.requests(),
-        retryStats.retried(),
-        retryStats.failures(),
-        TimeUnit.NANOSECONDS.toMillis(retryStats.longestNanosSince(since)),
-        movedBytes.sum());
   }
 }

@@ -36,6 +36,9 @@ public interface NodePlatform {
 
   ReadLimit readLimit();
 
+  /** The time that the JVM's compilers have worked since its start. */
+  long compileNanos();
+
   /** Starts a long-running task on a thread of its own. */
   void start(String name, Runnable work);
 

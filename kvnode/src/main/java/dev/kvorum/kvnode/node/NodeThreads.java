@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.raft.Invariant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.IntStream;
 
 /**
  * The node's platform threads, by name. An uncaught exception in one ends the process at once: a
@@ -19,7 +21,7 @@ public final class NodeThreads {
   private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
   private static final int CARRIERS_MIN = 2;
 
-  private final Map<String, Thread> threads = new ConcurrentHashMap<>();
+  private final Map<String, List<Thread>> threads = new ConcurrentHashMap<>();
 
   /**
    * Sets the number of carriers of virtual threads. The JDK takes one for each processor, but with
@@ -50,9 +52,17 @@ public final class NodeThreads {
   }
 
   void start(String name, Runnable work) {
-    Thread thread = thread(name, work);
-    threads.put(name, thread);
-    thread.start();
+    startAll(name, List.of(work));
+  }
+
+  /** Starts a thread for each task. All but the first have a number after the name. */
+  void startAll(String name, List<? extends Runnable> tasks) {
+    List<Thread> all =
+        IntStream.range(0, tasks.size())
+            .mapToObj(i -> thread(i == 0 ? name : name + "-" + i, tasks.get(i)))
+            .toList();
+    threads.put(name, all);
+    all.forEach(Thread::start);
   }
 
   ThreadFactory factory(String name) {
@@ -61,7 +71,9 @@ public final class NodeThreads {
 
   void join(String name) {
     try {
-      Objects.requireNonNull(threads.get(name)).join();
+      for (Thread thread : Objects.requireNonNull(threads.get(name))) {
+        thread.join();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
@@ -86,6 +87,7 @@ final class OfflineReplicas implements AutoCloseable {
             directory.disk(),
             wal,
             NOBODY,
+            new RoundTrips(),
             map,
             background.queues(),
             scheduler,

@@ -17,12 +17,15 @@ import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaThread;
+import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Threads, sockets and files for a node. */
@@ -32,7 +35,7 @@ final class ProductionPlatform implements NodePlatform {
   private final NodeDisk disk;
   private final NodeThreads threads;
   private final WalWriter walWriter;
-  private final ReplicaThread replicas;
+  private final ReplicaThreads replicas;
   private final BackgroundThreads background;
   private final Engines engines;
   private final CertificateReloader certificates;
@@ -57,7 +60,8 @@ final class ProductionPlatform implements NodePlatform {
     this.boot = boot;
     certificates = new CertificateReloader(config.security().tls(), disk.files(), threads);
     replicas =
-        new ReplicaThread(
+        new ReplicaThreads(
+            config.replicaThreads(),
             Clock.SYSTEM,
             config.sync() instanceof SyncPolicy.Never ? Optional.of(walWriter) : Optional.empty());
     background = new BackgroundThreads(threads);
@@ -97,7 +101,7 @@ final class ProductionPlatform implements NodePlatform {
   }
 
   @Override
-  public ReplicaThread scheduler() {
+  public ReplicaThreads scheduler() {
     return replicas;
   }
 
@@ -109,6 +113,14 @@ final class ProductionPlatform implements NodePlatform {
   @Override
   public ReadLimit readLimit() {
     return ReadLimit.OF_PROCESS;
+  }
+
+  @Override
+  public long compileNanos() {
+    CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+    return compilers != null && compilers.isCompilationTimeMonitoringSupported()
+        ? TimeUnit.MILLISECONDS.toNanos(compilers.getTotalCompilationTime())
+        : 0;
   }
 
   @Override

@@ -66,7 +66,7 @@ final class Candidate implements Role {
     }
     if (voteTally.isMissing(replicaState.id)) {
       voteTally.count(replicaState.id, Verdict.GRANTED);
-      deadline = replicaState.now() + replicaState.electionTimeoutNanos();
+      deadline = replicaState.now() + replicaState.voteTimeoutNanos();
       askAgainAt = replicaState.now() + replicaState.options.heartbeatNanos();
     }
     return tally();

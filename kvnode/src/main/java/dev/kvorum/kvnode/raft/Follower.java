@@ -21,6 +21,12 @@ final class Follower implements Role {
   private long leader;
   private long electionDeadline;
 
+  /** Up to here the log is known to be the leader's; later entries may differ from it. */
+  private long matched;
+
+  /** The highest commit index that the leader has named. It may overtake its entries. */
+  private long leaderCommit;
+
   /** Whether it agreed to quiescence: it has the leader's whole log and expects no heartbeats. */
   private boolean quiet;
 
@@ -139,8 +145,10 @@ final class Follower implements Role {
       }
       case Quiesce quiesce -> quiesce(quiesce);
       case Message.SnapshotChunk chunk -> replicaState.outbox.chunk(chunk);
-      case Message.ReadIndexReply reply ->
-          replicaState.outbox.readReady(reply.token(), reply.index());
+      case Message.ReadIndexReply reply -> {
+        learnCommit(reply.index()); // otherwise the read waits for the next heartbeat
+        replicaState.outbox.readReady(reply.token(), reply.index());
+      }
       case Message.ReadRefused reply -> replicaState.outbox.readRefused(reply.token());
       case Message.TimeoutNow _ -> {
         if (replicaState.isVoter()) {
@@ -196,9 +204,14 @@ final class Follower implements Role {
       replicaState.appendFromLeader(entry);
     }
     long match = append.previous().index() + append.entries().size();
-    replicaState.commitTo(
-        Math.min(append.commit(), match)); // later entries here may differ from the leader's
+    matched = Math.max(matched, match);
+    learnCommit(append.commit());
     acknowledge(append, match);
+  }
+
+  private void learnCommit(long index) {
+    leaderCommit = Math.max(leaderCommit, index);
+    replicaState.commitTo(Math.min(leaderCommit, matched));
   }
 
   /**

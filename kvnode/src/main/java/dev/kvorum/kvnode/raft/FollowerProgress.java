@@ -1,29 +1,15 @@
 package dev.kvorum.kvnode.raft;
 
-/**
- * A leader's view of one peer's log, and of the append in flight to it. There is one at a time;
- * newer entries wait for the next.
- */
+/** A leader's view of one peer's log, and of the appends in flight to it. */
 final class FollowerProgress {
 
   enum Mode {
-    /** Looks for the last entry that both logs share, with an append that may be empty. */
+    /** Looks for the last entry that both logs share, by one append at a time; it may be empty. */
     PROBE,
-    /** The peer's log matches. Invariant: next == match + 1. */
+    /** The peer's log matches. Invariant: all entries between match and next are in flight. */
     REPLICATE,
     /** The peer needs entries that are compacted, and gets a snapshot. */
     SNAPSHOT
-  }
-
-  private enum Flight {
-    NOTHING,
-    /** An append, which the network may lose. */
-    APPEND,
-    /**
-     * Entries for the next append are being read from this leader's log on disk. Unlike an append,
-     * that always gets an answer.
-     */
-    READING
   }
 
   private Mode mode = Mode.PROBE;
@@ -34,9 +20,11 @@ final class FollowerProgress {
   /** Index of the next entry to send. Invariant: match < next. */
   private long next;
 
-  private Flight underWay = Flight.NOTHING;
-  private long underWaySince;
-  private long underWayTo;
+  private final Inflights inflights = new Inflights();
+
+  /** Whether entries for the next append are being read from this leader's log on disk. */
+  private boolean awaitsEntries;
+
   private long ackedRound;
   private long restingRound;
 
@@ -86,7 +74,7 @@ final class FollowerProgress {
 
   /** Whether the peer has synced the whole log and nothing is in flight to it. */
   boolean hasAll(long lastIndex) {
-    return mode == Mode.REPLICATE && underWay == Flight.NOTHING && match == lastIndex;
+    return mode == Mode.REPLICATE && inflights.isEmpty() && match == lastIndex;
   }
 
   /**
@@ -115,9 +103,27 @@ final class FollowerProgress {
     return heardAt - sinceNanos >= 0;
   }
 
-  /** Whether the next append may be sent. */
-  boolean isIdle() {
-    return underWay == Flight.NOTHING && mode != Mode.SNAPSHOT;
+  /**
+   * Whether the next append may be sent.
+   *
+   * @param appendsMax and {@code bytesMax} limit what is in flight before it
+   */
+  boolean maySend(int appendsMax, int bytesMax) {
+    return !awaitsEntries
+        && switch (mode) {
+          case PROBE -> inflights.isEmpty();
+          case REPLICATE -> inflights.isBelow(appendsMax, bytesMax);
+          case SNAPSHOT -> false;
+        };
+  }
+
+  /** Whether a rejection of the append after this index is news, and not about an earlier probe. */
+  boolean expectsAnswerTo(long previousIndex) {
+    return switch (mode) {
+      case PROBE -> previousIndex + 1 == next;
+      case REPLICATE -> match <= previousIndex && previousIndex < next;
+      case SNAPSHOT -> false;
+    };
   }
 
   boolean isProbing() {
@@ -129,25 +135,29 @@ final class FollowerProgress {
   }
 
   boolean awaitsEntries() {
-    return underWay == Flight.READING;
+    return awaitsEntries;
   }
 
-  /** Entries for the next append are being read from disk. */
   void awaitEntries() {
-    underWay = Flight.READING;
+    awaitsEntries = true;
   }
 
   /** An append that ends at this index was sent. */
-  void sent(long endIndex, long nowNanos) {
-    underWay = Flight.APPEND;
-    underWaySince = nowNanos;
-    underWayTo = endIndex;
+  void sent(long endIndex, int entryBytes, long nowNanos) {
+    awaitsEntries = false;
+    inflights.add(endIndex, entryBytes, nowNanos);
+    if (mode == Mode.REPLICATE) {
+      next = endIndex + 1;
+    }
   }
 
-  /** Treats an append from before this time as lost: it is sent again, which does no harm. */
+  /**
+   * Treats an append from before this time as lost, and with it all later ones: they are sent
+   * again, which does no harm.
+   */
   void forgetLost(long sentBeforeNanos) {
-    if (underWay == Flight.APPEND && underWaySince <= sentBeforeNanos) {
-      underWay = Flight.NOTHING;
+    if (inflights.hasOneSentBy(sentBeforeNanos)) {
+      forgetInflights();
     }
   }
 
@@ -156,12 +166,12 @@ final class FollowerProgress {
    */
   void appended(long index, long logBase) {
     match = Math.max(match, index);
-    if (match >= logBase) {
+    inflights.acknowledge(index);
+    if (mode == Mode.REPLICATE) {
+      next = Math.max(next, match + 1);
+    } else if (match >= logBase) {
       mode = Mode.REPLICATE;
-      next = match + 1;
-    }
-    if (underWay == Flight.APPEND && index >= underWayTo) {
-      underWay = Flight.NOTHING;
+      forgetInflights(); // a probe need not have begun at the match
     }
   }
 
@@ -169,14 +179,12 @@ final class FollowerProgress {
    * @param nextTry index to probe next
    */
   void rejected(long nextTry) {
-    mode = Mode.PROBE;
-    underWay = Flight.NOTHING;
+    enter(Mode.PROBE);
     next = Math.max(match + 1, nextTry);
   }
 
   void awaitSnapshot() {
-    mode = Mode.SNAPSHOT;
-    underWay = Flight.NOTHING;
+    enter(Mode.SNAPSHOT);
   }
 
   /**
@@ -185,8 +193,20 @@ final class FollowerProgress {
    * down isn't sent another.
    */
   void restart(long logBase) {
-    mode = Mode.PROBE;
+    enter(Mode.PROBE);
     next = Math.max(next, logBase + 1);
-    underWay = Flight.NOTHING;
+  }
+
+  private void enter(Mode nextMode) {
+    forgetInflights();
+    awaitsEntries = false;
+    mode = nextMode;
+  }
+
+  private void forgetInflights() {
+    inflights.clear();
+    if (mode == Mode.REPLICATE) {
+      next = match + 1;
+    }
   }
 }

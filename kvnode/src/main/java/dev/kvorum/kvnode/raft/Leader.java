@@ -234,8 +234,7 @@ final class Leader implements Role {
       return this;
     }
     long heardSince = Math.max(leadershipRounds.confirmedSince(), quiescence.wokeAt());
-    if (replicaState.now() - heardSince > replicaState.options.electionMaxNanos()
-        && !isOnlyVoter()) {
+    if (replicaState.now() - heardSince > replicaState.quorumTimeoutNanos() && !isOnlyVoter()) {
       replicaState.leadershipChanges(LeadershipReason.LOST_QUORUM);
       return new Follower(replicaState, HardState.NOBODY); // CheckQuorum (thesis §6.2)
     }
@@ -349,9 +348,10 @@ final class Leader implements Role {
     return advanceCommit();
   }
 
-  /** Starts a read round if reads wait, and sends each peer's next append if none is in flight. */
+  /** Starts a read round if reads wait, and sends the next appends, as far as windows have room. */
   void flush() {
-    if (leadershipRounds.wantsReadRound() && hasCommittedInCurrentTerm()) {
+    int window = MemberRoundTrips.window(replicaState.roundTrips.toMajority());
+    if (leadershipRounds.wantsReadRound(window) && hasCommittedInCurrentTerm()) {
       leadershipRounds.beginReadRound(replicaState.now(), replicaState.commit());
       broadcastHeartbeat();
       confirmRounds();

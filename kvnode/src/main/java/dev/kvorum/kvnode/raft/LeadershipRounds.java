@@ -18,12 +18,14 @@ final class LeadershipRounds {
    */
   record Read(long from, long token) {}
 
-  /** Reads whose round is confirmed, with the commit index from when the round began. */
+  /** Reads whose rounds are confirmed, with the commit index from when the last of them began. */
   record Confirmed(List<Read> reads, long index) {
     static final Confirmed NONE = new Confirmed(List.of(), 0);
   }
 
   private record Begun(long round, long atNanos) {}
+
+  private record ReadRound(long round, long index, List<Read> reads) {}
 
   private final Deque<Begun> begun = new ArrayDeque<>();
   private long latest;
@@ -31,9 +33,7 @@ final class LeadershipRounds {
   private long confirmedSince;
 
   private List<Read> waiting = new ArrayList<>();
-  private List<Read> reading = List.of();
-  private long readingRound;
-  private long readingIndex;
+  private final Deque<ReadRound> reading = new ArrayDeque<>();
 
   /**
    * @param nowNanos when this replica became leader; a lease needs a committed entry of its term as
@@ -71,15 +71,13 @@ final class LeadershipRounds {
     return !waiting.isEmpty() || !reading.isEmpty();
   }
 
-  /** Whether to start a read round: reads wait, and no other read round is in flight. */
-  boolean wantsReadRound() {
-    return !waiting.isEmpty() && reading.isEmpty();
+  /** Whether to start a read round: reads wait, and fewer than so many rounds are in flight. */
+  boolean wantsReadRound(int window) {
+    return !waiting.isEmpty() && reading.size() < window;
   }
 
   void beginReadRound(long nowNanos, long commit) {
-    readingRound = begin(nowNanos);
-    readingIndex = commit;
-    reading = waiting;
+    reading.addLast(new ReadRound(begin(nowNanos), commit, waiting));
     waiting = new ArrayList<>();
   }
 
@@ -89,11 +87,12 @@ final class LeadershipRounds {
     while (!begun.isEmpty() && begun.getFirst().round() <= round) {
       confirmedSince = Math.max(confirmedSince, begun.removeFirst().atNanos());
     }
-    if (reading.isEmpty() || round < readingRound) {
-      return Confirmed.NONE;
+    Confirmed done = Confirmed.NONE;
+    while (!reading.isEmpty() && reading.getFirst().round() <= round) {
+      ReadRound next = reading.removeFirst();
+      next.reads().addAll(0, done.reads());
+      done = new Confirmed(next.reads(), next.index());
     }
-    var confirmed = new Confirmed(reading, readingIndex);
-    reading = List.of();
-    return confirmed;
+    return done;
   }
 }

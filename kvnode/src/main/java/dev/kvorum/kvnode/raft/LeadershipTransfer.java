@@ -64,7 +64,10 @@ final class LeadershipTransfer {
 
   void begin(long to) {
     target = to;
-    deadline = replicaState.now() + replicaState.options.electionMinNanos();
+    deadline =
+        replicaState.now()
+            + MemberRoundTrips.timeout(
+                replicaState.options.electionMinNanos(), replicaState.roundTrips.to(to));
     leaseForfeited = true;
     sendTimeoutNowIfCaughtUp();
   }

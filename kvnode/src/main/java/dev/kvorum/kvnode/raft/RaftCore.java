@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.raft.Effects.Persist;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One replica of one Raft group: calls in, {@link Effects} out. It has no thread, clock, file or
@@ -180,6 +181,25 @@ public final class RaftCore {
       case Follower follower -> follower.read(token);
       case PreCandidate _, Candidate _ -> {}
     }
+  }
+
+  /** How many requests for a read index are worth having in flight at a time. */
+  public int readWindow() {
+    return MemberRoundTrips.window(readRoundTripNanos());
+  }
+
+  /** A timeout for a read index from nearby members, lengthened by the distance to them. */
+  public long readTimeoutNanos(long nearbyNanos) {
+    return MemberRoundTrips.timeout(nearbyNanos, readRoundTripNanos());
+  }
+
+  private long readRoundTripNanos() {
+    return leads() ? replicaState.roundTrips.toMajority() : replicaState.roundTrips.to(leader());
+  }
+
+  /** Sets the network's round trips to the other members, by replica id; 0 for unknown ones. */
+  public void setRoundTrips(LongUnaryOperator nanos) {
+    replicaState.roundTrips.update(replicaState.members(), nanos);
   }
 
   /**

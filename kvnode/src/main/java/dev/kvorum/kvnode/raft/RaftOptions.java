@@ -1,7 +1,8 @@
 package dev.kvorum.kvnode.raft;
 
 /**
- * Timing and limits of a group. Times are monotonic nanoseconds.
+ * Timing and limits of a group. Times are monotonic nanoseconds. Timeouts are those for nearby
+ * members: {@link MemberRoundTrips} lengthens them with the distance.
  *
  * @param heartbeatNanos interval between a leader's heartbeats
  * @param electionMinNanos the shortest election timeout, and how long a replica grants no vote
@@ -14,7 +15,8 @@ package dev.kvorum.kvnode.raft;
  * @param slowDiskNanos a leader whose disk takes longer than this for one write transfers
  *     leadership
  * @param quietAfterNanos a group without requests for this long becomes quiescent
- * @param appendBytesMax bytes of entries in one Append message, though always at least one entry
+ * @param appendBytesMax bytes of entries in one Append message, though always at least one entry;
+ *     no further append is sent while so many are in flight
  * @param cacheBytesMax bytes of entries kept in memory for peers that lag, beyond those that are
  *     not yet persisted or applied
  */

@@ -13,6 +13,7 @@ final class ReplicaState {
   final RaftOptions options;
   final RaftLog log;
   final MembershipHistory memberships;
+  final MemberRoundTrips roundTrips;
   final EffectsBuilder outbox = new EffectsBuilder();
   private final SplittableRandom random;
 
@@ -60,6 +61,7 @@ final class ReplicaState {
     this.random = new SplittableRandom(startOptions.seed());
     this.now = startOptions.nowNanos();
     this.ledAt = startOptions.nowNanos();
+    roundTrips = new MemberRoundTrips(id);
     log = new RaftLog(restoredState, options.cacheBytesMax());
     memberships =
         new MembershipHistory(
@@ -137,8 +139,22 @@ final class ReplicaState {
     return new Route(shard, id, replica);
   }
 
-  /** A random wait of one election timeout (Raft §5.2). */
+  /** A random wait of one election timeout (Raft §5.2). Replicas near a majority wait less. */
   long electionTimeoutNanos() {
+    return MemberRoundTrips.timeout(randomTimeoutNanos(), roundTrips.toMajority());
+  }
+
+  /** How long a candidate waits for votes. */
+  long voteTimeoutNanos() {
+    return MemberRoundTrips.timeout(randomTimeoutNanos(), roundTrips.toAllVoters());
+  }
+
+  /** How long a leader goes on without answers of a majority. */
+  long quorumTimeoutNanos() {
+    return MemberRoundTrips.timeout(options.electionMaxNanos(), roundTrips.toAllVoters());
+  }
+
+  private long randomTimeoutNanos() {
     return random.nextLong(options.electionMinNanos(), options.electionMaxNanos());
   }
 

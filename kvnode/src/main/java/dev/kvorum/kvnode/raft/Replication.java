@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replicates the leader's log to its peers: one append to each at a time, with entries from memory
- * or disk, and a snapshot if a peer needs compacted entries (Raft §5.3, §7).
+ * Replicates the leader's log to its peers, with entries from memory or disk, and a snapshot if a
+ * peer needs compacted entries (Raft §5.3, §7). The farther a peer is, the more appends may be in
+ * flight to it (thesis §10.2.2).
  */
 final class Replication {
 
@@ -38,7 +39,7 @@ final class Replication {
     }
   }
 
-  /** Sends the next append to each peer that has none under way. */
+  /** Sends the next append to each peer whose window has room. */
   void flush() {
     peers.forEach(this::sendNext);
   }
@@ -51,14 +52,14 @@ final class Replication {
   /** Whether a peer answers and has the whole log except for entries in flight. */
   boolean isCaughtUp(long replicaId) {
     FollowerProgress peer = peers.get(replicaId);
-    long recent = replicaState.now() - replicaState.options.electionMinNanos();
+    long recent = replicaState.now() - timeout(replicaState.options.electionMinNanos(), replicaId);
     return peer != null && isHeard(peer) && peer.isUpToDate(replicaState.log.lastIndex(), recent);
   }
 
   /** Looks for the last position that both logs may share (Raft §5.3, end). */
   void stepBack(FollowerProgress peer, AppendRejected rejected) {
-    if (peer.awaitsSnapshot() || rejected.previous().index() + 1 != peer.next()) {
-      return; // an answer to an earlier probe
+    if (!peer.expectsAnswerTo(rejected.previous().index())) {
+      return;
     }
     LogPosition hint = rejected.hint();
     boolean behindLog = hint.index() <= replicaState.log.base().index();
@@ -73,9 +74,12 @@ final class Replication {
   }
 
   void forgetLost() {
-    peers
-        .values()
-        .forEach(peer -> peer.forgetLost(replicaState.now() - replicaState.options.resendNanos()));
+    long resendNanos = replicaState.options.resendNanos();
+    peers.forEach((id, peer) -> peer.forgetLost(replicaState.now() - timeout(resendNanos, id)));
+  }
+
+  private long timeout(long nearbyNanos, long replicaId) {
+    return MemberRoundTrips.timeout(nearbyNanos, replicaState.roundTrips.to(replicaId));
   }
 
   /** Sends a peer entries that were read from disk; none if the log was compacted past them. */
@@ -117,21 +121,23 @@ final class Replication {
 
   private void sendNext(long replicaId, FollowerProgress peer) {
     boolean hasAll = peer.next() > replicaState.log.lastIndex() && !peer.isProbing();
-    if (!peer.isIdle() || hasAll) {
+    if (hasAll) {
+      return;
+    }
+    int bytesMax = replicaState.options.appendBytesMax();
+    if (!peer.maySend(MemberRoundTrips.window(replicaState.roundTrips.to(replicaId)), bytesMax)) {
       return;
     }
     if (peer.next() <= replicaState.log.base().index()) {
       sendSnapshot(replicaId, peer);
     } else if (replicaState.log.isCached(peer.next())) {
-      int bytesMax = replicaState.options.appendBytesMax();
       send(
           replicaId,
           peer,
           replicaState.log.slice(peer.next(), replicaState.log.lastIndex(), bytesMax));
     } else {
       peer.awaitEntries();
-      replicaState.outbox.fetch(
-          new Effects.Fetch(replicaId, peer.next(), replicaState.options.appendBytesMax()));
+      replicaState.outbox.fetch(new Effects.Fetch(replicaId, peer.next(), bytesMax));
     }
   }
 
@@ -145,7 +151,11 @@ final class Replication {
 
   private void send(long replicaId, FollowerProgress peer, List<Entry> entries) {
     LogPosition previous = replicaState.log.position(peer.next() - 1);
-    peer.sent(previous.index() + entries.size(), replicaState.now());
+    int bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.sizeBytes();
+    }
+    peer.sent(previous.index() + entries.size(), bytes, replicaState.now());
     replicaState.outbox.send(
         new Append(
             replicaState.to(replicaId),

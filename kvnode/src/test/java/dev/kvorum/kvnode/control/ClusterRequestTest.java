@@ -31,7 +31,8 @@ class ClusterRequestTest {
           List.of(new BlockedOperation("for a node", List.of(1L, 2L))),
           Map.of(-1L, new NodeSeen(false, 700)),
           Map.of(1L, new ShardSight(-1, Map.of(5L, new ReplicaSight(true, 9, true, 0)))),
-          Map.of(3L, new OperationImpact(5, 1, 2, 3, 4)));
+          Map.of(3L, new OperationImpact(5, 1, 2, 3, 4)),
+          List.of());
 
   private final NodeReporter nodeReporter =
       new NodeReporter(

@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
@@ -98,7 +99,8 @@ class OperationCoordinatorTest {
 
     @Override
     public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
-      var report = new NodeReport(false, List.of(), Map.of(), NodeReport.Traffic.NONE);
+      var report =
+          new NodeReport(false, List.of(), Map.of(), NodeReport.Traffic.NONE, List.of(), false);
       handler.answered(new PeerResponse.Replied(MetaJson.encode(report)));
       return () -> {};
     }
@@ -115,6 +117,7 @@ class OperationCoordinatorTest {
             disk,
             wal,
             new Answering(),
+            new RoundTrips(),
             map,
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},

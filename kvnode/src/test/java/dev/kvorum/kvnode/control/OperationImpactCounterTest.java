@@ -83,6 +83,11 @@ class OperationImpactCounterTest {
 
   private static NodeReport report(long requests, long failed, long pauseMillis, long bytes) {
     return new NodeReport(
-        false, List.of(), Map.of(), new Traffic(requests, failed, failed, pauseMillis, bytes));
+        false,
+        List.of(),
+        Map.of(),
+        new Traffic(requests, failed, failed, pauseMillis, bytes),
+        List.of(),
+        false);
   }
 }

@@ -43,7 +43,9 @@ class ReportJsonTest {
               new ReplicaReport(13, true, 0, List.of()),
               14L,
               new ReplicaReport(15, false, 0, List.of())),
-          new Traffic(16, 17, 18, 19, 20));
+          new Traffic(16, 17, 18, 19, 20),
+          List.of(),
+          false);
 
   private static final ObservedCluster VIEW =
       new ObservedCluster(
@@ -58,7 +60,8 @@ class ReportJsonTest {
                       new ReplicaSight(true, 10, false, 0),
                       11L,
                       new ReplicaSight(false, 12, true, 0)))),
-          Map.of(13L, new OperationImpact(14, 15, 16, 17, 18)));
+          Map.of(13L, new OperationImpact(14, 15, 16, 17, 18)),
+          List.of());
 
   @Test
   void aReportOfANodeIsReadAndWrittenAsReleased() throws Exception {

@@ -34,7 +34,8 @@ class BackupsOverHttpTest {
     var led = new ObservedCluster.ShardSight(FakeCluster.FIRST, Map.of());
     servers.cluster.observed =
         Optional.of(
-            new ObservedCluster(List.of(), Map.of(), Map.of(1L, led, 2L, led, 3L, led), Map.of()));
+            new ObservedCluster(
+                List.of(), Map.of(), Map.of(1L, led, 2L, led, 3L, led), Map.of(), List.of()));
   }
 
   @AfterEach

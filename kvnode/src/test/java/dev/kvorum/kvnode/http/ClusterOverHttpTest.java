@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.control.ObservedCluster.ShardSight;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
+import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.OperationImpact;
@@ -55,7 +56,8 @@ class ClusterOverHttpTest {
                 List.of(new BlockedOperation("a node is needed", List.of(1L))),
                 Map.of(FakeCluster.FIRST, new NodeSeen(true, 0)),
                 Map.of(1L, new ShardSight(7, Map.of(5L, new ReplicaSight(true, 9, true, 0)))),
-                Map.of(1L, new OperationImpact(FakeCluster.NOW_MILLIS, 10, 0, 4, 2048))));
+                Map.of(1L, new OperationImpact(FakeCluster.NOW_MILLIS, 10, 0, 4, 2048)),
+                List.of()));
   }
 
   @Test
@@ -85,6 +87,28 @@ class ClusterOverHttpTest {
       assertTrue(finished.startsWith("{\"level\":2,"), finished);
       assertEquals(2, cluster.state().level());
     }
+  }
+
+  @Test
+  void zonesWithNodesCanBePreferredForLeaders() throws IOException {
+    String put = "PUT /admin/leader-zones";
+    answered(200, servers.admin("POST /admin/upgrade"));
+    problem(
+        409,
+        "No node is in zone 'a': no node has the setting 'zone'",
+        servers.admin(put, "{\"zones\":[\"a\"]}"));
+    for (String bad :
+        List.of("", "[]", "{}", "{\"zones\":\"a\"}", "{\"zones\":[1]}", "{\"zone\":[]}")) {
+      problem(400, "The body is an object such as", servers.admin(put, bad));
+    }
+    cluster.change(new NodeCommand.NodeBooted(101, 99, "h:1", "a"));
+    String preferred = "{\"zones\":[\"a\"]}\n";
+    assertEquals(preferred, answered(200, servers.admin(put, "{\"zones\":[\"a\",\"a\"]}")));
+    assertEquals(preferred, answered(200, servers.admin("GET /admin/leader-zones")));
+    assertTrue(
+        answered(200, servers.admin("GET /admin/cluster")).contains("\"leaderZones\":[\"a\"]"));
+    answered(200, servers.admin(put, "{\"zones\":[]}"));
+    assertEquals(List.of(), cluster.state().leaderZones());
   }
 
   @Test

@@ -21,6 +21,7 @@ final class RightsTable {
       List.of(
           "POST /admin/safe-to-stop",
           "POST /admin/upgrade",
+          "PUT /admin/leader-zones",
           "POST /admin/shards/*/leader",
           "POST /admin/shards/*/move",
           "POST /admin/nodes/*/drain",

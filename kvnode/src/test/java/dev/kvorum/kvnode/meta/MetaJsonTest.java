@@ -185,6 +185,7 @@ class MetaJsonTest {
         new StopPermitCommand.GrantPermit(-2, AT, AT + 60_000),
         new StopPermitCommand.EndPermit(-2, AT + 60_000),
         new RaiseLevel(2, List.of(-2L, 1L)),
+        new SetLeaderZones(List.of("b", "a")),
         new KeyspaceCommand.Create(
             "orders",
             EngineKind.MEMORY,

@@ -201,6 +201,8 @@ final class ProcessCluster implements AutoCloseable {
     arguments.addAll(extraFlags);
     arguments.addAll(moreFlags);
     ProcessBuilder builder = program.apply(arguments);
+    // Every other node runs as on a machine with more processors.
+    builder.environment().put("KVORUM_REPLICA_THREADS", Integer.toString(1 + node % 2));
     if (!watched.isEmpty()) {
       builder.environment().putAll(watched.get(node).environment());
     }

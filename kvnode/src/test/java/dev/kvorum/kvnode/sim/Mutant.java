@@ -164,6 +164,12 @@ enum Mutant {
       Mutation.skips(
           "raft.Follower", "quiesce", "raft.RaftLog.persisted", BrokenCalls::restsAtIndex)),
 
+  /** The reply to one append counts for a later one that is in flight (safety rule 11). */
+  CREDITS_THE_WRONG_APPEND(InFlightMutations.wrongAppend()),
+
+  /** The answer to one request for a read index counts for a later one (safety rule 5). */
+  CREDITS_THE_WRONG_READ(InFlightMutations.wrongRead()),
+
   /** With relaxed sync, not even terms and votes are forced (safety rule 12). */
   RELAXES_RAFT_TOO(Mutation.returns("log.WalAppend", "mustBeForced", false)),
 

@@ -101,6 +101,9 @@ record Scenario(
   /** So small that leaders change while a snapshot is sent. */
   private static final int CHUNK_BYTES_MIN = 8;
 
+  /** Each chunk takes a round trip, and snapshots must arrive within a run. */
+  private static final int CHUNK_BYTES_MIN_IN_ZONES = 128;
+
   static Scenario of(long seed, long seconds) {
     return of(Kind.STEADY, seed, seconds);
   }
@@ -121,7 +124,7 @@ record Scenario(
         seconds * SECOND,
         kind == Kind.LEADERLESS ? 0 : random.nextInt(3, 11),
         kind == Kind.LEADERLESS ? 1 : random.nextInt(3, 9),
-        limits(random, wal),
+        limits(random, wal, hasZones(seed) ? CHUNK_BYTES_MIN_IN_ZONES : CHUNK_BYTES_MIN),
         wal,
         faults(kind, random, shape, wal.sync()),
         random.nextLong(100 * MILLI, SECOND),
@@ -205,6 +208,21 @@ record Scenario(
     return !isDirected() && seed % 7 == 6;
   }
 
+  /**
+   * The delay of all that a node sends. In some seeds the nodes are in zones, one of them far away:
+   * then several appends and reads are in flight, and leaders move to the near nodes.
+   */
+  long distanceNanos(int ordinal) {
+    if (isDirected() || !hasZones(seed)) {
+      return 0;
+    }
+    return ordinal == seed % 11 ? 12 * MILLI : 2 * MILLI;
+  }
+
+  private static boolean hasZones(long seed) {
+    return seed % 11 < 3;
+  }
+
   /** Whether keyspaces come and go. */
   boolean hasKeyspaces() {
     return isMixed() && isWithKeyspaces(seed);
@@ -265,14 +283,15 @@ record Scenario(
   }
 
   /** So small that logs are compacted and followers get snapshots all the time. */
-  private static ReplicaContext.Limits limits(SplittableRandom random, WalOptions wal) {
+  private static ReplicaContext.Limits limits(
+      SplittableRandom random, WalOptions wal, int chunkBytesMin) {
     long soft = LOG_BYTES_MIN << random.nextInt(6);
     return new ReplicaContext.Limits(
         64,
         soft,
         64 * soft,
         random.nextInt(100, 4000),
-        CHUNK_BYTES_MIN << random.nextInt(8),
+        Math.max(chunkBytesMin, CHUNK_BYTES_MIN << random.nextInt(8)),
         DiskSpaceLimits.of(wal).clearBytes(),
         8 * soft);
   }

@@ -282,6 +282,7 @@ final class SimNetwork {
     if (isCut(there)) {
       return;
     }
+    long sender = from.id(); // its disk may be replaced while the request is on its way
     context
         .events()
         .at(
@@ -289,6 +290,7 @@ final class SimNetwork {
             () ->
                 to.receiveJoinRequest(
                     from,
+                    sender,
                     payload,
                     request::refused,
                     answer -> {
@@ -401,6 +403,7 @@ final class SimNetwork {
     long at =
         context.now()
             + random.nextLong(20 * MICRO, conditions.delayNanosMax() + 21 * MICRO)
+            + context.scenario().distanceNanos(link.from())
             + lateness.getOrDefault(link.to(), 0L);
     return switch (conditions.order()) {
       case ANY -> at;

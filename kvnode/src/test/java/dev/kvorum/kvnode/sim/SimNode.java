@@ -365,7 +365,8 @@ final class SimNode {
   }
 
   /** A request on a connection of its own, from a node that may belong to no cluster. */
-  void receiveJoinRequest(SimNode from, byte[] payload, Consumer<String> refused, Reply reply) {
+  void receiveJoinRequest(
+      SimNode from, long sender, byte[] payload, Consumer<String> refused, Reply reply) {
     arrive(
         life,
         () ->
@@ -374,7 +375,7 @@ final class SimNode {
                     from.process.ifPresent(
                         newcomer ->
                             running.receiveJoinRequest(
-                                newcomer, from.id(), payload, refused, reply))));
+                                newcomer, sender, payload, refused, reply))));
   }
 
   void pulse(SimNode from) {

@@ -110,6 +110,11 @@ final class SimPlatform implements NodePlatform {
   }
 
   @Override
+  public long compileNanos() {
+    return 0;
+  }
+
+  @Override
   public void start(String name, Runnable work) {
     // Tests with a DirectedCluster register starts in meta themselves.
     if (!(work instanceof NodeRegistration && context.scenario().isDirected())) {

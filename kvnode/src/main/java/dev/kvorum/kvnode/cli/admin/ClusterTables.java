@@ -86,9 +86,23 @@ public final class ClusterTables {
     return remarks.isEmpty() ? name : name + "(" + String.join(",", remarks) + ")";
   }
 
-  /** Running and waiting operations; empty where there are none. */
+  /** A line for each node that should not lead, with the reason. */
+  static String objections(JsonNode cluster, NodeNames names) {
+    return cluster
+        .path("nodes")
+        .valueStream()
+        .filter(node -> node.has("shouldNotLead"))
+        .map(
+            node ->
+                "%s should not lead: %s%n"
+                    .formatted(
+                        names.of(node.path("id").asText()), node.path("shouldNotLead").asText()))
+        .collect(Collectors.joining());
+  }
+
+  /** Nodes in a special state, and running and waiting operations; empty where there are none. */
   public static String changes(JsonNode cluster, NodeNames names) {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(objections(cluster, names));
     for (JsonNode node : cluster.path("nodes")) {
       if (!node.path("state").asText().equals("member")) {
         text.append(
@@ -233,7 +247,7 @@ public final class ClusterTables {
             .collect(Collectors.joining(", ", " (shards ", ")"));
   }
 
-  private static String orDash(String text) {
+  static String orDash(String text) {
     return text.isEmpty() ? "-" : text;
   }
 }

@@ -21,6 +21,9 @@ final class BufferedReplica {
   private final TableLibrary tableLibrary;
   private final WriteBufferLimit buffers;
 
+  /** The next batch must not block, even if another replica's thread has taken the room since. */
+  private volatile boolean isRoomPromised;
+
   /** Held during a commit to the table and while the table is replaced. */
   private final ReentrantLock commits = new ReentrantLock();
 
@@ -86,11 +89,16 @@ final class BufferedReplica {
   }
 
   boolean hasRoom() {
-    return buffers.hasRoom();
+    boolean hasRoom = buffers.hasRoom();
+    isRoomPromised = hasRoom;
+    return hasRoom;
   }
 
   void apply(Batch batch) {
-    buffers.awaitRoom();
+    if (!isRoomPromised) {
+      buffers.awaitRoom();
+    }
+    isRoomPromised = false;
     long added;
     synchronized (this) {
       checkOpen();

@@ -142,8 +142,8 @@ final class BalancerContext {
     return node(node).filter(known -> known.state().isDraining()).isPresent();
   }
 
-  boolean isYoung(long node) {
-    return seen.young().contains(node);
+  boolean isSlow(long node) {
+    return seen.slow().contains(node);
   }
 
   NodeSeen seenOf(long node) {
@@ -290,9 +290,11 @@ final class BalancerContext {
 
   private Optional<BalancerStep> transferLeader(
       ShardDescriptor shard, Placement leader, String because) {
+    var preference = new LeaderPreference(this, shard);
     Comparator<Placement> order =
         Comparator.comparing((Placement voter) -> !takesReplica(voter.node()))
-            .thenComparing(voter -> isYoung(voter.node()))
+            .thenComparing(voter -> !preference.welcomes(voter.node()))
+            .thenComparing(voter -> isSlow(voter.node()))
             .thenComparing(voter -> ledBy(voter.node()));
     return shard.voters().stream()
         .filter(voter -> !voter.equals(leader) && isCaughtUp(shard, voter))

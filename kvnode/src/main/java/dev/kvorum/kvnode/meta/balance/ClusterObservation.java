@@ -13,7 +13,8 @@ import java.util.Set;
  *
  * @param nowMillis since the epoch of Unix, by the observer's clock
  * @param nodes by id
- * @param young nodes that have started lately, and are not yet as fast as the others
+ * @param slow nodes that would lead badly for now: they have started lately, still compile, or have
+ *     just lost a leadership that they were given
  * @param shards by id, as their leaders see them; without one, a shard is missing
  * @param transferring shards whose leader was asked lately to transfer its leadership: it is not
  *     asked again
@@ -23,11 +24,12 @@ import java.util.Set;
 public record ClusterObservation(
     long nowMillis,
     Map<Long, NodeSeen> nodes,
-    Set<Long> young,
+    Set<Long> slow,
     Map<Long, ShardSeen> shards,
     Set<Long> transferring,
     Map<Long, OperationImpact> receipts,
-    Set<Long> hourOver) {
+    Set<Long> hourOver,
+    RoundTripMatrix roundTrips) {
 
   /**
    * @param silentMillis the time since the observer last heard from it; 0 if it is reachable
@@ -133,7 +135,7 @@ public record ClusterObservation(
 
   public ClusterObservation {
     nodes = Map.copyOf(nodes);
-    young = Set.copyOf(young);
+    slow = Set.copyOf(slow);
     shards = Map.copyOf(shards);
     transferring = Set.copyOf(transferring);
     receipts = Map.copyOf(receipts);

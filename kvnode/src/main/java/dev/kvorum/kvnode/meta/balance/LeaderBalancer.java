@@ -1,10 +1,11 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Spreads leadership evenly over the nodes. A node that leads two shards more than another
- * transfers one, if need be through third nodes: along the shortest chain, beginning at its end, so
- * that none of them ever leads more than before. No leadership goes to a node that has just
- * started, unless the old leader has, too: clients would wait while the new one compiles the
- * leader's code.
+ * Moves leadership away from nodes that {@link LeaderPreference} objects to, and spreads it evenly
+ * over those that it welcomes. A node that leads two shards more than another transfers one, if
+ * need be through third nodes: along the shortest chain, beginning at its end, so that none of them
+ * ever leads more than before. No leadership goes to a slow node, such as one that has just
+ * started, unless the old leader is slow, too.
  */
 final class LeaderBalancer {
 
@@ -25,6 +26,11 @@ final class LeaderBalancer {
 
   /** By the node that leads. */
   private final Map<Long, List<Handover>> handovers = new HashMap<>();
+
+  /** The transfers that would end the first objection to a leader. */
+  private Optional<Misplaced> misplaced = Optional.empty();
+
+  private record Misplaced(String objection, List<Handover> handovers) {}
 
   private record Handover(long shard, long from, long to) {}
 
@@ -59,23 +65,40 @@ final class LeaderBalancer {
       return;
     }
     led.merge(leader.get(), 1, Integer::sum);
-    if (balancerContext.isAtRest(shard)) {
-      for (Placement voter : shard.voters()) {
-        boolean can =
-            led.containsKey(voter.node())
-                && balancerContext.isCaughtUp(shard, voter)
-                && (!balancerContext.isYoung(voter.node())
-                    || balancerContext.isYoung(leader.get()));
-        if (can && voter.node() != leader.get()) {
-          handovers
-              .computeIfAbsent(leader.get(), _ -> new ArrayList<>())
-              .add(new Handover(shard.id(), leader.get(), voter.node()));
-        }
-      }
+    if (!balancerContext.isAtRest(shard)) {
+      return;
+    }
+    long from = leader.get();
+    var preference = new LeaderPreference(balancerContext, shard);
+    List<Handover> possible =
+        shard.voters().stream()
+            .filter(voter -> voter.node() != from && preference.welcomes(voter.node()))
+            .filter(voter -> balancerContext.isCaughtUp(shard, voter))
+            .filter(voter -> !balancerContext.isSlow(voter.node()) || balancerContext.isSlow(from))
+            .map(voter -> new Handover(shard.id(), from, voter.node()))
+            .toList();
+    handovers.computeIfAbsent(from, _ -> new ArrayList<>()).addAll(possible);
+    if (misplaced.isEmpty() && !possible.isEmpty()) {
+      misplaced = preference.objection(from).map(why -> new Misplaced(why, possible));
     }
   }
 
   private Optional<BalancerStep> next() {
+    return misplaced.map(this::step).or(this::spread);
+  }
+
+  private BalancerStep step(Misplaced leader) {
+    Handover best =
+        Collections.min(
+            leader.handovers(),
+            Comparator.comparingInt(handover -> led.getOrDefault(handover.to(), 0)));
+    return new BalancerStep.TransferLeader(
+        best.shard(),
+        best.to(),
+        "%s should not lead: %s".formatted(balancerContext.label(best.from()), leader.objection()));
+  }
+
+  private Optional<BalancerStep> spread() {
     Optional<Chain> shortest = Optional.empty();
     for (NodeInfo node : balancerContext.nodes()) {
       Optional<Chain> chain = led.containsKey(node.id()) ? chain(node.id()) : Optional.empty();

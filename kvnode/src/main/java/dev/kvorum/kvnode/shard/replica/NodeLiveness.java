@@ -29,17 +29,18 @@ public final class NodeLiveness {
   /** Nodes heard from since the last tick. */
   private final Set<Long> heard = ConcurrentHashMap.newKeySet();
 
-  /** When each node was last heard from, without those already reported as silent. */
+  /** In {@link #attentiveNanos}, when each node was last heard; not those reported as silent. */
   private final Map<Long, Long> heardAt = new HashMap<>();
 
   private long nextPulse;
   private long lastTick;
 
   /**
-   * When this node last resumed after a pause. It received nothing during the pause, so that time
-   * doesn't count as silence.
+   * The time that this node has run. It receives nothing during a pause, so of that only the
+   * interval of the pulses counts as silence. The silence before a pause still counts: otherwise a
+   * node that pauses twice a second never notices a dead leader.
    */
-  private long attentiveSince;
+  private long attentiveNanos;
 
   public NodeLiveness(long self, ClusterMap map, RaftOptions timing, long nowNanos) {
     this.self = self;
@@ -48,7 +49,6 @@ public final class NodeLiveness {
     silenceNanos = (timing.electionMinNanos() + timing.electionMaxNanos()) / 2;
     nextPulse = nowNanos;
     lastTick = nowNanos;
-    attentiveSince = nowNanos;
   }
 
   /** A message from a node has arrived. Thread-safe. */
@@ -63,26 +63,24 @@ public final class NodeLiveness {
    */
   @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // a concurrent set allows it
   public void tick(long nowNanos, Peers peers, LongConsumer silent) {
-    if (nowNanos - lastTick > everyNanos) {
-      attentiveSince = nowNanos;
-    }
+    attentiveNanos += Math.min(nowNanos - lastTick, everyNanos);
     lastTick = nowNanos;
     for (long node : heard) {
       heard.remove(node);
-      heardAt.put(node, nowNanos);
+      heardAt.put(node, attentiveNanos);
     }
     if (nowNanos - nextPulse >= 0) {
       nextPulse = nowNanos + everyNanos;
       map.state().map(ClusterState::nodes).orElse(List.of()).stream()
           .filter(node -> node.id() != self)
           .forEach(node -> peers.pulse(node.id()));
-      tellSilent(nowNanos, silent);
+      tellSilent(silent);
     }
   }
 
-  private void tellSilent(long nowNanos, LongConsumer silent) {
+  private void tellSilent(LongConsumer silent) {
     for (var node : List.copyOf(heardAt.entrySet())) {
-      if (nowNanos - Math.max(node.getValue(), attentiveSince) >= silenceNanos) {
+      if (attentiveNanos - node.getValue() >= silenceNanos) {
         heardAt.remove(node.getKey());
         silent.accept(node.getKey());
       }

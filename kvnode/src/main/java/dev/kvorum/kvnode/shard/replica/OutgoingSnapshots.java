@@ -100,7 +100,7 @@ final class OutgoingSnapshots {
     SnapshotSender sender = sending.get(peer);
     long now = context.clock().nanos();
     if (sender != null && core.leads()) {
-      sender.replied(reply, now);
+      sender.replied(reply, context.roundTripNanos(peer), now);
       goOn(peer, sender, core, now);
     }
   }

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads that wait for a read index, and then until that index is applied. One read index is
- * requested at a time; reads that arrive meanwhile share the next one.
+ * Reads that wait for a read index, and then until that index is applied. A few requests for a read
+ * index may be in flight, one with nearby members; reads that arrive beyond that share the next
+ * one.
  */
 public final class PendingReads {
 
@@ -37,16 +38,22 @@ public final class PendingReads {
     }
   }
 
-  private final List<PendingRead> gathering = new ArrayList<>();
-  private List<PendingRead> asking = new ArrayList<>();
+  /**
+   * A request for a read index. Its answer also serves the reads of all earlier requests, as they
+   * began before it was sent.
+   */
+  record Request(long askedAtNanos, List<PendingRead> reads) {}
+
+  private List<PendingRead> gathering = new ArrayList<>();
+
+  /** Oldest first, with consecutive tokens up to {@link #token}. */
+  private final Deque<Request> inFlight = new ArrayDeque<>();
+
   private final Deque<Proven> proven = new ArrayDeque<>();
   private int size;
 
   private long token;
-  private long askedAt;
   private long sentAt;
-  private boolean underWay;
-  private boolean askAgain;
   private boolean probeWanted;
 
   /** Written before a read is granted, so that the reading thread sees the new value. */
@@ -80,28 +87,27 @@ public final class PendingReads {
   }
 
   /**
-   * Requests the next read index if no request is open, and repeats an open one whose answer seems
-   * lost. The repetition keeps its token, so any answer to it counts. Otherwise, if rounds take
-   * longer than the time until the repetition, each answer is for a replaced request, and no read
-   * ever ends.
+   * Requests the next read index if the window has room, and repeats the last request if its answer
+   * seems lost. The repetition keeps its token, so any answer to it counts. Otherwise, if rounds
+   * take longer than the time until the repetition, each answer is for a replaced request, and no
+   * read ever ends.
    */
   void ask(RaftCore core, long nowNanos) {
-    boolean isWanted = probeWanted || !asking.isEmpty() || !gathering.isEmpty();
-    if (underWay && !askAgain) {
-      if (isWanted && nowNanos - sentAt >= REPEAT_NANOS) {
-        sendRequest(core, nowNanos);
-      }
-      return;
-    }
-    asking.addAll(gathering);
-    gathering.clear();
-    underWay = isWanted;
-    if (underWay) {
-      askAgain = false;
-      askedAt = nowNanos;
+    boolean isWanted = !gathering.isEmpty() || probeWanted && inFlight.isEmpty();
+    if (isWanted && inFlight.size() < core.readWindow()) {
       token++;
+      inFlight.addLast(new Request(nowNanos, gathering));
+      gathering = new ArrayList<>();
+      sendRequest(core, nowNanos);
+    } else if (!inFlight.isEmpty()
+        && nowNanos - sentAt >= core.readTimeoutNanos(REPEAT_NANOS)
+        && (isWanted || probeWanted || hasReadsInFlight())) {
       sendRequest(core, nowNanos);
     }
+  }
+
+  private boolean hasReadsInFlight() {
+    return inFlight.stream().anyMatch(request -> !request.reads().isEmpty());
   }
 
   private void sendRequest(RaftCore core, long nowNanos) {
@@ -112,28 +118,38 @@ public final class PendingReads {
 
   /** The leader that was asked no longer leads: asks again at once. */
   void leaderChanged() {
-    askAgain = true;
+    requeueInFlight();
+  }
+
+  private void requeueInFlight() {
+    while (!inFlight.isEmpty()) {
+      gathering.addAll(0, inFlight.removeLast().reads());
+    }
   }
 
   /** The answer to a request: a read index. */
   void ready(long readyToken, long index) {
-    if (!underWay || readyToken != token) {
-      return;
-    }
-    underWay = false;
-    if (!asking.isEmpty() || proven.stream().noneMatch(Proven::isProbe)) {
-      proven.addLast(new Proven(index, askedAt, Optional.empty(), asking));
-      asking = new ArrayList<>();
+    while (isInFlight(readyToken)) {
+      Request request = inFlight.removeFirst();
+      if (!request.reads().isEmpty() || proven.stream().noneMatch(Proven::isProbe)) {
+        proven.addLast(
+            new Proven(index, request.askedAtNanos(), Optional.empty(), request.reads()));
+      }
     }
   }
 
   /** This replica is no longer a member: clients have to ask another one. */
   void refused(long refusedToken) {
-    if (underWay && refusedToken == token) {
-      underWay = false;
+    if (isInFlight(refusedToken)) {
+      requeueInFlight();
       refuseIf(_ -> true, gathering);
-      refuseIf(_ -> true, asking);
     }
+  }
+
+  /** By differences, as tokens begin anywhere and may overflow. */
+  private boolean isInFlight(long answeredToken) {
+    long age = token - answeredToken;
+    return age >= 0 && age < inFlight.size();
   }
 
   /** Grants the reads whose read index is applied. */
@@ -186,7 +202,7 @@ public final class PendingReads {
 
   private void refuseIf(Predicate<PendingRead> over) {
     refuseIf(over, gathering);
-    refuseIf(over, asking);
+    inFlight.forEach(request -> refuseIf(over, request.reads()));
     proven.removeIf(each -> !each.isProbe() && refuseIf(over, each.reads()));
   }
 

@@ -4,7 +4,9 @@ import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Peers;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 
@@ -24,6 +26,7 @@ public record ReplicaContext(
     Disk disk,
     Wal wal,
     Peers peers,
+    RoundTrips roundTrips,
     ClusterMap map,
     BackgroundQueues background,
     Wakeup wakeup,
@@ -40,6 +43,7 @@ public record ReplicaContext(
       Disk disk,
       Wal wal,
       Peers peers,
+      RoundTrips roundTrips,
       ClusterMap map,
       BackgroundQueues background,
       Wakeup wakeup,
@@ -50,6 +54,7 @@ public record ReplicaContext(
         disk,
         wal,
         peers,
+        roundTrips,
         map,
         background,
         wakeup,
@@ -64,6 +69,12 @@ public record ReplicaContext(
   /** Sends a message to the node of its target replica, if the map knows one. */
   void send(Message message) {
     map.nodeOf(message.route().to()).ifPresent(node -> peers.send(node, message));
+  }
+
+  /** To the node of a replica; 0 if it is unknown. */
+  long roundTripNanos(long replica) {
+    OptionalLong node = map.nodeOf(replica);
+    return node.isPresent() ? roundTrips.nanosTo(node.getAsLong()) : 0;
   }
 
   /** Deletes the snapshots of all replicas except those to keep. */

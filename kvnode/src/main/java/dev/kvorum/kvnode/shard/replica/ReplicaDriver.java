@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.raft.RestoredState;
 import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import java.util.SplittableRandom;
  * effects. Used on the replica thread, except where a method says otherwise.
  */
 final class ReplicaDriver {
+
+  private static final long ROUND_TRIPS_NANOS = Duration.ofMillis(250).toNanos();
 
   private final ReplicaOptions options;
   private final ReplicaContext context;
@@ -39,6 +42,7 @@ final class ReplicaDriver {
 
   private final List<ReplicaInput> turn = new ArrayList<>();
   private long lastTick;
+  private long nextRoundTrips;
 
   ReplicaDriver(
       ReplicaOptions options,
@@ -71,6 +75,7 @@ final class ReplicaDriver {
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
     hold = new WriteHold(core, machine, proposals, reads, context.limits().queuedMax());
     lastTick = now;
+    nextRoundTrips = now;
     published = new PublishedState(core.status());
     published.appliedStamp(machine.stampMillis(), now);
     published.engine(install, compactor);
@@ -104,6 +109,7 @@ final class ReplicaDriver {
     // RaftCore.tick.
     long now = context.clock().nanos();
     context.runningTime().at(now);
+    updateRoundTrips(now);
     core.tick(now);
     for (ReplicaInput replicaInput : turn) {
       handle(replicaInput, now);
@@ -182,6 +188,13 @@ final class ReplicaDriver {
     published.pending(0);
     outgoing.close();
     install.close();
+  }
+
+  private void updateRoundTrips(long now) {
+    if (now - nextRoundTrips >= 0) {
+      nextRoundTrips = now + ROUND_TRIPS_NANOS;
+      core.setRoundTrips(context::roundTripNanos);
+    }
   }
 
   private void handle(ReplicaInput replicaInput, long now) {

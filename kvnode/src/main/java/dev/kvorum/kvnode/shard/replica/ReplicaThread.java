@@ -13,13 +13,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread on which all replicas of a node get their turns: woken replicas at once, and those
- * that are not quiescent at every tick. Ticks are less frequent while all replicas are quiescent.
- * An exception ends the process: a replica that can't go on must not stay half alive.
+ * A thread on which replicas get their turns: woken replicas at once, and those that are not
+ * quiescent at every tick. Ticks are less frequent while all replicas are quiescent. An exception
+ * ends the process: a replica that can't go on must not stay half alive.
  *
- * <p>While the node waits for no other node and for no disk, a virtual thread takes over all of
- * this and also writes the log. It shares one thread of the operating system with the requests that
- * it serves; otherwise each request would wake two of them.
+ * <p>While a node with one such thread waits for no other node and for no disk, a virtual thread
+ * takes over all of this and also writes the log. It shares one thread of the operating system with
+ * the requests that it serves; otherwise each request would wake two of them.
  */
 public final class ReplicaThread implements Runnable, ReplicaScheduler {
 

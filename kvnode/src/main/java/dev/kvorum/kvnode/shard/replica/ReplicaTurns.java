@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Gives the replicas of a node their turns: first all of them decide, so that their messages and
+ * Gives the replicas of a thread their turns: first all of them decide, so that their messages and
  * log writes leave together, then all apply. Used on the replica thread, except {@link #add}.
  */
 public final class ReplicaTurns {
@@ -59,7 +59,8 @@ public final class ReplicaTurns {
    * miss heartbeats.
    */
   int giveWoken(Queue<RaftReplica> woken) {
-    for (int most = replicas.size(); most > 0; most--) {
+    // At least one: a replica may have been woken before it was removed as the last.
+    for (int most = Math.max(1, replicas.size()); most > 0; most--) {
       RaftReplica replica = woken.poll();
       if (replica == null) {
         break;

@@ -57,10 +57,12 @@ public final class SnapshotDiskBudget {
 
     /** Changes the reservation to a new total; returns false if there isn't enough space. */
     boolean reserve(long wanted) throws IOException {
-      if (disk.usableBytes() - promised.get() + bytes - wanted < freeBytesMin) {
-        return false;
+      synchronized (SnapshotDiskBudget.this) {
+        if (disk.usableBytes() - promised.get() + bytes - wanted < freeBytesMin) {
+          return false;
+        }
+        promised.addAndGet(wanted - bytes);
       }
-      promised.addAndGet(wanted - bytes);
       bytes = wanted;
       return true;
     }

@@ -34,6 +34,11 @@ final class SnapshotSender implements AutoCloseable {
    */
   private static final int PARTS_OF_REST = 7;
 
+  /**
+   * Of a longer round trip the rest is distance, which costs the nodes nothing and needs no pause.
+   */
+  private static final long NEARBY_NANOS = 1_000_000;
+
   private final DiskFile file;
   private final SnapshotId id;
   private final SnapshotMark mark;
@@ -126,7 +131,7 @@ final class SnapshotSender implements AutoCloseable {
    * message starts another exchange of chunks and replies, and their number grows until the
    * snapshot ends.
    */
-  void replied(Message.SnapshotReply reply, long nowNanos) {
+  void replied(Message.SnapshotReply reply, long roundTripNanos, long nowNanos) {
     if (!reply.snapshot().equals(id) || reply.next() < 0 || reply.next() > total) {
       return;
     }
@@ -139,7 +144,8 @@ final class SnapshotSender implements AutoCloseable {
       offset = askedFor;
       isWanted = offset < total;
       if (++chunksOfSlice == CHUNKS_OF_SLICE) {
-        throttle.worked(nowNanos - sliceBegunAt, nowNanos);
+        long travelled = CHUNKS_OF_SLICE * Math.max(0, roundTripNanos - NEARBY_NANOS);
+        throttle.worked(Math.max(0, nowNanos - sliceBegunAt - travelled), nowNanos);
         chunksOfSlice = 0;
       }
     }

@@ -15,10 +15,9 @@
  * machine) are only used on the thread that gives it its turns, the <i>replica thread</i>: {@link
  * dev.kvorum.kvnode.shard.replica.ReplicaThread} in production, the event queue in the simulation.
  * Others put inputs into its inbox, read what it publishes ({@code PublishedState}), and read its
- * engine. That also holds for other replicas of the node, though today one thread gives all of them
- * their turns: no replica relies on that. Long work runs in the background, and its result comes
- * back as an input. Quiescent replicas cost nothing at a tick: {@code ReplicaTurns} knows which
- * ones need it, and {@link dev.kvorum.kvnode.shard.replica.NodeLiveness} watches the nodes for all
- * of them.
+ * engine. That also holds for other replicas of the node, which may have another thread. Long work
+ * runs in the background, and its result comes back as an input. Quiescent replicas cost nothing at
+ * a tick: {@code ReplicaTurns} knows which ones need it, and {@link
+ * dev.kvorum.kvnode.shard.replica.NodeLiveness} watches the nodes for all of them.
  */
 package dev.kvorum.kvnode.shard.replica;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
@@ -11,6 +12,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +66,16 @@ class WriteBufferLimitTest {
     tables.allowed.release(1_000);
     engine.flush();
     assertTrue(engine.hasRoom());
+  }
+
+  @Test
+  void roomThatWasPromisedStaysThoughAnotherReplicaTakesIt() {
+    Engine other = store.open(2);
+    assertTrue(other.hasRoom());
+    fill(engine);
+    assertTimeoutPreemptively(Duration.ofMinutes(1), () -> apply(other, 1));
+    assertFalse(other.hasRoom());
+    tables.allowed.release(1_000);
   }
 
   @Test

@@ -64,6 +64,9 @@ final class BalancerFixture {
 
   final Map<Long, Long> leaders = new HashMap<>();
 
+  /** In microseconds, from node to node. */
+  final Map<Long, Map<Long, Long>> roundTrips = new HashMap<>();
+
   /** The reports of leaderless replicas. */
   final Map<Long, LeaderlessReport> leaderless = new HashMap<>();
 
@@ -130,7 +133,7 @@ final class BalancerFixture {
     assertTrue(waiting.stream().anyMatch(one -> one.why().contains(why)), waiting::toString);
   }
 
-  private ClusterObservation observation() {
+  ClusterObservation observation() {
     Map<Long, NodeSeen> nodes = new HashMap<>();
     for (NodeInfo node : state.nodes()) {
       boolean heard = !silent.contains(node.id());
@@ -140,7 +143,15 @@ final class BalancerFixture {
     for (ShardDescriptor shard : state.shards()) {
       shards.put(shard.id(), seen(shard));
     }
-    return new ClusterObservation(now, nodes, young, shards, transferring, Map.of(), hourOver);
+    return new ClusterObservation(
+        now,
+        nodes,
+        young,
+        shards,
+        transferring,
+        Map.of(),
+        hourOver,
+        new RoundTripMatrix(roundTrips));
   }
 
   /** Steps are reached when the test says so, but for a freeze: meta doesn't note that. */

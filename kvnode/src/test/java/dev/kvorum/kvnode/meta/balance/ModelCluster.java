@@ -175,7 +175,14 @@ final class ModelCluster {
     Map<Long, ShardSeen> shards = new HashMap<>();
     groups.forEach((id, group) -> group.seen(up).ifPresent(seen -> shards.put(id, seen)));
     return new ClusterObservation(
-        now, nodes, Set.of(), shards, transfers.keySet(), Map.of(), Set.of());
+        now,
+        nodes,
+        Set.of(),
+        shards,
+        transfers.keySet(),
+        Map.of(),
+        Set.of(),
+        new RoundTripMatrix(Map.of()));
   }
 
   /** The shard's leader carries out the step of its epoch, when it gets to it. */

@@ -25,6 +25,10 @@ final class RaftCluster {
 
   final SplittableRandom random;
   final RaftOptions options;
+
+  /** What replicas take for the round trip when they start, whatever the network does. */
+  long assumedRoundTrip;
+
   final RaftNetwork network = new RaftNetwork(this);
   final RaftInvariants invariants = new RaftInvariants(this);
   final SortedMap<Long, RaftNode> nodes = new TreeMap<>();
@@ -42,7 +46,12 @@ final class RaftCluster {
 
   /** Starts a new group of voters 1 to {@code voters}. */
   static RaftCluster of(int voters, long seed, RaftOptions options) {
+    return of(voters, seed, options, 0);
+  }
+
+  static RaftCluster of(int voters, long seed, RaftOptions options, long assumedRoundTrip) {
     var cluster = new RaftCluster(seed, options);
+    cluster.assumedRoundTrip = assumedRoundTrip;
     Membership members = Membership.of();
     for (long id = 1; id <= voters; id++) {
       members = members.withVoter(id);

@@ -83,6 +83,7 @@ final class RaftNode {
     applied = disk.durableApplied();
     var startOptions = new StartOptions(clock(), cluster.random.nextLong());
     core = new RaftCore(SHARD, id, cluster.options, disk.restore(), startOptions);
+    core.setRoundTrips(_ -> cluster.assumedRoundTrip);
     status = core.status();
     cluster.invariants.started(this);
     later(cluster.between(0, TICK), this::tick);

@@ -21,6 +21,9 @@ class RaftSimulationTest {
 
   private static final int[] VOTERS = {3, 1, 3, 2, 3, 4, 3, 5};
 
+  /** For windows of one, two and many appends. */
+  private static final long[] ROUND_TRIPS = {0, MILLI / 2, 10 * MILLI};
+
   @Test
   void keepsItsPromisesUnderAnyTrouble() {
     Long seed = Long.getLong("raft.seed");
@@ -49,7 +52,12 @@ class RaftSimulationTest {
 
   private static RaftInvariants run(long seed) {
     try {
-      var cluster = RaftCluster.of(VOTERS[(int) (seed % VOTERS.length)], seed, SMALL);
+      var cluster =
+          RaftCluster.of(
+              VOTERS[(int) (seed % VOTERS.length)],
+              seed,
+              SMALL,
+              ROUND_TRIPS[(int) (seed % ROUND_TRIPS.length)]);
       var raftFaults = new RaftFaults(cluster);
       raftFaults.rageFor(3_000 * MILLI);
       raftFaults.calmDown();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
@@ -132,6 +133,7 @@ class ReplicaOpenerTest {
             member.disk,
             member.wal,
             null,
+            new RoundTrips(),
             group.map,
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import java.lang.reflect.Field;
+import java.util.Deque;
 
 /**
  * A mutant: counts the age of a stale read from the answer to a probe, not from the time when it
@@ -10,13 +11,18 @@ public final class AgesFromAnswers {
 
   private AgesFromAnswers() {}
 
+  @SuppressWarnings("unchecked") // the field's own type
   static void ready(PendingReads reads, long token, long index, ReplicaDriver replica) {
     try {
       Field context = ReplicaDriver.class.getDeclaredField("context");
       context.setAccessible(true);
-      Field askedAt = PendingReads.class.getDeclaredField("askedAt");
-      askedAt.setAccessible(true);
-      askedAt.setLong(reads, ((ReplicaContext) context.get(replica)).clock().nanos());
+      long now = ((ReplicaContext) context.get(replica)).clock().nanos();
+      Field field = PendingReads.class.getDeclaredField("inFlight");
+      field.setAccessible(true);
+      var inFlight = (Deque<PendingReads.Request>) field.get(reads);
+      for (int i = 0; i < inFlight.size(); i++) {
+        inFlight.addLast(new PendingReads.Request(now, inFlight.removeFirst().reads()));
+      }
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("the mutant no longer fits", e);
     }

@@ -73,13 +73,24 @@ class NodeLivenessTest {
   }
 
   @Test
-  void whoStoodStillDoubtsNobodyForIt() {
+  void aPauseOfThisNodeIsNoSilenceOfOthers() {
     nodeLiveness.heard(101);
     pass(100);
     now += 10_000 * MILLI;
     pass(300);
     assertEquals(List.of(), silent);
     pass(300);
+    assertEquals(List.of(101L), silent);
+  }
+
+  @Test
+  void repeatedPausesHideNoDeadNode() {
+    nodeLiveness.heard(101);
+    for (int i = 0; i < 2; i++) {
+      pass(250);
+      now += 150 * MILLI;
+    }
+    pass(10);
     assertEquals(List.of(101L), silent);
   }
 

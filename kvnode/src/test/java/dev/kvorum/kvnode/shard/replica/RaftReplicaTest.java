@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.log.LogBase;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
@@ -163,6 +164,7 @@ class RaftReplicaTest {
             member.disk,
             member.wal,
             null,
+            new RoundTrips(),
             group.map,
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> turns.release(),

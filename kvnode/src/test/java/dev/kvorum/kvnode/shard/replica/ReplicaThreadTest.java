@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.InitialStates;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
@@ -26,6 +27,7 @@ import dev.kvorum.kvnode.shard.route.ResultWaiter;
 import dev.kvorum.kvnode.sim.SimDisk;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +59,16 @@ class ReplicaThreadTest {
     join(turns);
     writer.stop();
     join(log);
+  }
+
+  /** Otherwise the thread never sleeps again. */
+  @Test
+  void theWakeupOfARemovedLastReplicaIsTaken() {
+    RaftReplica replica = replica(1, Clock.SYSTEM, List.of(1L));
+    replica.retire();
+    var woken = new ArrayDeque<>(List.of(replica));
+    new ReplicaTurns().giveWoken(woken);
+    assertEquals(0, woken.size());
   }
 
   @Test
@@ -259,6 +271,7 @@ class ReplicaThreadTest {
             new SimDisk(9),
             wal,
             null,
+            new RoundTrips(),
             new ClusterMap(),
             new BackgroundQueues(Runnable::run, Runnable::run),
             wakeup,

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
@@ -185,6 +186,7 @@ class SnapshotRoomTest {
             disk,
             null,
             null,
+            new RoundTrips(),
             new ClusterMap(),
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},

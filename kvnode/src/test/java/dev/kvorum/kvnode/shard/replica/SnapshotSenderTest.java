@@ -61,6 +61,16 @@ class SnapshotSenderTest {
     assertTrue(isDueAfter(50, 33 * MILLI), "a new slice has begun");
   }
 
+  @Test
+  void theDistanceToThePeerEarnsNoRest() {
+    for (int chunk = 1; chunk <= 4; chunk++) {
+      sender.chunk(TO_PEER, 1, (chunk - 1) * 41L * MILLI);
+      sender.replied(wants(10L * chunk), 40 * MILLI, chunk * 41L * MILLI);
+    }
+    assertFalse(sender.isDue(164 * MILLI + 56 * MILLI - 1));
+    assertTrue(sender.isDue(164 * MILLI + 56 * MILLI), "seven times 2 ms for each chunk");
+  }
+
   /** Otherwise the leader writes the whole shard again and again for this peer. */
   @Test
   void waitsTenMinutesForAPeerThatGoesOnToWantTheBeginning() {
@@ -69,14 +79,14 @@ class SnapshotSenderTest {
       assertFalse(isDueAfter(0, second * LATER));
       assertFalse(sender.isGivenUp(second * LATER), "after " + second + " s");
     }
-    sender.replied(wants(0), 601 * LATER);
+    sender.replied(wants(0), 0, 601 * LATER);
     assertTrue(sender.isGivenUp(601 * LATER));
-    sender.replied(wants(10), 602 * LATER);
+    sender.replied(wants(10), 0, 602 * LATER);
     assertFalse(sender.isGivenUp(602 * LATER), "it has room now");
   }
 
   private boolean isDueAfter(long next, long nowNanos) {
-    sender.replied(wants(next), nowNanos);
+    sender.replied(wants(next), 0, nowNanos);
     return sender.isDue(nowNanos);
   }
 

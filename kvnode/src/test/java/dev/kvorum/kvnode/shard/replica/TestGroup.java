@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
@@ -86,6 +87,7 @@ public final class TestGroup implements AutoCloseable {
                 disk,
                 wal,
                 new Network(node),
+                new RoundTrips(),
                 map,
                 background,
                 _ -> {},

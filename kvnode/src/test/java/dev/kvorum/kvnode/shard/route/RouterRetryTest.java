@@ -280,7 +280,8 @@ class RouterRetryTest {
             List.of(),
             List.of(),
             before.level(),
-            before.access()));
+            before.access(),
+            List.of()));
   }
 
   private ShardDescriptor parent(HashRange range, ShardChange shardChange) {

@@ -1,0 +1,110 @@
+package dev.kvorum.kvnode.meta.balance;
+
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Says which voters of one shard should lead it: those in the preferred zones, if one there is
+ * reachable, and among them those that are near a majority. A write takes the leader's round trip
+ * to a majority.
+ *
+ * <p>A leader may stay up to twice the margin that a new one must keep. Otherwise a round trip that
+ * varies around the limit moves the leadership back and forth.
+ */
+final class LeaderPreference {
+
+  /** Zones of one region differ by less. */
+  private static final long MARGIN_MICROS_MIN = 2_500;
+
+  /** With long round trips the margin is this part of the shortest. */
+  private static final int MARGIN_DIVISOR = 4;
+
+  private final BalancerContext cluster;
+
+  /** The nodes of the voters that may lead, as far as zones decide. */
+  private final List<Long> candidates;
+
+  /** By node, the round trip to a majority; missing where it is unknown. */
+  private final Map<Long, Long> majorityMicros = new HashMap<>();
+
+  private final Optional<Long> nearest;
+
+  LeaderPreference(BalancerContext cluster, ShardDescriptor shard) {
+    this.cluster = cluster;
+    List<Long> voters = shard.voters().stream().map(Placement::node).toList();
+    // A node that only restarts still counts. Otherwise leaders go to a far node and back.
+    List<Long> alive = voters.stream().filter(node -> !cluster.isDead(node)).toList();
+    for (long node : alive) {
+      toMajority(node, alive, shard.majority())
+          .ifPresent(micros -> majorityMicros.put(node, micros));
+    }
+    List<Long> usable = voters.stream().filter(cluster::takesReplica).toList();
+    List<Long> preferred = usable.stream().filter(this::isInLeaderZone).toList();
+    candidates = preferred.isEmpty() ? usable : preferred;
+    nearest =
+        candidates.stream()
+            .filter(majorityMicros::containsKey)
+            .min(Comparator.comparingLong(this::majorityMicros));
+  }
+
+  /** Whether the leadership may go to a node. */
+  boolean welcomes(long node) {
+    return candidates.contains(node) && !isFarther(node, 1);
+  }
+
+  /** Why a node that can take replicas should not lead; empty if it may. */
+  Optional<String> objection(long node) {
+    if (!candidates.contains(node)) {
+      return Optional.of(
+          "it is outside the preferred zones (%s)"
+              .formatted(String.join(", ", cluster.state().leaderZones())));
+    }
+    return nearest
+        .filter(_ -> isFarther(node, 2))
+        .map(
+            best ->
+                "a majority is %s from it, but only %s from another node"
+                    .formatted(millis(node), millis(best)));
+  }
+
+  /** 0 if it is unknown. */
+  long majorityMicros(long node) {
+    return majorityMicros.getOrDefault(node, 0L);
+  }
+
+  private boolean isFarther(long node, int margins) {
+    long shortest = nearest.map(this::majorityMicros).orElse(0L);
+    return majorityMicros(node)
+        > shortest + margins * Math.max(MARGIN_MICROS_MIN, shortest / MARGIN_DIVISOR);
+  }
+
+  private OptionalLong toMajority(long node, List<Long> alive, int majority) {
+    long[] known =
+        alive.stream()
+            .flatMapToLong(other -> cluster.seen().roundTrips().between(node, other).stream())
+            .sorted()
+            .toArray();
+    boolean isComplete = known.length == alive.size() && known.length >= majority;
+    return isComplete ? OptionalLong.of(known[majority - 1]) : OptionalLong.empty();
+  }
+
+  private boolean isInLeaderZone(long node) {
+    return cluster
+        .node(node)
+        .map(NodeInfo::zone)
+        .filter(cluster.state().leaderZones()::contains)
+        .isPresent();
+  }
+
+  private String millis(long node) {
+    return String.format(Locale.ROOT, "%.1f ms", majorityMicros(node) / 1000.0);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.control.NodeReport.Traffic;
+import dev.kvorum.kvnode.control.NodeReporter;
+import dev.kvorum.kvnode.peer.RoundTrips;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.RetryStats;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The measurements that a node reports. Thread-safe. */
+final class NodeMeter implements NodeReporter.Meter {
+
+  private final Clock clock;
+  private final JitWarmup warmup;
+  private final RetryStats retryStats = new RetryStats();
+  private final LongAdder movedBytes = new LongAdder();
+  private final RoundTrips network = new RoundTrips();
+
+  NodeMeter(NodePlatform platform) {
+    clock = platform.clock();
+    warmup = new JitWarmup(platform::compileNanos, clock.nanos());
+  }
+
+  RetryStats retryStats() {
+    return retryStats;
+  }
+
+  LongAdder movedBytes() {
+    return movedBytes;
+  }
+
+  RoundTrips network() {
+    return network;
+  }
+
+  @Override
+  public Traffic traffic(long backNanos) {
+    return new Traffic(
+        retryStats.requests(),
+        retryStats.retried(),
+        retryStats.failures(),
+        TimeUnit.NANOSECONDS.toMillis(retryStats.longestNanosSince(clock.nanos() - backNanos)),
+        movedBytes.sum());
+  }
+
+  @Override
+  public Map<Long, Long> roundTrips() {
+    return network.all();
+  }
+
+  @Override
+  public boolean isWarmingUp() {
+    return warmup.isUnderWay(clock.nanos());
+  }
+}

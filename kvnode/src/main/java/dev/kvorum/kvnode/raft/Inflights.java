@@ -1,0 +1,42 @@
+package dev.kvorum.kvnode.raft;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** The appends that were sent to one peer and are not acknowledged, oldest first. */
+final class Inflights {
+
+  private record Sent(long endIndex, int bytes, long atNanos) {}
+
+  private final Deque<Sent> appends = new ArrayDeque<>();
+  private long bytes;
+
+  void add(long endIndex, int entryBytes, long nowNanos) {
+    appends.addLast(new Sent(endIndex, entryBytes, nowNanos));
+    bytes += entryBytes;
+  }
+
+  /** An acknowledgement covers all appends that end at its index or before. */
+  void acknowledge(long index) {
+    while (!appends.isEmpty() && appends.getFirst().endIndex() <= index) {
+      bytes -= appends.removeFirst().bytes();
+    }
+  }
+
+  void clear() {
+    appends.clear();
+    bytes = 0;
+  }
+
+  boolean isEmpty() {
+    return appends.isEmpty();
+  }
+
+  boolean isBelow(int appendsMax, int bytesMax) {
+    return appends.size() < appendsMax && bytes < bytesMax;
+  }
+
+  boolean hasOneSentBy(long nanos) {
+    return !appends.isEmpty() && appends.getFirst().atNanos() <= nanos;
+  }
+}

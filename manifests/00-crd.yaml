@@ -180,6 +180,15 @@ spec:
                     \ http:// or a port"
                   rule: "!has(self.host) || self.host == '' || (self.host.matches('^([*][.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')\
                     \ && !self.host.matches('^[0-9.]+$'))"
+              leaderZones:
+                description: "Leaders stay on Kubernetes nodes with one of these values\
+                  \ of topology.kubernetes.io/zone, or with one of these names."
+                items:
+                  maxLength: 253
+                  minLength: 1
+                  type: "string"
+                maxItems: 16
+                type: "array"
               metrics:
                 description: "The collection of metrics."
                 properties:

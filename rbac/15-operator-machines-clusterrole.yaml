@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kvorum-operator
 rules:
-# To see whether the Kubernetes node of a terminating pod still exists. Nodes have no namespace, so this is a ClusterRole.
+# To see whether the Kubernetes node of a terminating pod still exists, and to read its zone. Nodes have no namespace, so this is a ClusterRole.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get]

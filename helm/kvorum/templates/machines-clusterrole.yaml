@@ -6,7 +6,7 @@ metadata:
     {{- include "kvorum.operator" . | nindent 4 }}
     {{- include "kvorum.release" . | nindent 4 }}
 rules:
-# To see whether the Kubernetes node of a terminating pod still exists. Nodes have no namespace, so this is a ClusterRole.
+# To see whether the Kubernetes node of a terminating pod still exists, and to read its zone. Nodes have no namespace, so this is a ClusterRole.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get]

@@ -7,6 +7,7 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -151,6 +152,10 @@ public record KVClusterSpec(
         Resources resources,
     @JsonPropertyDescription("How nodes are spread over what fails together.")
         TopologySpread topologySpread,
+    @JsonPropertyDescription(
+            "Leaders stay on Kubernetes nodes with one of these values of topology.kubernetes.io/zone, or with one of these names.")
+        @Size(max = 16)
+        List<@Size(min = 1, max = 253) String> leaderZones,
     @JsonPropertyDescription("An Ingress to the clients' Service.") IngressAccess ingress,
     @JsonPropertyDescription("An HTTPRoute to the clients' Service.") RouteAccess httpRoute,
     @JsonPropertyDescription("The collection of metrics.") Metrics metrics,
@@ -202,6 +207,7 @@ public record KVClusterSpec(
         image,
         resources,
         topologySpread,
+        leaderZones,
         ingress,
         httpRoute,
         metrics,

@@ -73,6 +73,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private final LastOperation lastOperation;
   private final ClusterCertificates certificates;
   private final OrphanedUsers orphanedUsers;
+  private final LeaderZones leaderZones;
   private final InstalledCrd crd;
   private final EventPublisher eventPublisher;
   private final OperatorMetrics metrics;
@@ -90,6 +91,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     this.lastOperation = new LastOperation(admin);
     this.certificates = new ClusterCertificates(client);
     this.orphanedUsers = new OrphanedUsers(client, admin);
+    this.leaderZones = new LeaderZones(client, admin);
     this.crd = new InstalledCrd(client, System::nanoTime);
     this.eventPublisher = new EventPublisher(client, identity);
     this.metrics = metrics;
@@ -215,6 +217,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     }
     if (!desiredState.pause()) {
       unmet.addAll(optionalObjects.reconcile(stage.forSurroundings()));
+      leaderZones.reconcile(cluster, observation).ifPresent(unmet::add);
     }
     return stepExecutor.execute(step, cluster, observation).withUnmet(unmet);
   }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.function.Executable;
 @OnKubernetes
 @Tag("specs")
 class SpecsTest {
+
+  private static final String ZONE = "topology.kubernetes.io/zone";
 
   @Test
   void whatCanNeverBeIsRefusedAtApply(TestCluster cluster) {
@@ -85,6 +89,40 @@ class SpecsTest {
     keys.areThere(10);
     cluster.change("{'replicas': " + machines + "}");
     cluster.awaitSettled();
+    assertEquals(before, cluster.identities());
+  }
+
+  @Test
+  void leadersGoToThePreferredZoneWithoutARestart(TestCluster cluster) {
+    cluster.apply("{'topologySpread': {'required': true}}");
+    cluster.awaitSettled();
+    List<String> before = cluster.identities();
+    cluster.change("{'leaderZones': ['e2e-east']}");
+    cluster.awaitCondition("Accepted", false, "spec.leaderZones");
+    Pod pod = cluster.pods().getLast();
+    String machine = pod.getSpec().getNodeName();
+    String zone =
+        cluster.client().nodes().withName(machine).get().getMetadata().getLabels().get(ZONE);
+    try {
+      cluster.kubectl("label", "node", machine, "--overwrite", ZONE + "=e2e-east");
+      Duration taken =
+          cluster.await(
+              "all leaders are in the zone",
+              now ->
+                  now.getStatus().shards().stream()
+                      .skip(1) // meta
+                      .filter(shard -> !pod.getMetadata().getName().equals(shard.leader()))
+                      .findFirst()
+                      .map(String::valueOf));
+      cluster.figure("all leaders are in spec.leaderZones after %d s", taken.toSeconds());
+      String status = cluster.kv(0, "status");
+      assertTrue(status.contains("should not lead: it is outside the preferred zones"), status);
+      cluster.change("{'leaderZones': []}");
+      cluster.awaitSettled();
+    } finally {
+      cluster.kubectl(
+          "label", "node", machine, "--overwrite", zone == null ? ZONE + "-" : ZONE + "=" + zone);
+    }
     assertEquals(before, cluster.identities());
   }
 

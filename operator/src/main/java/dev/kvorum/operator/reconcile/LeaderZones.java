@@ -1,0 +1,113 @@
+package dev.kvorum.operator.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.observe.AdminEndpoint;
+import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.NodeAdminClient;
+import dev.kvorum.operator.observe.Observation;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.plan.Step;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tells a cluster where {@code spec.leaderZones} wants its leaders. The zone that a node knows is
+ * the name of its Kubernetes node, since pods can't read its labels. So the cluster gets those
+ * names.
+ */
+final class LeaderZones {
+
+  private static final Logger LOG = System.getLogger(LeaderZones.class.getName());
+
+  /** The answers of a cluster that is too old, or whose upgrade is not finished. */
+  private static final Set<Integer> LASTING = Set.of(404, 501);
+
+  private static final String LABEL = "topology.kubernetes.io/zone";
+
+  private final KubernetesClient client;
+  private final NodeAdminClient admin;
+
+  LeaderZones(KubernetesClient client, NodeAdminClient admin) {
+    this.client = client;
+    this.admin = admin;
+  }
+
+  /** Returns why the spec is not met, if so. The next reconciliation repeats what has failed. */
+  Optional<Step.Refuse> reconcile(KVCluster cluster, Observation observation) {
+    if (observation.cluster().isEmpty() || observation.contact().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> zones = Objects.requireNonNullElse(cluster.getSpec().leaderZones(), List.of());
+    return reconcile(zones, observation.cluster().get(), observation.contact().get());
+  }
+
+  /**
+   * @param observed the answer of {@code contact} to {@code GET /admin/cluster}
+   */
+  Optional<Step.Refuse> reconcile(List<String> zones, JsonNode observed, AdminEndpoint contact) {
+    try {
+      return update(zones, observed, contact);
+    } catch (IOException | KubernetesClientException e) {
+      LOG.log(Level.WARNING, "leader zones are not set yet: {0}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Step.Refuse> update(List<String> zones, JsonNode observed, AdminEndpoint contact)
+      throws IOException {
+    List<String> machines =
+        observed.path("nodes").valueStream().map(node -> node.path("zone").asText()).toList();
+    List<String> wanted = machinesIn(zones, machines);
+    if (!wanted.equals(observed.path("leaderZones").valueStream().map(JsonNode::asText).toList())) {
+      ObjectNode body = JsonNodeFactory.instance.objectNode();
+      wanted.forEach(body.putArray("zones")::add);
+      AdminResponse answer = admin.put(contact, "/admin/leader-zones", body.toString());
+      if (LASTING.contains(answer.status())) {
+        return unmet(Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0: " + answer.why());
+      }
+      if (!answer.isSuccess()) {
+        throw new IOException(answer.why());
+      }
+    }
+    boolean isComplete = !machines.contains(""); // a new node tells its zone a moment later
+    return wanted.isEmpty() && !zones.isEmpty() && isComplete
+        ? unmet(
+            Reason.NO_NODE_IN_ZONE,
+            "no pod runs on a Kubernetes node with such a name or label "
+                + LABEL
+                + ", so all may lead")
+        : Optional.empty();
+  }
+
+  private List<String> machinesIn(List<String> zones, List<String> machines) {
+    return zones.isEmpty()
+        ? List.of()
+        : machines.stream()
+            .distinct()
+            .filter(name -> !name.isEmpty())
+            .filter(
+                name -> zones.contains(name) || zoneOf(name).filter(zones::contains).isPresent())
+            .sorted()
+            .toList();
+  }
+
+  private Optional<String> zoneOf(String machine) {
+    return Optional.ofNullable(client.nodes().withName(machine).get())
+        .map(found -> found.getMetadata().getLabels())
+        .map(labels -> labels.get(LABEL));
+  }
+
+  private static Optional<Step.Refuse> unmet(Reason reason, String why) {
+    return Optional.of(new Step.Refuse(reason, "spec.leaderZones: " + why));
+  }
+}

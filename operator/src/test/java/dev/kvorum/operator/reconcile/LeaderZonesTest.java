@@ -1,0 +1,114 @@
+package dev.kvorum.operator.reconcile;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.operator.observe.AdminEndpoint;
+import dev.kvorum.operator.observe.NodeAdminClient;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.plan.Step;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@EnableKubernetesMockClient(https = false, crud = true)
+class LeaderZonesTest {
+
+  KubernetesClient client;
+  private HttpServer node;
+  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private int nodeAnswers = 200;
+
+  @BeforeEach
+  void startNode() throws IOException {
+    node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.createContext(
+        "/admin/leader-zones",
+        exchange -> {
+          try (exchange) {
+            sent.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            byte[] body = "{\"detail\":\"Finish the upgrade.\"}".getBytes(UTF_8);
+            exchange.sendResponseHeaders(nodeAnswers, body.length);
+            exchange.getResponseBody().write(body);
+          }
+        });
+    node.start();
+    Map.of("m1", "east", "m2", "west", "m3", "east")
+        .forEach(
+            (name, zone) ->
+                client
+                    .resource(
+                        new NodeBuilder()
+                            .withNewMetadata()
+                            .withName(name)
+                            .addToLabels("topology.kubernetes.io/zone", zone)
+                            .endMetadata()
+                            .build())
+                    .create());
+  }
+
+  @AfterEach
+  void stopNode() {
+    node.stop(0);
+  }
+
+  @Test
+  void theClusterGetsTheMachinesOfTheZonesOnce() throws IOException {
+    assertEquals(Optional.empty(), reconcile("[]", "east", "gone"));
+    assertEquals(List.of("{\"zones\":[\"gone\",\"m1\",\"m3\"]}"), sent);
+    sent.clear();
+    assertEquals(Optional.empty(), reconcile("['m1','m3']", "east"));
+    assertEquals(List.of(), sent);
+  }
+
+  @Test
+  void aSpecWithoutZonesEndsThePreferenceAndAsksNothingElse() throws IOException {
+    assertEquals(Optional.empty(), reconcile("null"));
+    assertEquals(Optional.empty(), reconcile("['m2']"));
+    assertEquals(List.of("{\"zones\":[]}"), sent);
+  }
+
+  @Test
+  void aZoneWithoutPodsIsNamed() throws IOException {
+    assertEquals(Reason.NO_NODE_IN_ZONE, reconcile("[]", "north").orElseThrow().reason());
+  }
+
+  @Test
+  void aPassingFailureLeavesTheSpecAccepted() throws IOException {
+    nodeAnswers = 503;
+    assertEquals(Optional.empty(), reconcile("[]", "west"));
+    assertEquals(1, sent.size());
+  }
+
+  @Test
+  void aRefusalOfTheClusterIsNamed() throws IOException {
+    nodeAnswers = 501;
+    String why = reconcile("[]", "west").orElseThrow().because();
+    assertTrue(why.startsWith("spec.leaderZones: ") && why.contains("Finish the upgrade."), why);
+  }
+
+  private Optional<Step.Refuse> reconcile(String preferred, String... zones) throws IOException {
+    String observed =
+        "{'nodes':[{'zone':'m3'},{'zone':'m2'},{'zone':'m1'},{'zone':'m1'},{'zone':'gone'}],'leaderZones':"
+            + preferred
+            + "}";
+    return new LeaderZones(client, new NodeAdminClient())
+        .reconcile(
+            List.of(zones),
+            new JsonMapper().readTree(observed.replace('\'', '"')),
+            AdminEndpoint.plain("127.0.0.1:" + node.getAddress().getPort()));
+  }
+}

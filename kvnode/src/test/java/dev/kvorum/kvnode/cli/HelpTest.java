@@ -46,6 +46,8 @@ class HelpTest {
         "shards list",
         "shards set",
         "shards move",
+        "leaders",
+        "leaders prefer",
         "users",
         "users list",
         "users add",

@@ -115,9 +115,7 @@ final class OperationCoordinator {
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
     List<LeaderFitness> fitness =
-        state.level() >= FeatureLevel.LEADER_ZONES
-            ? LeaderFitness.ofAll(state, seen, balancerLimits)
-            : List.of();
+        state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderFitness() : List.of();
     nodeReporter.setClusterView(
         Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), fitness)));
     clusterPoller.setFastPolling(balancerPlan.next().isPresent() || isUnderWay(state));

@@ -21,7 +21,7 @@ import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaThread;
+import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class OfflineReplicas implements AutoCloseable {
   private final NodeThreads threads = new NodeThreads();
   private final ClusterMap map = new ClusterMap();
   private final LocalShards local = new LocalShards(Clock.SYSTEM, () -> true);
-  private final ReplicaThread scheduler = new ReplicaThread(Clock.SYSTEM, Optional.empty());
+  private final ReplicaThreads scheduler = new ReplicaThreads(1, Clock.SYSTEM, Optional.empty());
   private final BackgroundThreads background = new BackgroundThreads(threads);
   private final Map<Long, RecoveredReplica> logs = new HashMap<>();
   private final DataDirectory directory;
@@ -105,7 +105,7 @@ final class OfflineReplicas implements AutoCloseable {
     replicas.review();
     scheduler.everyTick(replicas::tick);
     threads.start("wal", walWriter);
-    threads.start("replicas", scheduler);
+    threads.start("replicas", scheduler.tasks().getFirst());
   }
 
   long node() {

@@ -66,8 +66,7 @@ final class LeadershipTransfer {
     target = to;
     deadline =
         replicaState.now()
-            + MemberRoundTrips.timeout(
-                replicaState.options.electionMinNanos(), replicaState.roundTrips.to(to));
+            + replicaState.roundTrips.timeoutTo(to, replicaState.options.electionMinNanos());
     leaseForfeited = true;
     sendTimeoutNowIfCaughtUp();
   }

@@ -53,6 +53,11 @@ final class MemberRoundTrips {
     return toAllVoters;
   }
 
+  /** See {@link #timeout}. */
+  long timeoutTo(long member, long nearbyNanos) {
+    return timeout(nearbyNanos, to(member));
+  }
+
   /**
    * How many requests may be in flight over a round trip. Nearby it is one: requests that wait for
    * it form a larger batch, which costs less than the wait.

@@ -52,7 +52,9 @@ final class Replication {
   /** Whether a peer answers and has the whole log except for entries in flight. */
   boolean isCaughtUp(long replicaId) {
     FollowerProgress peer = peers.get(replicaId);
-    long recent = replicaState.now() - timeout(replicaState.options.electionMinNanos(), replicaId);
+    long recent =
+        replicaState.now()
+            - replicaState.roundTrips.timeoutTo(replicaId, replicaState.options.electionMinNanos());
     return peer != null && isHeard(peer) && peer.isUpToDate(replicaState.log.lastIndex(), recent);
   }
 
@@ -75,11 +77,10 @@ final class Replication {
 
   void forgetLost() {
     long resendNanos = replicaState.options.resendNanos();
-    peers.forEach((id, peer) -> peer.forgetLost(replicaState.now() - timeout(resendNanos, id)));
-  }
-
-  private long timeout(long nearbyNanos, long replicaId) {
-    return MemberRoundTrips.timeout(nearbyNanos, replicaState.roundTrips.to(replicaId));
+    peers.forEach(
+        (id, peer) ->
+            peer.forgetLost(
+                replicaState.now() - replicaState.roundTrips.timeoutTo(id, resendNanos)));
   }
 
   /** Sends a peer entries that were read from disk; none if the log was compacted past them. */

@@ -42,6 +42,7 @@ final class BalancerContext {
   private final Set<Long> locked = new HashSet<>();
   private final Set<Long> busy = new HashSet<>();
   private final Map<String, TreeSet<Long>> waiting = new LinkedHashMap<>();
+  private final Map<Long, LeaderPreference> leaderPreferences = new HashMap<>();
   private final PlannedLayout plannedLayout;
 
   BalancerContext(ClusterState state, ClusterObservation seen, BalancerLimits balancerLimits) {
@@ -288,9 +289,13 @@ final class BalancerContext {
     return seenOf(shard, place).flatMap(ReplicaSeen::ownReport);
   }
 
+  LeaderPreference leaderPreference(ShardDescriptor shard) {
+    return leaderPreferences.computeIfAbsent(shard.id(), _ -> new LeaderPreference(this, shard));
+  }
+
   private Optional<BalancerStep> transferLeader(
       ShardDescriptor shard, Placement leader, String because) {
-    var preference = new LeaderPreference(this, shard);
+    LeaderPreference preference = leaderPreference(shard);
     Comparator<Placement> order =
         Comparator.comparing((Placement voter) -> !takesReplica(voter.node()))
             .thenComparing(voter -> !preference.welcomes(voter.node()))
@@ -324,6 +329,7 @@ final class BalancerContext {
         next,
         waiting.entrySet().stream()
             .map(entry -> new BlockedOperation(entry.getKey(), List.copyOf(entry.getValue())))
-            .toList());
+            .toList(),
+        LeaderFitness.ofAll(this));
   }
 }

@@ -69,7 +69,7 @@ final class LeaderBalancer {
       return;
     }
     long from = leader.get();
-    var preference = new LeaderPreference(balancerContext, shard);
+    LeaderPreference preference = balancerContext.leaderPreference(shard);
     List<Handover> possible =
         shard.voters().stream()
             .filter(voter -> voter.node() != from && preference.welcomes(voter.node()))

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.List;
@@ -15,14 +14,11 @@ import java.util.TreeMap;
  */
 public record LeaderFitness(long node, long majorityMicros, String objection) {
 
-  /** Of the nodes that can take replicas, and vote in a shard that has a leader. */
-  public static List<LeaderFitness> ofAll(
-      ClusterState state, ClusterObservation seen, BalancerLimits limits) {
-    var cluster = new BalancerContext(state, seen, limits);
+  static List<LeaderFitness> ofAll(BalancerContext cluster) {
     Map<Long, LeaderFitness> best = new TreeMap<>();
     for (ShardDescriptor shard : cluster.serving()) {
-      if (!state.isLeaderless(shard)) {
-        var preference = new LeaderPreference(cluster, shard);
+      if (!cluster.state().isLeaderless(shard)) {
+        LeaderPreference preference = cluster.leaderPreference(shard);
         shard.voters().stream()
             .map(Placement::node)
             .filter(cluster::takesReplica)

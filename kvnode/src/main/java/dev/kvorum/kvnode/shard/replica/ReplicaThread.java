@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * takes over all of this and also writes the log. It shares one thread of the operating system with
  * the requests that it serves; otherwise each request would wake two of them.
  */
-public final class ReplicaThread implements Runnable, ReplicaScheduler {
+final class ReplicaThread implements Runnable, Wakeup {
 
   static final long TICK_NANOS = 10_000_000;
 
@@ -46,20 +46,19 @@ public final class ReplicaThread implements Runnable, ReplicaScheduler {
   /**
    * @param unforcedLog the replicas' log, if no client waits for it to be forced
    */
-  public ReplicaThread(Clock clock, Optional<WalWriter> unforcedLog) {
+  ReplicaThread(Clock clock, Optional<WalWriter> unforcedLog) {
     this.clock = clock;
     this.unforcedLog = unforcedLog;
     lastTick = clock.nanos() - TICK_AT_REST_NANOS;
   }
 
-  @Override
-  public void add(RaftReplica replica) {
+  void add(RaftReplica replica) {
     replicaTurns.add(replica);
     wake(replica);
   }
 
-  @Override
-  public void remove(RaftReplica replica, Runnable then) {
+  /** See {@link ReplicaScheduler#remove}. */
+  void remove(RaftReplica replica, Runnable then) {
     execute(
         () -> {
           replicaTurns.remove(replica);
@@ -68,21 +67,21 @@ public final class ReplicaThread implements Runnable, ReplicaScheduler {
   }
 
   /** Runs a short task between turns. Thread-safe. */
-  public void execute(Runnable task) {
+  void execute(Runnable task) {
     tasks.add(task);
     if (sleeping) {
       LockSupport.unpark(thread);
     }
   }
 
-  public List<RaftReplica> replicas() {
+  List<RaftReplica> replicas() {
     return replicaTurns.replicas();
   }
 
   /**
    * @param task called with the time at every tick
    */
-  public void everyTick(LongConsumer task) {
+  void everyTick(LongConsumer task) {
     onTick = task;
   }
 
@@ -112,7 +111,7 @@ public final class ReplicaThread implements Runnable, ReplicaScheduler {
   }
 
   /** Ends all waiting requests, and then the thread. Thread-safe. */
-  public void stop() {
+  void stop() {
     stopping = true;
     LockSupport.unpark(thread);
   }

@@ -13,7 +13,7 @@
  *
  * <p>Threads: a replica and its parts (pending requests, applier, compactor, snapshots, state
  * machine) are only used on the thread that gives it its turns, the <i>replica thread</i>: {@link
- * dev.kvorum.kvnode.shard.replica.ReplicaThread} in production, the event queue in the simulation.
+ * dev.kvorum.kvnode.shard.replica.ReplicaThreads} in production, the event queue in the simulation.
  * Others put inputs into its inbox, read what it publishes ({@code PublishedState}), and read its
  * engine. That also holds for other replicas of the node, which may have another thread. Long work
  * runs in the background, and its result comes back as an input. Quiescent replicas cost nothing at

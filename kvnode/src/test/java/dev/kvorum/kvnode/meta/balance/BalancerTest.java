@@ -323,11 +323,11 @@ class BalancerTest {
   void noLeaderGoesToANodeThatHasJustStartedUnlessItsOwnHas() {
     BalancerFixture cluster = new BalancerFixture(3, 3, 3);
     cluster.leaders.replaceAll((_, _) -> A);
-    cluster.young.addAll(Set.of(B, C));
+    cluster.slow.addAll(Set.of(B, C));
     cluster.assertNoStep();
-    cluster.young.add(A);
+    cluster.slow.add(A);
     assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
-    cluster.young.removeAll(Set.of(A, B));
+    cluster.slow.removeAll(Set.of(A, B));
     var transfer =
         assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
     assertEquals(B, transfer.toNode());

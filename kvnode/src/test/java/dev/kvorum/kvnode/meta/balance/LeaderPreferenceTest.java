@@ -88,9 +88,9 @@ class LeaderPreferenceTest {
   @Test
   void aPreferredNodeWarmsUpAndCatchesUpFirst() {
     cluster.does(new SetLeaderZones(List.of("c")));
-    cluster.young.add(102L);
+    cluster.slow.add(102L);
     assertEquals(List.of(2L, 2L, 2L), settled());
-    cluster.young.clear();
+    cluster.slow.clear();
     cluster.state.shards().forEach(shard -> cluster.behind.add(shard.replicaOn(102).orElseThrow()));
     assertEquals(List.of(2L, 2L, 2L), settled());
   }
@@ -128,7 +128,9 @@ class LeaderPreferenceTest {
   }
 
   private List<String> objections() {
-    return LeaderFitness.ofAll(cluster.state, cluster.observation(), BalancerFixture.RULES).stream()
+    return Balancer.plan(cluster.state, cluster.observation(), BalancerFixture.RULES)
+        .leaderFitness()
+        .stream()
         .map(LeaderFitness::objection)
         .toList();
   }

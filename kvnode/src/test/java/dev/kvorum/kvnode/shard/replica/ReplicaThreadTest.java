@@ -167,7 +167,9 @@ class ReplicaThreadTest {
     replicaThread.add(replica(3, counting, List.of(3L, 4L)));
     new Object() {
       void again(WriteResult ignored) {
-        busy.offer(PendingWrite.of(put("k", "v"), Long.MAX_VALUE, this::again));
+        if (ticks.getCount() > 0) { // a stopped replica refuses at once, which would recurse
+          busy.offer(PendingWrite.of(put("k", "v"), Long.MAX_VALUE, this::again));
+        }
       }
     }.again(null);
     Thread turns = Thread.ofPlatform().daemon().start(replicaThread);

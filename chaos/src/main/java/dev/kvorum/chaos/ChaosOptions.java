@@ -1,7 +1,7 @@
 package dev.kvorum.chaos;
 
 import dev.kvorum.chaos.admin.ClusterCredentials;
-import dev.kvorum.chaos.kube.KubeCluster;
+import dev.kvorum.chaos.kube.KubernetesTarget;
 import dev.kvorum.chaos.run.Load;
 import dev.kvorum.chaos.run.Processes;
 import dev.kvorum.chaos.run.Settings;
@@ -283,7 +283,7 @@ final class ChaosOptions {
 
   Target target() {
     return cluster != null
-        ? KubeCluster.open(namespace, cluster, credentials())
+        ? KubernetesTarget.open(namespace, cluster, credentials())
         : new Processes(
             new TreeMap<>(nodes),
             new Processes.Commands(

@@ -36,7 +36,7 @@ class TidyTest {
           "watch",
           "control",
           "backup",
-          "shard.quorum",
+          "shard.leaderless",
           "shard.route",
           "shard.hosting",
           "shard.replica",

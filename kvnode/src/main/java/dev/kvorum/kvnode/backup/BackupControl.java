@@ -20,7 +20,7 @@ public interface BackupControl {
   /** Reads a page from the node that has the view. */
   CutReply read(long node, CutRequest.ReadPage page);
 
-  /** Keeps the views of a cut for another {@link CutViews#LEASE}. */
+  /** Keeps the views of a cut for another {@link PinnedViews#LEASE}. */
   void renew(long cut);
 
   /** Closes the views of a cut. */

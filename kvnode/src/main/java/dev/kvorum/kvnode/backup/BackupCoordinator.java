@@ -27,14 +27,15 @@ public final class BackupCoordinator implements BackupControl {
   private static final long ROWS_NANOS = Duration.ofSeconds(20).toNanos();
 
   private final NodeContext node;
-  private final CutCalls calls;
+  private final CutRequestSender calls;
   private final Router router;
   private final Executor threads;
 
   /**
    * @param threads runs each task on a virtual thread of its own
    */
-  public BackupCoordinator(NodeContext node, CutCalls calls, Router router, Executor threads) {
+  public BackupCoordinator(
+      NodeContext node, CutRequestSender calls, Router router, Executor threads) {
     this.node = node;
     this.calls = calls;
     this.router = router;
@@ -70,14 +71,14 @@ public final class BackupCoordinator implements BackupControl {
   private Cut attempt(long id, List<String> names) {
     node.local().refreshMap(node.clock().nanos() + REFRESH_NANOS);
     ClusterState state = node.map().state().orElseThrow();
-    KeyspaceChoice keyspaces =
-        names.isEmpty() ? KeyspaceChoice.all(state) : KeyspaceChoice.named(state, names);
+    KeyspaceSelection keyspaces =
+        names.isEmpty() ? KeyspaceSelection.all(state) : KeyspaceSelection.named(state, names);
     return new CutAttempt(id, node, calls).run(state, keyspaces);
   }
 
   @Override
   public CutReply read(long at, CutRequest.ReadPage page) {
-    return calls.send(List.of(new CutCalls.Call(at, page)), ROWS_NANOS).getFirst();
+    return calls.send(List.of(new CutRequestSender.Call(at, page)), ROWS_NANOS).getFirst();
   }
 
   @Override

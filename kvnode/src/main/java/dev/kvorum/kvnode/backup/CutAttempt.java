@@ -43,12 +43,12 @@ final class CutAttempt {
 
   private final long id;
   private final NodeContext node;
-  private final CutCalls calls;
+  private final CutRequestSender calls;
   private final LeaderSearch search;
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final Map<Long, CutReply.Held> held = new TreeMap<>();
 
-  CutAttempt(long id, NodeContext node, CutCalls calls) {
+  CutAttempt(long id, NodeContext node, CutRequestSender calls) {
     this.id = id;
     this.node = node;
     this.calls = calls;
@@ -62,7 +62,7 @@ final class CutAttempt {
   /**
    * @throws CutRefusedException if the attempt is void
    */
-  Cut run(ClusterState state, KeyspaceChoice choice) {
+  Cut run(ClusterState state, KeyspaceSelection choice) {
     List<Keyspace> keyspaces = choice.taken();
     Map<Long, Long> owners =
         search.find(
@@ -87,7 +87,7 @@ final class CutAttempt {
       calls.send(
           leaders.values().stream()
               .distinct()
-              .map(leader -> new CutCalls.Call(leader, release))
+              .map(leader -> new CutRequestSender.Call(leader, release))
               .toList(),
           WriteHold.NANOS_MAX);
       throw e;
@@ -122,7 +122,7 @@ final class CutAttempt {
    * Each hash belongs to exactly one view. A frozen shard that another has absorbed is left out.
    */
   private CutKeyspace tile(Keyspace keyspace, ClusterState state) {
-    var tiling = new Tiling();
+    var coverage = new HashRangeCoverage();
     List<CutShard> shards = new ArrayList<>();
     List<CutReply.Held> views =
         state
@@ -131,14 +131,14 @@ final class CutAttempt {
             .sorted(Comparator.comparing(CutReply.Held::frozen))
             .toList();
     for (CutReply.Held view : views) {
-      List<HashRange> own = tiling.claim(view.shard().range());
+      List<HashRange> own = coverage.claim(view.shard().range());
       if (own.equals(List.of(view.shard().range()))) {
         shards.add(view.shard());
       } else if (!own.isEmpty() || !view.frozen()) {
         throw reshaped(keyspace);
       }
     }
-    if (!tiling.gaps().isEmpty()) {
+    if (!coverage.gaps().isEmpty()) {
       throw reshaped(keyspace);
     }
     return CutKeyspace.of(keyspace, shards);
@@ -172,9 +172,9 @@ final class CutAttempt {
       LongFunction<CutRequest> request,
       Class<T> expected,
       long timeoutNanos) {
-    List<CutCalls.Call> asked = new ArrayList<>();
+    List<CutRequestSender.Call> asked = new ArrayList<>();
     leaderOfShard.forEach(
-        (shard, leader) -> asked.add(new CutCalls.Call(leader, request.apply(shard))));
+        (shard, leader) -> asked.add(new CutRequestSender.Call(leader, request.apply(shard))));
     Iterator<CutReply> replies = calls.send(asked, timeoutNanos).iterator();
     Map<Long, T> answers = new TreeMap<>();
     for (long shard : leaderOfShard.keySet()) {

@@ -42,10 +42,10 @@ public final class CutHandler implements RequestHandler {
       Executor threads) {}
 
   private final Host host;
-  private final CutViews views;
+  private final PinnedViews views;
   private final RequestHandler others;
 
-  public CutHandler(Host host, CutViews views, RequestHandler others) {
+  public CutHandler(Host host, PinnedViews views, RequestHandler others) {
     this.host = host;
     this.views = views;
     this.others = others;
@@ -111,7 +111,7 @@ public final class CutHandler implements RequestHandler {
       reply.accept(new CutReply.InUse());
       return;
     }
-    leader.hold(
+    leader.holdWrites(
         hold.cut(),
         result ->
             reply.accept(
@@ -130,7 +130,7 @@ public final class CutHandler implements RequestHandler {
     }
     var selection = new ShardView.Selection(state.range(), hold.atMillis() - held.stampMillis());
     CutShard shard = CutShard.of(view, host.self(), new LogPosition(view.index(), held.term()));
-    return views.add(hold.cut(), hold.shard(), new ViewPages(view, selection))
+    return views.add(hold.cut(), hold.shard(), new ShardViewPager(view, selection))
         ? new CutReply.Held(shard, state.frozen().isPresent())
         : new CutReply.InUse();
   }
@@ -160,7 +160,7 @@ public final class CutHandler implements RequestHandler {
   }
 
   private CutReply read(CutRequest.ReadPage request) {
-    Optional<ViewPages> pages = views.find(request.cut(), request.shard());
+    Optional<ShardViewPager> pages = views.find(request.cut(), request.shard());
     if (pages.isEmpty()) {
       return new CutReply.Gone();
     }
@@ -176,7 +176,7 @@ public final class CutHandler implements RequestHandler {
     }
   }
 
-  private static CutReply read(ViewPages pages, CutRequest.ReadPage request) {
+  private static CutReply read(ShardViewPager pages, CutRequest.ReadPage request) {
     return pages
         .read(request.page(), request.bytesMax())
         .map(page -> request.sumOnly() ? page.withoutRows() : page)

@@ -22,9 +22,9 @@ final class LeaderSearch {
   private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
   private final NodeContext node;
-  private final CutCalls calls;
+  private final CutRequestSender calls;
 
-  LeaderSearch(NodeContext node, CutCalls calls) {
+  LeaderSearch(NodeContext node, CutRequestSender calls) {
     this.node = node;
     this.calls = calls;
   }
@@ -43,10 +43,10 @@ final class LeaderSearch {
       if (round > 1) {
         node.clock().parkNanos(this, PAUSE_NANOS);
       }
-      List<CutCalls.Call> asked = new ArrayList<>();
+      List<CutRequestSender.Call> asked = new ArrayList<>();
       for (ShardDescriptor shard : missing) {
         long target = Optional.ofNullable(hints.remove(shard.id())).orElse(candidate(shard, round));
-        asked.add(new CutCalls.Call(target, new CutRequest.FindLeader(shard.id())));
+        asked.add(new CutRequestSender.Call(target, new CutRequest.FindLeader(shard.id())));
       }
       List<CutReply> replies = calls.send(asked, WriteHold.NANOS_MAX);
       for (int i = 0; i < replies.size(); i++) {

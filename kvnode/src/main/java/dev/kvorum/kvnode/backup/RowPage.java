@@ -11,7 +11,7 @@ import java.util.List;
  * @param sum of this page and all before it, which the node has computed from its engine
  * @param more whether another page follows; a page without rows may have one after it
  */
-public record RowPage(List<BackupRow> rows, RowSum sum, boolean more) {
+public record RowPage(List<BackupRow> rows, RowChecksum sum, boolean more) {
 
   /** The most that a request may ask for; a page with one large row is a little larger. */
   public static final int BYTES_MAX = 1 << 20;
@@ -35,7 +35,7 @@ public record RowPage(List<BackupRow> rows, RowSum sum, boolean more) {
         FORMAT,
         in -> {
           boolean more = WireBuffer.flag(in);
-          RowSum sum = RowSum.parse(in.getLong(), WireBuffer.text(in));
+          RowChecksum sum = RowChecksum.parse(in.getLong(), WireBuffer.text(in));
           return new RowPage(BackupRow.decode(in), sum, more);
         });
   }

@@ -3,7 +3,7 @@
  *
  * <p>A {@link dev.kvorum.kvnode.backup.Cut} is the content of some keyspaces at one moment. The
  * node that is asked makes it ({@link dev.kvorum.kvnode.backup.CutAttempt}), and each leader keeps
- * the view of its shard ({@link dev.kvorum.kvnode.backup.CutViews}) until the cut is released or
+ * the view of its shard ({@link dev.kvorum.kvnode.backup.PinnedViews}) until the cut is released or
  * its lease ends. Any node reads pages of the views for a client. A restore sends rows through the
  * logs of loading shards. Files, their format and their verification belong to {@code cli.backup}.
  *

@@ -46,7 +46,7 @@ public final class NodeReporter {
     Traffic traffic(long backNanos);
 
     /** To the other nodes in nanoseconds, by node. */
-    default Map<Long, Long> roundTrips() {
+    default Map<Long, Long> roundTripNanos() {
       return Map.of();
     }
 
@@ -98,7 +98,7 @@ public final class NodeReporter {
 
   /** To the other nodes, as far as they are measured. */
   List<NodeReport.RoundTrip> roundTrips() {
-    return meter.roundTrips().entrySet().stream()
+    return meter.roundTripNanos().entrySet().stream()
         .map(
             each ->
                 new NodeReport.RoundTrip(

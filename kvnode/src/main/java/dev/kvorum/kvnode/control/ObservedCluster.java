@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
-import dev.kvorum.kvnode.meta.balance.LeaderFitness;
+import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ public record ObservedCluster(
     Map<Long, NodeSeen> nodes,
     Map<Long, ShardSight> shards,
     Map<Long, OperationImpact> receipts,
-    @OmittedIfDefault List<LeaderFitness> leaderFitness) {
+    @OmittedIfDefault List<LeaderEligibility> leaderFitness) {
 
   /**
    * @param leader the node that it is on
@@ -55,7 +55,9 @@ public record ObservedCluster(
   }
 
   static ObservedCluster of(
-      ClusterObservation seen, List<BlockedOperation> waiting, List<LeaderFitness> leaderFitness) {
+      ClusterObservation seen,
+      List<BlockedOperation> waiting,
+      List<LeaderEligibility> leaderFitness) {
     return new ObservedCluster(
         waiting,
         seen.nodes(),

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
-import dev.kvorum.kvnode.meta.balance.LeaderFitness;
+import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -47,7 +47,7 @@ final class OperationCoordinator {
   private final ClusterPoller clusterPoller;
   private final OperationImpactCounter impactCounter = new OperationImpactCounter();
   private final RecentStarts recentStarts = new RecentStarts();
-  private final UnsteadyLeaders unsteadyLeaders = new UnsteadyLeaders();
+  private final FlappingLeaders flappingLeaders = new FlappingLeaders();
   private final StallDetector stallDetector = new StallDetector();
   private final DroppedKeyspaceTimer droppedKeyspaceTimer;
   private final LeadershipTransfers leadershipTransfers;
@@ -90,7 +90,7 @@ final class OperationCoordinator {
       leadershipTransfers.forget();
       impactCounter.forget();
       recentStarts.forget();
-      unsteadyLeaders.forget();
+      flappingLeaders.forget();
       stallDetector.forget();
       droppedKeyspaceTimer.forget();
       nodeReporter.setClusterView(Optional.empty());
@@ -114,7 +114,7 @@ final class OperationCoordinator {
     stallDetector
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
-    List<LeaderFitness> fitness =
+    List<LeaderEligibility> fitness =
         state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderFitness() : List.of();
     nodeReporter.setClusterView(
         Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), fitness)));
@@ -137,14 +137,14 @@ final class OperationCoordinator {
         new ObservationBuilder(reports, node -> now - clusterPoller.heardAtNanos(node, now));
     Map<Long, ShardSeen> shards = observationBuilder.shards(state);
     Map<Long, NodeSeen> nodes = observationBuilder.nodes(state, clusterPoller, now);
-    Set<Long> slow = new HashSet<>(recentStarts.young(state.nodes(), now));
-    slow.addAll(observationBuilder.warmingUp());
-    slow.addAll(unsteadyLeaders.nodes(shards, nodes, now));
+    Set<Long> leaderBackoff = new HashSet<>(recentStarts.young(state.nodes(), now));
+    leaderBackoff.addAll(observationBuilder.warmingUp());
+    leaderBackoff.addAll(flappingLeaders.nodes(shards, nodes, now));
     long wallMillis = clock.wallMillis();
     return new ClusterObservation(
         wallMillis,
         nodes,
-        slow,
+        leaderBackoff,
         shards,
         leadershipTransfers.underWay(shards, now),
         impactCounter.count(reports, state, wallMillis),
@@ -163,7 +163,7 @@ final class OperationCoordinator {
       case BalancerStep.Commit commit -> commit(commit, meta, now);
       case BalancerStep.TransferLeader transfer -> {
         ShardDescriptor shard = state.shard(transfer.shard()).orElseThrow();
-        unsteadyLeaders.given(shard.id(), transfer.toNode(), now);
+        flappingLeaders.recordTransfer(shard.id(), transfer.toNode(), now);
         leadershipTransfers.ask(
             transfer, shard, Objects.requireNonNull(seen.shards().get(shard.id())).leader(), now);
       }

@@ -52,7 +52,7 @@ public final class RoundTripProber {
     latest.keySet().retainAll(nodes);
     roundTrips.retain(nodes);
     for (long node : nodes) {
-      if (node != context.self() && isDue(node, now) && knowsPings(node)) {
+      if (node != context.self() && isDue(node, now) && supportsPing(node)) {
         ping(node);
       }
     }
@@ -69,7 +69,7 @@ public final class RoundTripProber {
         : age >= TIMEOUT_NANOS;
   }
 
-  private boolean knowsPings(long node) {
+  private boolean supportsPing(long node) {
     return peers.level(node).orElse(FeatureLevel.FIRST) >= FeatureLevel.PINGS;
   }
 

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
-import dev.kvorum.kvnode.meta.balance.LeaderFitness;
+import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
@@ -119,7 +119,7 @@ final class ClusterJson {
     return json;
   }
 
-  private static void put(LeaderFitness fitness, ObjectNode node) {
+  private static void put(LeaderEligibility fitness, ObjectNode node) {
     if (fitness.majorityMicros() > 0) {
       node.put("majorityRoundTripMicros", fitness.majorityMicros());
     }

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
-import dev.kvorum.kvnode.backup.CutViews;
+import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
 import io.helidon.http.HeaderValues;
@@ -132,7 +132,7 @@ final class CutService {
           Problems.answer(
               ProblemType.CUT_GONE,
               "The node that had the view of shard %d has restarted, or the cut was not renewed for %d s, or the page is out of turn. Make another cut."
-                  .formatted(page.shard(), CutViews.LEASE.toSeconds()));
+                  .formatted(page.shard(), PinnedViews.LEASE.toSeconds()));
     };
   }
 

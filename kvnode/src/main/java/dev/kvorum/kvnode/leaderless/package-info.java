@@ -3,6 +3,6 @@
  * and which replicas to ask until a majority has answered.
  *
  * <p>Enters: answers of replicas and times. Leaves: versions, and the replicas to ask next. {@code
- * shard.quorum} sends the requests. Used by one thread at a time.
+ * shard.leaderless} sends the requests. Used by one thread at a time.
  */
 package dev.kvorum.kvnode.leaderless;

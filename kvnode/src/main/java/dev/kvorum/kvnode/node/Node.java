@@ -41,7 +41,7 @@ public final class Node implements AutoCloseable {
   private final NodeConfig config;
   private final NodeThreads threads;
   private final NodeDisk disk;
-  private final NodeLog log;
+  private final NodeWal log;
   private final WalWriter walWriter;
   private final ProductionPlatform platform;
   private final NodeComponents core;
@@ -73,7 +73,7 @@ public final class Node implements AutoCloseable {
     this.disk = disk;
     PeerIdentity self = disk.identity();
     log =
-        NodeLog.open(
+        NodeWal.open(
             disk.files(),
             disk.membership(),
             WalOptions.DEFAULTS.withSync(config.sync()),
@@ -172,7 +172,7 @@ public final class Node implements AutoCloseable {
     core.deadlines().stop();
     walWriter.stop();
     threads.join("wal");
-    core.cutViews().close();
+    core.pinnedViews().close();
     platform.engines().close();
     disk.membership().logClosed();
     disk.close();

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.backup.BackupCoordinator;
-import dev.kvorum.kvnode.backup.CutCalls;
 import dev.kvorum.kvnode.backup.CutHandler;
-import dev.kvorum.kvnode.backup.CutViews;
+import dev.kvorum.kvnode.backup.CutRequestSender;
+import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.control.ClusterRequestHandler;
 import dev.kvorum.kvnode.control.ControlLoop;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
@@ -21,12 +21,12 @@ import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
-import dev.kvorum.kvnode.shard.quorum.Coordination;
-import dev.kvorum.kvnode.shard.quorum.KeyspaceStores;
-import dev.kvorum.kvnode.shard.quorum.LeaderlessStore;
-import dev.kvorum.kvnode.shard.quorum.ReplicaService;
-import dev.kvorum.kvnode.shard.quorum.Sweeper;
-import dev.kvorum.kvnode.shard.quorum.VersionClock;
+import dev.kvorum.kvnode.shard.leaderless.CoordinatorContext;
+import dev.kvorum.kvnode.shard.leaderless.KeyspaceStores;
+import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
+import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
+import dev.kvorum.kvnode.shard.leaderless.Sweeper;
+import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
@@ -69,7 +69,7 @@ public final class NodeComponents {
   private final PeerIdentity self;
   private final NodePlatform platform;
   private final DiskMembership membership;
-  private final NodeLog log;
+  private final NodeWal log;
   private final Options options;
 
   private final ClusterMap map = new ClusterMap();
@@ -89,7 +89,7 @@ public final class NodeComponents {
   private final Sweeper sweeper;
   private final FeatureLevelUpgrade levels;
   private final ControlLoop control;
-  private final CutViews cutViews;
+  private final PinnedViews pinnedViews;
   private final BackupControl backups;
   private volatile Optional<LocalReplicas> replicas = Optional.empty();
   private volatile Optional<NodeRegistration> registration = Optional.empty();
@@ -102,7 +102,7 @@ public final class NodeComponents {
       PeerIdentity self,
       NodePlatform platform,
       DiskMembership membership,
-      NodeLog log,
+      NodeWal log,
       Options options)
       throws IOException {
     this.self = self;
@@ -132,7 +132,7 @@ public final class NodeComponents {
             new ForwardHandler(
                 local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads()));
     forwards = new InFlightForwards(replicaService, platform.clock());
-    cutViews = new CutViews(platform.clock(), platform.requestThreads());
+    pinnedViews = new PinnedViews(platform.clock(), platform.requestThreads());
     var cuts =
         new CutHandler(
             new CutHandler.Host(
@@ -142,7 +142,7 @@ public final class NodeComponents {
                 platform.clock(),
                 platform.readLimit(),
                 platform.requestThreads()),
-            cutViews,
+            pinnedViews,
             forwards);
     peers =
         platform.connect(
@@ -151,11 +151,11 @@ public final class NodeComponents {
             joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
-    prober = new RoundTripProber(context, peers, meter.network());
+    prober = new RoundTripProber(context, peers, meter.roundTrips());
     deadlines = new DeadlineWatch(platform.clock());
     router = new Router(context, deadlines, meter.retryStats(), platform.requestThreads());
     var coordination =
-        new Coordination(context, deadlines, replicaService, versions, meter.movedBytes());
+        new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     stores =
         new KeyspaceStores(
             map, router, new LeaderlessStore(coordination, router, platform.requestThreads()));
@@ -171,7 +171,7 @@ public final class NodeComponents {
     backups =
         new BackupCoordinator(
             context,
-            new CutCalls(context, peers, deadlines, cuts),
+            new CutRequestSender(context, peers, deadlines, cuts),
             router,
             platform.requestThreads());
   }
@@ -193,7 +193,7 @@ public final class NodeComponents {
     replicas.ifPresent(here -> here.tick(now));
     prober.tick(now);
     control.tick(now);
-    cutViews.tick(now);
+    pinnedViews.tick(now);
   }
 
   /**
@@ -270,8 +270,8 @@ public final class NodeComponents {
     return backups;
   }
 
-  CutViews cutViews() {
-    return cutViews;
+  PinnedViews pinnedViews() {
+    return pinnedViews;
   }
 
   public NodeContext context() {
@@ -355,7 +355,7 @@ public final class NodeComponents {
         platform.disk(),
         log.wal(),
         peers,
-        meter.network(),
+        meter.roundTrips(),
         map,
         platform.background(),
         platform.scheduler(),

@@ -16,7 +16,7 @@ final class NodeMeter implements NodeReporter.Meter {
   private final JitWarmup warmup;
   private final RetryStats retryStats = new RetryStats();
   private final LongAdder movedBytes = new LongAdder();
-  private final RoundTrips network = new RoundTrips();
+  private final RoundTrips roundTrips = new RoundTrips();
 
   NodeMeter(NodePlatform platform) {
     clock = platform.clock();
@@ -31,8 +31,8 @@ final class NodeMeter implements NodeReporter.Meter {
     return movedBytes;
   }
 
-  RoundTrips network() {
-    return network;
+  RoundTrips roundTrips() {
+    return roundTrips;
   }
 
   @Override
@@ -46,8 +46,8 @@ final class NodeMeter implements NodeReporter.Meter {
   }
 
   @Override
-  public Map<Long, Long> roundTrips() {
-    return network.all();
+  public Map<Long, Long> roundTripNanos() {
+    return roundTrips.all();
   }
 
   @Override

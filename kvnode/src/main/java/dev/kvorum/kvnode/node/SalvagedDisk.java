@@ -4,10 +4,10 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
-import dev.kvorum.kvnode.backup.KeyspaceChoice;
+import dev.kvorum.kvnode.backup.HashRangeCoverage;
+import dev.kvorum.kvnode.backup.KeyspaceSelection;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.Tiling;
-import dev.kvorum.kvnode.backup.ViewPages;
+import dev.kvorum.kvnode.backup.ShardViewPager;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.identity.NodeDisk;
@@ -48,7 +48,7 @@ public final class SalvagedDisk implements CutSource {
 
   private final Path copy;
   private final OfflineReplicas replicas;
-  private final Map<CutShard, ViewPages> views = new HashMap<>();
+  private final Map<CutShard, ShardViewPager> views = new HashMap<>();
   private final Cut cut;
 
   /**
@@ -89,7 +89,7 @@ public final class SalvagedDisk implements CutSource {
               .formatted(shard));
     }
     ClusterState state = replicas.state();
-    KeyspaceChoice choice = KeyspaceChoice.ofSalvage(state);
+    KeyspaceSelection choice = KeyspaceSelection.ofSalvage(state);
     List<CutKeyspace> keyspaces =
         choice.taken().stream()
             .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis)))
@@ -126,15 +126,15 @@ public final class SalvagedDisk implements CutSource {
         .allShardsOf(keyspace.name())
         .flatMap(shard -> replicas.replicaOf(shard.id()).stream())
         .forEach(replica -> describe(replica).ifPresent(shard -> here.put(shard, replica)));
-    var tiling = new Tiling();
+    var coverage = new HashRangeCoverage();
     List<CutShard> parts = new ArrayList<>();
-    for (CutShard shard : here.keySet().stream().sorted(Tiling.NEWEST_FIRST).toList()) {
-      for (HashRange range : tiling.claim(shard.range())) {
+    for (CutShard shard : here.keySet().stream().sorted(HashRangeCoverage.NEWEST_FIRST).toList()) {
+      for (HashRange range : coverage.claim(shard.range())) {
         ShardView view =
             ShardView.of(Objects.requireNonNull(here.get(shard)).machine().engine()).orElseThrow();
         views.put(
             shard.within(range),
-            new ViewPages(
+            new ShardViewPager(
                 view,
                 new ShardView.Selection(range, Math.max(0, stoppedMillis - shard.stampMillis()))));
         parts.add(shard.within(range));
@@ -169,7 +169,7 @@ public final class SalvagedDisk implements CutSource {
   @Override
   public void close() {
     try {
-      views.values().forEach(ViewPages::close);
+      views.values().forEach(ShardViewPager::close);
       replicas.close();
       Directories.delete(copy);
     } catch (IOException e) {

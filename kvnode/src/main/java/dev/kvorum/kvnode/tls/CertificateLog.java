@@ -16,7 +16,7 @@ final class CertificateLog {
   private static final Duration WARN_EVERY = Duration.ofHours(1);
 
   private List<X509Certificate> cas = List.of();
-  private Optional<X509Certificate> shown = Optional.empty();
+  private Optional<X509Certificate> presented = Optional.empty();
   private Optional<X509Certificate> waiting = Optional.empty();
   private boolean wasValid = true;
   private Instant nextWarning = Instant.MIN;
@@ -31,10 +31,10 @@ final class CertificateLog {
         .forEach(ca -> LOG.log(Level.INFO, "CA no longer trusted " + describe(ca)));
     cas = trusted;
 
-    X509Certificate current = rotation.shown().identity().certificate();
-    if (!shown.equals(Optional.of(current))) {
+    X509Certificate current = rotation.presented().identity().certificate();
+    if (!presented.equals(Optional.of(current))) {
       LOG.log(Level.INFO, "certificate in use " + describe(current));
-      shown = Optional.of(current);
+      presented = Optional.of(current);
       nextWarning = Instant.MIN;
     }
     X509Certificate newest = rotation.newest().identity().certificate();

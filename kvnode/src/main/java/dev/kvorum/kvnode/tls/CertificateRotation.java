@@ -17,12 +17,12 @@ import java.util.Optional;
  *   <li>with the second pod, no new connection can form a majority.
  * </ol>
  *
- * @param shown in handshakes
+ * @param presented in handshakes
  * @param newest from the last usable files
  */
 record CertificateRotation(
     TlsSettings settings,
-    NodeCertificates shown,
+    NodeCertificates presented,
     NodeCertificates newest,
     List<TrustedCa> trusted) {
 
@@ -66,7 +66,7 @@ record CertificateRotation(
         all.add(new TrustedCa(ca.certificate(), ca.since(), Optional.of(replacedAt)));
       }
     }
-    var trusting = new CertificateRotation(settings, shown, files, List.copyOf(all));
+    var trusting = new CertificateRotation(settings, presented, files, List.copyOf(all));
     return now.isBefore(trusting.newestShownFrom())
         ? trusting
         : new CertificateRotation(settings, files, files, trusting.trusted());

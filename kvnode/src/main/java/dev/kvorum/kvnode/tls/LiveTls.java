@@ -53,8 +53,8 @@ public final class LiveTls {
   public void reload() {
     Instant now = clock.instant();
     CertificateRotation next = rotation.next(usableFiles(now), now);
-    if (!next.shown().equals(rotation.shown()) || !next.trust().equals(rotation.trust())) {
-      contexts = TlsContexts.of(next.shown().identity(), next.trust());
+    if (!next.presented().equals(rotation.presented()) || !next.trust().equals(rotation.trust())) {
+      contexts = TlsContexts.of(next.presented().identity(), next.trust());
     }
     rotation = next;
     log.update(next, now);
@@ -80,18 +80,18 @@ public final class LiveTls {
     return contexts.acceptClient();
   }
 
-  /** Checks that a client has shown the nodes' own certificate, and that it is valid now. */
+  /** Checks that a client has presented the nodes' own certificate, and that it is valid now. */
   public void checkClient(List<X509Certificate> chain) throws CertificateException {
     contexts.trust().checkValid(chain, clock.instant());
   }
 
   public CertificateStatus status() {
-    NodeCertificates shown = rotation.shown();
-    X509Certificate certificate = shown.identity().certificate();
+    NodeCertificates presented = rotation.presented();
+    X509Certificate certificate = presented.identity().certificate();
     return new CertificateStatus(
         CertificateLog.serial(certificate),
         certificate.getNotAfter().toInstant(),
-        shown.issuer().getNotAfter().toInstant(),
+        presented.issuer().getNotAfter().toInstant(),
         problem);
   }
 
@@ -115,7 +115,7 @@ public final class LiveTls {
   /** If neither certificate is valid, the clock may be wrong: then the newer one is taken. */
   private NodeCertificates check(KeyFiles.Content content, Instant now) throws TlsFileException {
     NodeCertificates files = NodeCertificates.of(content, settings.name());
-    if (!files.identity().isValidAt(now) && rotation.shown().identity().isValidAt(now)) {
+    if (!files.identity().isValidAt(now) && rotation.presented().identity().isValidAt(now)) {
       throw new TlsFileException(
           content.certificate().path(),
           "has a certificate that " + NodeTrust.whyInvalid(files.identity().certificate(), now));

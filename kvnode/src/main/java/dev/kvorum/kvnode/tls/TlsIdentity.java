@@ -14,8 +14,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate with its key. It is shown in every handshake, also if it has expired or the other
- * side names other CAs: that side then says what is wrong with it.
+ * A certificate with its key. It is presented in every handshake, also if it has expired or the
+ * other side names other CAs: that side then says what is wrong with it.
  */
 final class TlsIdentity extends X509ExtendedKeyManager {
 

@@ -77,9 +77,9 @@ public final class ClosedServers implements AutoCloseable {
   }
 
   RawConnection connect(int tlsPort, TestCa.Issued own) throws IOException {
-    KeyFiles shown = CA.write(folder.resolve("client"), own);
+    KeyFiles presented = CA.write(folder.resolve("client"), own);
     return connect(
-        tlsPort, Optional.of(new ClientTls.KeyPairFiles(shown.certificate(), shown.key())));
+        tlsPort, Optional.of(new ClientTls.KeyPairFiles(presented.certificate(), presented.key())));
   }
 
   private RawConnection connect(int port, Optional<ClientTls.KeyPairFiles> own) throws IOException {

@@ -7,8 +7,8 @@ import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -23,7 +23,8 @@ final class FakeBackups implements BackupControl {
 
   final List<BackupRow> loaded = new CopyOnWriteArrayList<>();
   volatile Optional<CutRefusedException> refusal = Optional.empty();
-  volatile CutReply page = new CutReply.Page(new RowPage(List.of(), RowSum.ZERO, false).encode());
+  volatile CutReply page =
+      new CutReply.Page(new RowPage(List.of(), RowChecksum.ZERO, false).encode());
 
   @Override
   public Cut cut(List<String> keyspaces) {

@@ -115,11 +115,11 @@ class TlsPortsTest {
   @Test
   void statusAndMetricsNameTheCertificate() throws IOException {
     try (var servers = new ClosedServers(folder, AccessMode.ENFORCED)) {
-      var shown = PemFile.read(servers.files.certificate()).certificates().getFirst();
-      Instant end = shown.getNotAfter().toInstant();
+      var presented = PemFile.read(servers.files.certificate()).certificates().getFirst();
+      Instant end = presented.getNotAfter().toInstant();
       assertEquals(
           "{\"tlsNodes\":\"required\",\"tlsClients\":\"optional\",\"access\":\"enforced\",\"certificate\":{\"serial\":\"%X\",\"notAfter\":\"%s\"}}"
-              .formatted(shown.getSerialNumber(), end),
+              .formatted(presented.getSerialNumber(), end),
           Json.parse(servers.administer("GET /admin/status", "").body())
               .path("security")
               .toString());

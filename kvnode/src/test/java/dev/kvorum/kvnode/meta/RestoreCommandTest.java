@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.backup.Cut;
-import dev.kvorum.kvnode.backup.KeyspaceChoice;
+import dev.kvorum.kvnode.backup.KeyspaceSelection;
 import dev.kvorum.kvnode.engine.EngineKind;
 import java.util.List;
 import java.util.Optional;
@@ -101,7 +101,7 @@ class RestoreCommandTest {
     loadForDefault();
     cluster.does(KeyspaceCommandTest.create("orders", 1)).reaches(3);
     cluster.does(new KeyspaceCommand.Drop(2, 1, AT)).does(new RestoreCommand.Replace(1, 168, AT));
-    KeyspaceChoice choice = KeyspaceChoice.all(cluster.state);
+    KeyspaceSelection choice = KeyspaceSelection.all(cluster.state);
     assertEquals(List.of("default"), choice.taken().stream().map(Keyspace::name).toList());
     assertEquals(List.of(new Cut.LeftOut("orders", "dropped")), choice.leftOut());
   }

@@ -38,8 +38,8 @@ final class ParallelNode implements AutoCloseable {
         ConfigReader.read(
             Map.of("data", data.toString(), "peer-port", "0", "sync", "never"), Map.of());
     disk = NodeDisk.open(config);
-    NodeLog opened =
-        NodeLog.open(
+    NodeWal opened =
+        NodeWal.open(
             disk.files(),
             disk.membership(),
             WalOptions.DEFAULTS.withSync(config.sync()),

@@ -38,7 +38,7 @@ final class BackupMutations {
     return Mutation.replaces(
         HOLD,
         "take",
-        HOLD + ".isOn",
+        HOLD + ".isActive",
         (code, call) -> {
           code.with(call).aload(1);
           Mutation.call(

@@ -5,8 +5,8 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -18,14 +18,14 @@ import java.util.Optional;
  *
  * @param sum as the nodes have computed it
  */
-record CutRows(List<BackupRow> rows, RowSum sum) {
+record CutRows(List<BackupRow> rows, RowChecksum sum) {
 
   /** Empty if a page gets no answer, or its node has restarted. */
   static Optional<CutRows> read(BackupControl node, Cut cut, int pageBytes) {
     List<BackupRow> rows = new ArrayList<>();
-    RowSum sum = RowSum.ZERO;
+    RowChecksum sum = RowChecksum.ZERO;
     for (CutShard shard : cut.keyspaces().getFirst().shards()) {
-      var page = new RowPage(List.of(), RowSum.ZERO, true);
+      var page = new RowPage(List.of(), RowChecksum.ZERO, true);
       for (int number = 0; page.more(); number++) {
         var request =
             new CutRequest.ReadPage(id(cut), Long.parseLong(shard.id()), number, pageBytes, false);
@@ -39,7 +39,7 @@ record CutRows(List<BackupRow> rows, RowSum sum) {
       sum = sum.plus(page.sum());
     }
     SimFailure.check(
-        sum.equals(RowSum.of(rows)), "the rows of a cut have the sum of its nodes", sum);
+        sum.equals(RowChecksum.of(rows)), "the rows of a cut have the sum of its nodes", sum);
     return Optional.of(new CutRows(rows, sum));
   }
 

@@ -109,7 +109,7 @@ enum Mutant {
           "raft.Leader", "read", "raft.LeadershipRounds.add", BrokenCalls::readReadyAtOnce)),
 
   /** The lease is not checked again after the engine was read (safety rule 5). */
-  TRUSTS_A_LEASE_AFTER_ITS_END(Mutation.returns("shard.replica.RaftReplica", "holds", true)),
+  TRUSTS_A_LEASE_AFTER_ITS_END(Mutation.returns("shard.replica.RaftReplica", "isLeaseValid", true)),
 
   /**
    * The age of a stale read counts from the leader's answer, not from the request (safety rule 7).
@@ -421,31 +421,32 @@ enum Mutant {
   WRITES_WITHOUT_ASKING(
       Scenario.Kind.LEADERLESS,
       Mutation.replaces(
-          "shard.quorum.QuorumWrite",
+          "shard.leaderless.QuorumWrite",
           "send",
-          "shard.quorum.QuorumWrite.newestTime",
+          "shard.leaderless.QuorumWrite.newestTime",
           (code, _) -> code.pop().lconst_0())),
 
   /** A leaderless replica refuses versions that are ahead of its date (rule L5). */
   REFUSES_THE_FUTURE(
       Scenario.Kind.LEADERLESS,
       Mutation.replaces(
-          "shard.quorum.ReplicaService",
+          "shard.leaderless.ReplicaService",
           "answer",
-          "shard.quorum.ReplicaService.store",
+          "shard.leaderless.ReplicaService.store",
           (code, call) -> {
             code.aload(0);
             Mutation.field(
                 code,
-                "shard.quorum.ReplicaService",
+                "shard.leaderless.ReplicaService",
                 "host",
-                Mutation.type("shard.quorum.ReplicaService$Host"));
+                Mutation.type("shard.leaderless.ReplicaService$Host"));
             code.invokestatic(
-                Mutation.type("shard.quorum.RefusedFuture"),
+                Mutation.type("shard.leaderless.RefusedFuture"),
                 "store",
                 call.typeSymbol()
-                    .insertParameterTypes(0, Mutation.type("shard.quorum.ReplicaService"))
-                    .insertParameterTypes(4, Mutation.type("shard.quorum.ReplicaService$Host")));
+                    .insertParameterTypes(0, Mutation.type("shard.leaderless.ReplicaService"))
+                    .insertParameterTypes(
+                        4, Mutation.type("shard.leaderless.ReplicaService$Host")));
           })),
 
   /** Answers of two epochs count together (rule L6). */
@@ -478,13 +479,14 @@ enum Mutant {
 
   /** A leaderless replica answers before it has applied its log again (rule L12). */
   ANSWERS_BEFORE_REPLAY(
-      Scenario.Kind.LEADERLESS, Mutation.returns("shard.quorum.ReplicaService", "isReady", true)),
+      Scenario.Kind.LEADERLESS,
+      Mutation.returns("shard.leaderless.ReplicaService", "isReady", true)),
 
   /** Two nodes may give the same version (rule L4). */
   GIVES_VERSIONS_WITHOUT_THE_NODE(
       Scenario.Kind.LEADERLESS,
       Mutation.replaces(
-          "shard.quorum.VersionClock",
+          "shard.leaderless.VersionClock",
           "next",
           "leaderless.Version.of",
           (code, call) -> {
@@ -504,12 +506,12 @@ enum Mutant {
   TRIES_AGAIN_WITH_A_NEW_VERSION(
       Scenario.Kind.LEADERLESS,
       Mutation.replaces(
-          "shard.quorum.QuorumWrite",
+          "shard.leaderless.QuorumWrite",
           "send",
-          "shard.quorum.ReplicaNodes.of",
+          "shard.leaderless.ReplicaNodes.of",
           (code, call) -> {
             code.aload(0).lconst_0();
-            code.putfield(Mutation.type("shard.quorum.QuorumWrite"), "version", CD_long);
+            code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "version", CD_long);
             code.with(call);
           })),
 
@@ -517,16 +519,16 @@ enum Mutant {
   TELLS_BEFORE_WRITING_BACK(
       Scenario.Kind.LEADERLESS,
       Mutation.skips(
-          "shard.quorum.QuorumRead",
+          "shard.leaderless.QuorumRead",
           "madeEqual",
-          "shard.quorum.QuorumRead.copy",
+          "shard.leaderless.QuorumRead.copy",
           CodeBuilder::iconst_1)),
 
   /** A node's versions begin at its date after each start (rule L4). */
   STARTS_AT_THE_WALL_CLOCK(
       Scenario.Kind.LEADERLESS,
       Mutation.skips(
-          "shard.quorum.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing)),
+          "shard.leaderless.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing)),
 
   /** A copy that was sent in one epoch is taken in a later one (rule L10). */
   CARRIES_A_COPY_ACROSS_EPOCHS(

@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.sim;
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutRefusedException;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -162,7 +162,7 @@ final class RestoreClient {
     Optional<CutRows> rows = CutRows.read(node, cut, RowPage.BYTES_MAX);
     node.release(CutRows.id(cut));
     SimFailure.check(
-        !isLoading || rows.isEmpty() || rows.get().sum().equals(RowSum.of(backup)),
+        !isLoading || rows.isEmpty() || rows.get().sum().equals(RowChecksum.of(backup)),
         "a loaded keyspace has the sum of its backup",
         rows.map(CutRows::sum));
     return rows.isPresent();

@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.node.NodeComponents;
-import dev.kvorum.kvnode.node.NodeLog;
+import dev.kvorum.kvnode.node.NodeWal;
 import dev.kvorum.kvnode.node.Termination;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
@@ -67,7 +67,7 @@ final class SimProcess implements SimPlatform.Host {
   private final SimulatedAdmission admission;
   private final SimConnections connections = new SimConnections(this);
   private final SimPlatform platform;
-  private final NodeLog log;
+  private final NodeWal log;
   private final NodeComponents core;
   private Optional<JoinClient> joinClient = Optional.empty();
   private long rounds;
@@ -92,7 +92,7 @@ final class SimProcess implements SimPlatform.Host {
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());
     admission = new SimulatedAdmission(self, node.level(), new AdmissionEvents());
     platform = new SimPlatform(context, node, this, random);
-    log = NodeLog.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE);
+    log = NodeWal.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE);
     membership.cluster().ifPresent(this::checkPromises);
     core = new NodeComponents(self, platform, membership, log, context.scenario().nodeOptions());
   }
@@ -516,7 +516,7 @@ final class SimProcess implements SimPlatform.Host {
         .leased(
             leader.id(),
             lease.term(),
-            () -> node.replica(shard).equals(Optional.of(leader)) && leader.holds(lease));
+            () -> node.replica(shard).equals(Optional.of(leader)) && leader.isLeaseValid(lease));
   }
 
   private void runReplicas(Collection<RaftReplica> these) {

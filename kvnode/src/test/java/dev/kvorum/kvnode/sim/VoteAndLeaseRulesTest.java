@@ -45,7 +45,7 @@ class VoteAndLeaseRulesTest {
         cluster.cut(leader, follower);
         cluster.boot(follower);
         untilAnotherLeads(cluster, leader);
-        assertTrue(!holder.holds(lease), "elected inside a lease, at moment " + moment);
+        assertTrue(!holder.isLeaseValid(lease), "elected inside a lease, at moment " + moment);
       }
     }
   }
@@ -73,7 +73,7 @@ class VoteAndLeaseRulesTest {
           untilAnotherLeads(cluster, leader);
         }
         assertTrue(
-            lease.isEmpty() || !holder.holds(lease.get()),
+            lease.isEmpty() || !holder.isLeaseValid(lease.get()),
             "elected inside a lease, after a pause of " + pause);
       }
     }

@@ -138,9 +138,9 @@ class CertificateRotationTest {
       }
       restarted = allConnected ? -1 : restarted;
     }
-    return Arrays.stream(nodes).allMatch(node -> node.shown().equals(secret.getLast().files()))
+    return Arrays.stream(nodes).allMatch(node -> node.presented().equals(secret.getLast().files()))
         ? Optional.empty()
-        : Optional.of("the newest certificate is not shown");
+        : Optional.of("the newest certificate is not presented");
   }
 
   /** As {@link TrustedCaFile} reads them. */
@@ -151,6 +151,6 @@ class CertificateRotationTest {
   }
 
   private static boolean trusts(CertificateRotation node, CertificateRotation other) {
-    return node.trust().cas().contains(other.shown().issuer());
+    return node.trust().cas().contains(other.presented().issuer());
   }
 }

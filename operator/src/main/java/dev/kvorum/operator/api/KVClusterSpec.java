@@ -158,7 +158,7 @@ public record KVClusterSpec(
         List<@Size(min = 1, max = 253) String> leaderZones,
     @JsonPropertyDescription("An Ingress to the clients' Service.") IngressAccess ingress,
     @JsonPropertyDescription("An HTTPRoute to the clients' Service.") RouteAccess httpRoute,
-    @JsonPropertyDescription("The collection of metrics.") Metrics metrics,
+    @JsonPropertyDescription("The collection of metrics.") MetricsSpec metrics,
     @JsonPropertyDescription("The clients that the NetworkPolicy lets reach the nodes' admin port.")
         AdminAccess admin,
     @JsonPropertyDescription("Encryption, and the nodes' certificate.") Tls tls,

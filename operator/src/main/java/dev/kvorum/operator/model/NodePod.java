@@ -94,7 +94,7 @@ final class NodePod {
         .withNewEmptyDir()
         .endEmptyDir()
         .endVolume()
-        .addAllToVolumes(PodSecurity.volumes(cluster))
+        .addAllToVolumes(PodSecuritySettings.volumes(cluster))
         .endSpec()
         .build();
   }
@@ -107,7 +107,7 @@ final class NodePod {
         .withImage(spec.image())
         .withEnv(environment(name))
         .addAllToEnv(NodeEnvironment.of(spec))
-        .addAllToEnv(PodSecurity.environment(cluster))
+        .addAllToEnv(PodSecuritySettings.environment(cluster))
         .addNewPort()
         .withName("client")
         .withContainerPort(ObjectNames.CLIENT_PORT)
@@ -120,7 +120,7 @@ final class NodePod {
         .withName("peer")
         .withContainerPort(ObjectNames.PEER_PORT)
         .endPort()
-        .addAllToPorts(PodSecurity.ports(spec))
+        .addAllToPorts(PodSecuritySettings.ports(spec))
         .withResources(resources(spec.resources()))
         .withNewLifecycle()
         .withNewPreStop()
@@ -142,7 +142,7 @@ final class NodePod {
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount()
-        .addAllToVolumeMounts(PodSecurity.mounts(spec))
+        .addAllToVolumeMounts(PodSecuritySettings.mounts(spec))
         .build();
   }
 

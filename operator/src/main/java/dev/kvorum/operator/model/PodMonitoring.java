@@ -1,7 +1,7 @@
 package dev.kvorum.operator.model;
 
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.api.Metrics;
+import dev.kvorum.operator.api.MetricsSpec;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -21,9 +21,9 @@ public final class PodMonitoring {
 
   /** Empty unless the spec enables it. */
   public static Optional<GenericKubernetesResource> of(KVCluster cluster) {
-    Metrics metrics =
+    MetricsSpec metrics =
         cluster.getSpec().metrics() == null
-            ? new Metrics(null, null, null)
+            ? new MetricsSpec(null, null, null)
             : cluster.getSpec().metrics();
     if (!metrics.podMonitor()) {
       return Optional.empty();
@@ -43,7 +43,7 @@ public final class PodMonitoring {
   }
 
   /** Uses sorted maps, so that the text is always the same. */
-  private static SortedMap<String, Object> spec(String name, Metrics metrics) {
+  private static SortedMap<String, Object> spec(String name, MetricsSpec metrics) {
     Map<String, String> endpoint =
         new TreeMap<>(Map.of("port", "admin", "path", "/metrics", "interval", metrics.interval()));
     return new TreeMap<>(

@@ -2,7 +2,7 @@ package dev.kvorum.operator.observe;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
-import dev.kvorum.operator.model.PodSecurity;
+import dev.kvorum.operator.model.PodSecuritySettings;
 import dev.kvorum.operator.tls.CertificateProblem;
 import dev.kvorum.operator.tls.TlsClients;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,7 +28,7 @@ final class AdminEndpoints {
     if (host.isEmpty() || !PodState.runs(pod)) {
       return Optional.empty();
     }
-    Optional<String> secret = PodSecurity.of(pod.getSpec()).secret();
+    Optional<String> secret = PodSecuritySettings.of(pod.getSpec()).secret();
     return Optional.of(
         secret.isEmpty()
             ? AdminEndpoint.plain(host.get() + ":" + ObjectNames.ADMIN_PORT)

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Starts the nodes of a cluster, with new or existing volumes. A cluster that was formed before is
- * adopted, and never formed again. Otherwise {@link ClusterFormation} decides by the nodes'
+ * adopted, and never formed again. Otherwise {@link FormationPlanner} decides by the nodes'
  * reports.
  */
 final class InitialStart {
@@ -21,7 +21,7 @@ final class InitialStart {
     int nodes = seen.statefulSetReplicas().getAsInt();
     return seen.journal().isEmpty()
         ? PodRepair.repair(desiredState, seen)
-            .or(() -> Optional.of(ClusterFormation.next(desiredState, seen, nodes)))
+            .or(() -> Optional.of(FormationPlanner.next(desiredState, seen, nodes)))
         : followJournal(desiredState, seen, seen.journal().get(), nodes);
   }
 
@@ -36,7 +36,7 @@ final class InitialStart {
         .orElseGet(
             () ->
                 new Step.Scale(
-                    desiredState.hibernate() ? 0 : ClusterFormation.podsNeeded(desiredState, seen),
+                    desiredState.hibernate() ? 0 : FormationPlanner.podsNeeded(desiredState, seen),
                     volumes.isEmpty()
                         ? "a new cluster: there are neither volumes nor a bootstrap record"
                         : "volumes of ordinals %s exist without a bootstrap record: their nodes check whether they are empty"

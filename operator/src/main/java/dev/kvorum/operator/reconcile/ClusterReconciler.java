@@ -11,7 +11,7 @@ import dev.kvorum.operator.observe.ExpansionRefusals;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.observe.Observer;
-import dev.kvorum.operator.observe.SecurityRollouts;
+import dev.kvorum.operator.observe.SecurityRolloutReader;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
 import dev.kvorum.operator.plan.Planner;
@@ -137,7 +137,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     Optional<StepOutcome> conflict =
         Ownership.findConflict(cluster, observation)
             .or(() -> RetainedData.of(cluster, observation));
-    SecurityRollout rollout = SecurityRollouts.of(cluster, observation);
+    SecurityRollout rollout = SecurityRolloutReader.of(cluster, observation);
     CertificateState certificate =
         rollout
             .surroundings()
@@ -145,7 +145,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
             .filter(_ -> conflict.isEmpty())
             .map(secret -> certificates.reconcile(cluster, secret, Instant.now()))
             .orElseGet(CertificateState.Unused::new);
-    SecurityStage stage = new SecurityStage(cluster, rollout, certificate);
+    StepSecurity stage = new StepSecurity(cluster, rollout, certificate);
     DesiredState desiredState = DesiredStates.of(stage.forPods());
     StepOutcome stepOutcome = conflict.orElseGet(() -> step(stage, desiredState, observation));
     eventPublisher.publish(cluster, stepOutcome);
@@ -181,8 +181,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         .rescheduleAfter(AFTER_FAILURE);
   }
 
-  private StepOutcome step(
-      SecurityStage stage, DesiredState desiredState, Observation observation) {
+  private StepOutcome step(StepSecurity stage, DesiredState desiredState, Observation observation) {
     KVCluster cluster = stage.forPods();
     Step step = stage.unlessUnfinished(Planner.next(desiredState, observation.observed()));
     List<Step.Refuse> unmet = new ArrayList<>(stage.unmet());
@@ -223,7 +222,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   }
 
   /** Applies the objects without which pods can't run. If one is refused, no step is taken. */
-  private Optional<Step.Refuse> needed(SecurityStage stage, Step step, Observation observation) {
+  private Optional<Step.Refuse> needed(StepSecurity stage, Step step, Observation observation) {
     KVCluster cluster = stage.forSurroundings();
     return SupportingObjects.needed(cluster).stream()
         .flatMap(each -> serverSideApply.applyUnlessRecent(cluster, each).stream())

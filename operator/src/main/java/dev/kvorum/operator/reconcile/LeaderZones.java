@@ -30,7 +30,7 @@ final class LeaderZones {
   private static final Logger LOG = System.getLogger(LeaderZones.class.getName());
 
   /** The answers of a cluster that is too old, or whose upgrade is not finished. */
-  private static final Set<Integer> LASTING = Set.of(404, 501);
+  private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(404, 501);
 
   private static final String LABEL = "topology.kubernetes.io/zone";
 
@@ -72,7 +72,7 @@ final class LeaderZones {
       ObjectNode body = JsonNodeFactory.instance.objectNode();
       wanted.forEach(body.putArray("zones")::add);
       AdminResponse answer = admin.put(contact, "/admin/leader-zones", body.toString());
-      if (LASTING.contains(answer.status())) {
+      if (UNSUPPORTED_STATUSES.contains(answer.status())) {
         return unmet(Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0: " + answer.why());
       }
       if (!answer.isSuccess()) {

@@ -13,19 +13,19 @@ import java.util.Optional;
  * @param waitingSince when a certificate of another CA was first read
  */
 record AdminIdentity(
-    CertifiedKey shown, List<X509Certificate> known, Optional<Instant> waitingSince) {
+    CertifiedKey presented, List<X509Certificate> known, Optional<Instant> waitingSince) {
 
-  static AdminIdentity of(NodeCertificate certificate) {
+  static AdminIdentity of(NodeSecretContent certificate) {
     return new AdminIdentity(certificate.identity(), certificate.cas(), Optional.empty());
   }
 
   /** The identity after the Secret was read with this content. */
-  AdminIdentity after(NodeCertificate read, Instant now) {
+  AdminIdentity after(NodeSecretContent read, Instant now) {
     Instant since = waitingSince.orElse(now);
     boolean waits =
         !known.contains(read.issuer())
             && now.isBefore(since.plus(Renewal.SPREAD))
-            && now.isBefore(shown.certificate().getNotAfter().toInstant());
-    return waits ? new AdminIdentity(shown, known, Optional.of(since)) : of(read);
+            && now.isBefore(presented.certificate().getNotAfter().toInstant());
+    return waits ? new AdminIdentity(presented, known, Optional.of(since)) : of(read);
   }
 }

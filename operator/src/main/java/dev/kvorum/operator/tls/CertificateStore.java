@@ -42,12 +42,12 @@ final class CertificateStore {
   }
 
   /** Reads and checks the nodes' Secret. */
-  NodeCertificate certificate(String secret, Instant now) throws CertificateProblem {
+  NodeSecretContent certificate(String secret, Instant now) throws CertificateProblem {
     StoredFiles stored =
         secret(secret)
             .orElseThrow(() -> CertificateProblem.unusable("there is no Secret " + secret));
     try {
-      return NodeCertificate.of(stored.files(), ObjectNames.tlsName(cluster), now);
+      return NodeSecretContent.of(stored.files(), ObjectNames.tlsName(cluster), now);
     } catch (CertificateProblem e) {
       throw e.inSecret(secret);
     }

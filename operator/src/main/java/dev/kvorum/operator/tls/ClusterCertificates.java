@@ -31,7 +31,7 @@ public final class ClusterCertificates {
     CertificateStore store = new CertificateStore(client, cluster);
     Optional<Step.Refuse> upkeep = attempt(() -> keep(store, cluster, secret, now));
     try {
-      NodeCertificate certificate = store.certificate(secret, now);
+      NodeSecretContent certificate = store.certificate(secret, now);
       Optional<Step.Refuse> unpublished = attempt(() -> publish(store, cluster, certificate, now));
       return new CertificateState.Usable(certificate.expiry(), upkeep.or(() -> unpublished));
     } catch (CertificateProblem e) {
@@ -45,7 +45,7 @@ public final class ClusterCertificates {
       return;
     }
     if (!cluster.getSpec().pause()) {
-      new OwnCa(store, keytool, cluster, now).reconcile();
+      new ClusterCa(store, keytool, cluster, now).reconcile();
       return;
     }
     for (String name : List.of(ObjectNames.caSecret(cluster.getMetadata().getName()), secret)) {
@@ -64,7 +64,7 @@ public final class ClusterCertificates {
   }
 
   private static void publish(
-      CertificateStore store, KVCluster cluster, NodeCertificate certificate, Instant now)
+      CertificateStore store, KVCluster cluster, NodeSecretContent certificate, Instant now)
       throws CertificateProblem {
     Optional<StoredFiles> stored = store.trust();
     if (stored.isPresent() && !stored.get().isMadeFor(cluster)) {

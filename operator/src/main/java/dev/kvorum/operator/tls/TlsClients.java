@@ -80,7 +80,7 @@ public final class TlsClients {
   private Entry read(KVCluster cluster, String secret, Optional<Entry> last, Instant now)
       throws CertificateProblem {
     CertificateStore store = new CertificateStore(client, cluster);
-    NodeCertificate certificate = store.certificate(secret, now);
+    NodeSecretContent certificate = store.certificate(secret, now);
     TrustBundle bundle =
         store
             .trust()
@@ -94,10 +94,11 @@ public final class TlsClients {
             .orElseGet(() -> AdminIdentity.of(certificate));
     boolean isSame =
         last.filter(each -> each.trust().equals(trust))
-            .filter(each -> each.identity().shown().chain().equals(identity.shown().chain()))
+            .filter(
+                each -> each.identity().presented().chain().equals(identity.presented().chain()))
             .isPresent();
     return new Entry(
-        identity, trust, isSame ? last.get().http() : http(identity.shown(), trust), now);
+        identity, trust, isSame ? last.get().http() : http(identity.presented(), trust), now);
   }
 
   private HttpClient http(CertifiedKey identity, NodeTrust trust) throws CertificateProblem {
@@ -106,7 +107,9 @@ public final class TlsClients {
       keys.init(identity.keyStore("node", NO_PASSWORD), NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(
-          keys.getKeyManagers(), new TrustManager[] {new NodeVerifier(trust, clock)}, null);
+          keys.getKeyManagers(),
+          new TrustManager[] {new NodeCertificateVerifier(trust, clock)},
+          null);
       return HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(CONNECT)

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.Tls;
 import dev.kvorum.operator.model.NodeSecurity;
-import dev.kvorum.operator.model.PodSecurity;
+import dev.kvorum.operator.model.PodSecuritySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +79,7 @@ class SecurityTest {
   }
 
   private static List<NodeSecurity> pods(TestCluster cluster) {
-    return cluster.pods().stream().map(pod -> PodSecurity.of(pod.getSpec())).toList();
+    return cluster.pods().stream().map(pod -> PodSecuritySettings.of(pod.getSpec())).toList();
   }
 
   private static void assertFit(List<NodeSecurity> pods) {

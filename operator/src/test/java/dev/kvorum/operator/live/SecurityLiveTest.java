@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.api.Tls;
-import dev.kvorum.operator.model.PodSecurity;
+import dev.kvorum.operator.model.PodSecuritySettings;
 import dev.kvorum.operator.tls.OpenSsl;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ class SecurityLiveTest {
           "there is no Secret given", cluster.condition("CertificatesValid").get().getMessage());
       assertEquals(
           Tls.Nodes.DISABLED,
-          PodSecurity.of(cluster.set().getSpec().getTemplate().getSpec()).nodes());
+          PodSecuritySettings.of(cluster.set().getSpec().getTemplate().getSpec()).nodes());
       assertEquals("True", cluster.condition("Ready").get().getStatus());
       change(cluster, "{'tls':null}");
       cluster.awaitDesiredState();

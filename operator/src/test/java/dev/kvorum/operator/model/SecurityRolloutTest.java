@@ -105,7 +105,8 @@ class SecurityRolloutTest {
   @Test
   void podsTellWhatTheyWereMadeFor() {
     for (NodeSecurity each : SPECS) {
-      assertEquals(each, PodSecurity.of(NodePod.of(each.appliedTo(Samples.cluster(""))).getSpec()));
+      assertEquals(
+          each, PodSecuritySettings.of(NodePod.of(each.appliedTo(Samples.cluster(""))).getSpec()));
     }
   }
 

@@ -131,8 +131,8 @@ class AdminTlsTest {
   }
 
   /** Asks a node that shows and trusts this, and returns why that fails. */
-  private String ask(Map<String, String> shown, String trusted) throws Exception {
-    try (TlsNode node = new TlsNode(shown, trusted)) {
+  private String ask(Map<String, String> presented, String trusted) throws Exception {
+    try (TlsNode node = new TlsNode(presented, trusted)) {
       var endpoint = new AdminEndpoint(node.address(), Optional.of(operator.of(CLUSTER, "given")));
       NodePoll poll = NodePoll.of(new NodeAdminClient(), new TreeMap<>(Map.of(0, endpoint)), "/");
       return poll.answers().containsKey(0) ? ANSWERS : poll.unverified().getOrDefault(0, "silent");

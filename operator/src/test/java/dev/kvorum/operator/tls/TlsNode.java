@@ -17,12 +17,12 @@ public final class TlsNode implements AutoCloseable {
   private final HttpsServer server;
 
   /**
-   * @param shown the files of the certificate that it shows
+   * @param presented the files of the certificate that it shows
    * @param trusted the CAs of its clients, as PEM
    */
-  public TlsNode(Map<String, String> shown, String trusted) throws Exception {
+  public TlsNode(Map<String, String> presented, String trusted) throws Exception {
     KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-    keys.init(CertifiedKey.of(shown).keyStore("node", new char[0]), new char[0]);
+    keys.init(CertifiedKey.of(presented).keyStore("node", new char[0]), new char[0]);
     KeyStore cas = KeyStore.getInstance("PKCS12");
     cas.load(null, null);
     for (var ca : Pem.certificates("ca.crt", trusted)) {

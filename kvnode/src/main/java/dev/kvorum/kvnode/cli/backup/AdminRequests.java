@@ -35,7 +35,7 @@ final class AdminRequests implements AutoCloseable {
   /** Longer than a node needs for the five attempts of a cut, or for the rows of one request. */
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(45);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Set<Integer> TRANSIENT = Set.of(502, 503, 504);
@@ -57,7 +57,7 @@ final class AdminRequests implements AutoCloseable {
   }
 
   /** The answer of a node. */
-  record Answer(int status, byte[] body) {
+  record HttpReply(int status, byte[] body) {
 
     boolean isProblem(String type) {
       return status >= 300 && ProblemDetail.of(status, body).type().endsWith(":" + type);
@@ -97,16 +97,16 @@ final class AdminRequests implements AutoCloseable {
   }
 
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */
-  Answer repeat(Request request) {
+  HttpReply repeat(Request request) {
     long begun = System.nanoTime();
     boolean hasTold = false;
     while (true) {
       long waited = System.nanoTime() - begun;
-      boolean isLast = waited >= PATIENCE.toNanos();
+      boolean isLast = waited >= RETRY_TIMEOUT.toNanos();
       boolean isFirstContact = !wasAnswered;
       String why;
       try {
-        Answer answer = exchange(request);
+        HttpReply answer = exchange(request);
         if (!TRANSIENT.contains(answer.status()) || isLast) {
           return answer;
         }
@@ -120,14 +120,14 @@ final class AdminRequests implements AutoCloseable {
       }
       if (!hasTold && waited >= SILENCE_MAX.toNanos()) {
         hasTold = true;
-        err.println("trying again for up to %d s: %s".formatted(PATIENCE.toSeconds(), why));
+        err.println("trying again for up to %d s: %s".formatted(RETRY_TIMEOUT.toSeconds(), why));
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 
   /** Sends a request to the first node that takes a connection, and never again. */
-  Answer once(Request request) {
+  HttpReply once(Request request) {
     closeIdle(); // a kept connection may be dead
     try {
       return exchange(request);
@@ -136,12 +136,12 @@ final class AdminRequests implements AutoCloseable {
     }
   }
 
-  private Answer exchange(Request request) throws IOException {
+  private HttpReply exchange(Request request) throws IOException {
     HttpConnection kept = idle.poll();
     HttpConnection connection = kept != null ? kept : connect();
     try {
       Response response = connection.exchange(request);
-      var answer = new Answer(response.status(), response.bytes());
+      var answer = new HttpReply(response.status(), response.bytes());
       wasAnswered = true;
       if (connection.reusableAfter(response)) {
         idle.add(connection);

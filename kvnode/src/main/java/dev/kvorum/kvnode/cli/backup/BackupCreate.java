@@ -92,7 +92,7 @@ final class BackupCreate implements Callable<Integer> {
     Manifest manifest;
     try (var admin = new AdminRequests(target, commandEnvironment)) {
       manifest =
-          new NewBackup(repository, version, BackupWriter.PART_BYTES, err)
+          new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err)
               .make(
                   checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
                   Manifest.CUT);

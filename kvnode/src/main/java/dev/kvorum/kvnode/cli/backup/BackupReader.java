@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +26,7 @@ record BackupReader(BackupFolder folder, PrintStream err) {
 
   /** The sink gets only rows of parts that have their digest. The sum is checked after the last. */
   void read(Manifest.Contents contents, RowSink sink) throws IOException, DamagedBackupException {
-    RowSum sum = RowSum.ZERO;
+    RowChecksum sum = RowChecksum.ZERO;
     for (Manifest.Part part : contents.parts()) {
       sum = sum.plus(read(part, sink));
     }
@@ -37,13 +37,14 @@ record BackupReader(BackupFolder folder, PrintStream err) {
     }
   }
 
-  private RowSum read(Manifest.Part part, RowSink sink) throws IOException, DamagedBackupException {
-    RowSum sum = RowSum.ZERO;
+  private RowChecksum read(Manifest.Part part, RowSink sink)
+      throws IOException, DamagedBackupException {
+    RowChecksum sum = RowChecksum.ZERO;
     try (var unpacker = new PartFormat.Unpacker(folder.read(part))) {
       for (List<BackupRow> rows = unpacker.next(BATCH_BYTES);
           !rows.isEmpty();
           rows = unpacker.next(BATCH_BYTES)) {
-        sum = sum.plus(RowSum.of(rows));
+        sum = sum.plus(RowChecksum.of(rows));
         sink.accept(rows);
       }
     } catch (PartFormat.NoPartException e) {

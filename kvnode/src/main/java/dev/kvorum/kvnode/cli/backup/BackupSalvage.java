@@ -75,7 +75,7 @@ final class BackupSalvage implements Callable<Integer> {
           .forEach(shard -> err.println(keyspace.name() + ": " + RestorePlan.describe(shard)));
     }
     Manifest manifest =
-        new NewBackup(repository, node.version(), BackupWriter.PART_BYTES, err)
+        new VerifiedBackupWriter(repository, node.version(), BackupWriter.PART_BYTES, err)
             .make(disk, Manifest.SALVAGE);
     BackupSummary.printVerified(manifest, output, commandEnvironment.out());
   }

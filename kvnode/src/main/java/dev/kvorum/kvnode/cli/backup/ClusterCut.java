@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
-import dev.kvorum.kvnode.backup.CutViews;
+import dev.kvorum.kvnode.backup.PinnedViews;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -22,10 +22,10 @@ import java.util.concurrent.locks.LockSupport;
 final class ClusterCut implements CutSource {
 
   private static final String ROOT = "/admin/cuts";
-  private static final Duration RENEWAL = CutViews.LEASE.dividedBy(6);
+  private static final Duration RENEWAL = PinnedViews.LEASE.dividedBy(6);
 
   /** By then the cut of a run that was killed has lost its lease. */
-  private static final Duration IN_USE_MAX = CutViews.LEASE.plus(RENEWAL);
+  private static final Duration IN_USE_MAX = PinnedViews.LEASE.plus(RENEWAL);
 
   private static final Duration IN_USE_PAUSE = Duration.ofSeconds(5);
 
@@ -55,7 +55,7 @@ final class ClusterCut implements CutSource {
     Request request =
         AdminRequests.post(ROOT, Manifest.JSON.valueToTree(Map.of("keyspaces", keyspaces)));
     long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
-    AdminRequests.Answer answer = admin.once(request);
+    AdminRequests.HttpReply answer = admin.once(request);
     if (answer.isProblem("cut-in-use")) {
       err.println(
           "another backup is running, or was killed: waiting for up to %d s"
@@ -84,11 +84,11 @@ final class ClusterCut implements CutSource {
   }
 
   /** The sum of all rows of the cut; no row leaves its node. */
-  RowSum sum(RowProgress progress) {
-    RowSum sum = RowSum.ZERO;
+  RowChecksum sum(RowProgress progress) {
+    RowChecksum sum = RowChecksum.ZERO;
     for (CutShard shard :
         cut.keyspaces().stream().flatMap(keyspace -> keyspace.shards().stream()).toList()) {
-      var page = new RowPage(List.of(), RowSum.ZERO, true);
+      var page = new RowPage(List.of(), RowChecksum.ZERO, true);
       for (int number = 0; page.more(); number++) {
         long before = page.sum().rows();
         page = decode(get(shard, number, "&sum-only=true"));
@@ -102,7 +102,7 @@ final class ClusterCut implements CutSource {
   private byte[] get(CutShard shard, int number, String more) {
     String target =
         path() + "/rows?shard=" + shard.id() + "&node=" + shard.node() + "&page=" + number + more;
-    AdminRequests.Answer answer = admin.repeat(Request.get(target));
+    AdminRequests.HttpReply answer = admin.repeat(Request.get(target));
     if (answer.isProblem("busy")) {
       throw BackupFailures.failed(
           "the rows of shard %s are out of reach".formatted(shard.id()),

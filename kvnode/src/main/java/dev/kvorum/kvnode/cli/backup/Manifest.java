@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.HashRange;
@@ -59,12 +59,12 @@ record Manifest(
   /**
    * The rows of one keyspace.
    *
-   * @param sum as the nodes have computed it: see {@link RowSum}
+   * @param sum as the nodes have computed it: see {@link RowChecksum}
    */
   record Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts) {
 
-    RowSum rowSum() {
-      return RowSum.parse(rows, sum);
+    RowChecksum rowSum() {
+      return RowChecksum.parse(rows, sum);
     }
 
     long highestVersion() {

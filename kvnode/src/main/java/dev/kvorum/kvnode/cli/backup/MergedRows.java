@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ final class MergedRows {
   private final PriorityQueue<ShardRows> unfinished =
       new PriorityQueue<>(
           Comparator.comparing(shard -> shard.rows.getFirst().key(), Arrays::compareUnsigned));
-  private RowSum sum = RowSum.ZERO;
+  private RowChecksum sum = RowChecksum.ZERO;
 
   MergedRows(CutSource source, CutKeyspace keyspace) {
     this.source = source;
@@ -48,7 +48,7 @@ final class MergedRows {
   }
 
   /** After the last row: the sum of all, as the source has computed it. */
-  RowSum sum() {
+  RowChecksum sum() {
     return sum;
   }
 

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -49,7 +49,7 @@ record Restore(AdminRequests admin, PrintStream err) {
           "--as gives the new keyspace another name; --replace lets it take this one at the end.");
     }
     String id = begin(plan, destination, holder);
-    RowSum loaded;
+    RowChecksum loaded;
     try (var _ = new StopAtSignal(() -> cancel(id))) {
       awaitPhase(id, "restoring");
       loaded = load(plan, id);
@@ -84,7 +84,7 @@ record Restore(AdminRequests admin, PrintStream err) {
             .put("atMillis", plan.atMillis())
             .put("highestVersion", plan.highestVersion())
             .set("settings", destination.settings());
-    AdminRequests.Answer answer;
+    AdminRequests.HttpReply answer;
     try {
       answer = admin.once(AdminRequests.post(ROOT, body));
     } catch (CommandFailedException e) {
@@ -104,7 +104,7 @@ record Restore(AdminRequests admin, PrintStream err) {
         "Restore again. If there is such a keyspace, that says how to delete it.");
   }
 
-  private RowSum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
+  private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
     var progress = new RowProgress(err, "loaded");
     try (var sender = new RowSender(admin, ROOT + "/" + id + "/rows")) {
       for (RestorePlan.Source source : plan.needed()) {
@@ -122,9 +122,9 @@ record Restore(AdminRequests admin, PrintStream err) {
     }
   }
 
-  private void checkSum(String id, RowSum loaded) {
+  private void checkSum(String id, RowChecksum loaded) {
     err.println("comparing the sum of its shards with that of the backup");
-    RowSum found = sum(id);
+    RowChecksum found = sum(id);
     if (!found.equals(loaded)) {
       throw BackupFailures.failed(
           "the new keyspace has %s, and the backup %s".formatted(found, loaded),
@@ -133,7 +133,7 @@ record Restore(AdminRequests admin, PrintStream err) {
   }
 
   /** A node that restarts loses its views. That must not cost the rows that are loaded. */
-  private RowSum sum(String id) {
+  private RowChecksum sum(String id) {
     for (int attempt = 1; ; attempt++) {
       try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
         return cut.sum(new RowProgress(err, "compared"));
@@ -166,7 +166,7 @@ record Restore(AdminRequests admin, PrintStream err) {
 
   private void cancel(String id) {
     try {
-      AdminRequests.Answer answer = admin.once(AdminRequests.request("DELETE", ROOT + "/" + id));
+      AdminRequests.HttpReply answer = admin.once(AdminRequests.request("DELETE", ROOT + "/" + id));
       if (!answer.isProblem("keyspace-not-found")) {
         answer.bytes();
       }

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
-import dev.kvorum.kvnode.backup.Tiling;
+import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -47,16 +47,16 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
     // has the child.
     Comparator<Part> order =
         Comparator.<Part, Boolean>comparing(copy -> hasOlderLog(copy.shard(), copies))
-            .thenComparing(Part::shard, Tiling.NEWEST_FIRST);
-    var tiling = new Tiling();
+            .thenComparing(Part::shard, HashRangeCoverage.NEWEST_FIRST);
+    var coverage = new HashRangeCoverage();
     List<Part> parts = new ArrayList<>();
     for (Part copy : copies.stream().sorted(order).toList()) {
-      tiling
+      coverage
           .claim(copy.shard().range())
           .forEach(range -> parts.add(new Part(copy.source(), copy.shard().within(range))));
     }
     parts.sort(Comparator.comparingLong(part -> part.shard().from()));
-    return new RestorePlan(sources, parts, tiling.gaps());
+    return new RestorePlan(sources, parts, coverage.gaps());
   }
 
   private static boolean hasOlderLog(CutShard shard, List<Part> copies) {

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.util.ArrayDeque;
@@ -23,10 +23,10 @@ final class RowSender implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           REQUESTS_MAX, Thread.ofPlatform().daemon().name("kv-restore-", 0).factory());
-  private final Deque<CompletableFuture<RowSum>> underWay = new ArrayDeque<>();
+  private final Deque<CompletableFuture<RowChecksum>> underWay = new ArrayDeque<>();
   private List<BackupRow> gathered = new ArrayList<>();
   private int gatheredBytes;
-  private RowSum sent = RowSum.ZERO;
+  private RowChecksum sent = RowChecksum.ZERO;
 
   RowSender(AdminRequests admin, String path) {
     this.admin = admin;
@@ -42,7 +42,7 @@ final class RowSender implements AutoCloseable {
   }
 
   /** Waits until all rows are committed, and returns their sum. */
-  RowSum finish() {
+  RowChecksum finish() {
     send();
     while (!underWay.isEmpty()) {
       awaitOldest();
@@ -63,9 +63,9 @@ final class RowSender implements AutoCloseable {
     underWay.add(CompletableFuture.supplyAsync(() -> load(rows), threads));
   }
 
-  private RowSum load(List<BackupRow> rows) {
+  private RowChecksum load(List<BackupRow> rows) {
     admin.repeat(AdminRequests.request("POST", path, RowPage.encodeRows(rows))).bytes();
-    return RowSum.of(rows);
+    return RowChecksum.of(rows);
   }
 
   private void awaitOldest() {

@@ -49,7 +49,7 @@ final class NodeStarter {
   private final LocalSettingsFile local;
   private final String mainClass;
   private final CommandEnvironment commandEnvironment;
-  private final NodeEnvironment environment;
+  private final SavedEnvironment environment;
 
   NodeStarter(LocalCluster cluster, String mainClass, CommandEnvironment commandEnvironment)
       throws IOException {
@@ -58,7 +58,7 @@ final class NodeStarter {
     local = cluster.local();
     this.mainClass = mainClass;
     this.commandEnvironment = commandEnvironment;
-    environment = NodeEnvironment.in(clusterFolder, commandEnvironment.environment());
+    environment = SavedEnvironment.in(clusterFolder, commandEnvironment.environment());
   }
 
   Process start(int number) throws IOException {

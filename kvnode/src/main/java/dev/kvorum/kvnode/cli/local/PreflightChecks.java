@@ -47,7 +47,7 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
       certificates.create();
     }
     localFile.write(local);
-    NodeEnvironment.ofNewStart(folder, terminal.environment()).write(folder);
+    SavedEnvironment.ofNewStart(folder, terminal.environment()).write(folder);
     return new LocalCluster(folder, formed.cluster(), local);
   }
 

@@ -143,8 +143,8 @@ final class BalancerContext {
     return node(node).filter(known -> known.state().isDraining()).isPresent();
   }
 
-  boolean isSlow(long node) {
-    return seen.slow().contains(node);
+  boolean isInLeaderBackoff(long node) {
+    return seen.leaderBackoff().contains(node);
   }
 
   NodeSeen seenOf(long node) {
@@ -298,8 +298,8 @@ final class BalancerContext {
     LeaderPreference preference = leaderPreference(shard);
     Comparator<Placement> order =
         Comparator.comparing((Placement voter) -> !takesReplica(voter.node()))
-            .thenComparing(voter -> !preference.welcomes(voter.node()))
-            .thenComparing(voter -> isSlow(voter.node()))
+            .thenComparing(voter -> !preference.isEligible(voter.node()))
+            .thenComparing(voter -> isInLeaderBackoff(voter.node()))
             .thenComparing(voter -> ledBy(voter.node()));
     return shard.voters().stream()
         .filter(voter -> !voter.equals(leader) && isCaughtUp(shard, voter))
@@ -330,6 +330,6 @@ final class BalancerContext {
         waiting.entrySet().stream()
             .map(entry -> new BlockedOperation(entry.getKey(), List.copyOf(entry.getValue())))
             .toList(),
-        LeaderFitness.ofAll(this));
+        LeaderEligibility.ofAll(this));
   }
 }

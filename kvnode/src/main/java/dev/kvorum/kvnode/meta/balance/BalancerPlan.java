@@ -13,7 +13,7 @@ import java.util.Optional;
 public record BalancerPlan(
     Optional<BalancerStep> next,
     List<BlockedOperation> waiting,
-    List<LeaderFitness> leaderFitness) {
+    List<LeaderEligibility> leaderFitness) {
 
   public BalancerPlan {
     waiting = List.copyOf(waiting);

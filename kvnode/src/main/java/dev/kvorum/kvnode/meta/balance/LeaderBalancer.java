@@ -25,19 +25,19 @@ final class LeaderBalancer {
   private final Map<Long, Integer> led = new HashMap<>();
 
   /** By the node that leads. */
-  private final Map<Long, List<Handover>> handovers = new HashMap<>();
+  private final Map<Long, List<Transfer>> transfers = new HashMap<>();
 
   /** The transfers that would end the first objection to a leader. */
   private Optional<Misplaced> misplaced = Optional.empty();
 
-  private record Misplaced(String objection, List<Handover> handovers) {}
+  private record Misplaced(String objection, List<Transfer> transfers) {}
 
-  private record Handover(long shard, long from, long to) {}
+  private record Transfer(long shard, long from, long to) {}
 
   /**
-   * @param last of the handovers that the chain has
+   * @param last of the transfers that the chain has
    */
-  private record Chain(int length, Handover last) {}
+  private record Chain(int length, Transfer last) {}
 
   private LeaderBalancer(BalancerContext balancerContext) {
     this.balancerContext = balancerContext;
@@ -70,14 +70,17 @@ final class LeaderBalancer {
     }
     long from = leader.get();
     LeaderPreference preference = balancerContext.leaderPreference(shard);
-    List<Handover> possible =
+    List<Transfer> possible =
         shard.voters().stream()
-            .filter(voter -> voter.node() != from && preference.welcomes(voter.node()))
+            .filter(voter -> voter.node() != from && preference.isEligible(voter.node()))
             .filter(voter -> balancerContext.isCaughtUp(shard, voter))
-            .filter(voter -> !balancerContext.isSlow(voter.node()) || balancerContext.isSlow(from))
-            .map(voter -> new Handover(shard.id(), from, voter.node()))
+            .filter(
+                voter ->
+                    !balancerContext.isInLeaderBackoff(voter.node())
+                        || balancerContext.isInLeaderBackoff(from))
+            .map(voter -> new Transfer(shard.id(), from, voter.node()))
             .toList();
-    handovers.computeIfAbsent(from, _ -> new ArrayList<>()).addAll(possible);
+    transfers.computeIfAbsent(from, _ -> new ArrayList<>()).addAll(possible);
     if (misplaced.isEmpty() && !possible.isEmpty()) {
       misplaced = preference.objection(from).map(why -> new Misplaced(why, possible));
     }
@@ -88,10 +91,10 @@ final class LeaderBalancer {
   }
 
   private BalancerStep step(Misplaced leader) {
-    Handover best =
+    Transfer best =
         Collections.min(
-            leader.handovers(),
-            Comparator.comparingInt(handover -> led.getOrDefault(handover.to(), 0)));
+            leader.transfers(),
+            Comparator.comparingInt(transfer -> led.getOrDefault(transfer.to(), 0)));
     return new BalancerStep.TransferLeader(
         best.shard(),
         best.to(),
@@ -116,29 +119,29 @@ final class LeaderBalancer {
     var queue = new ArrayDeque<>(List.of(begin));
     while (!queue.isEmpty()) {
       long at = queue.remove();
-      for (Handover handover : handovers.getOrDefault(at, List.of())) {
+      for (Transfer transfer : transfers.getOrDefault(at, List.of())) {
         int length = Objects.requireNonNull(distance.get(at)) + 1;
-        if (Objects.requireNonNull(led.get(begin)) - Objects.requireNonNull(led.get(handover.to()))
+        if (Objects.requireNonNull(led.get(begin)) - Objects.requireNonNull(led.get(transfer.to()))
             > 1) {
-          return Optional.of(new Chain(length, handover));
+          return Optional.of(new Chain(length, transfer));
         }
-        if (distance.putIfAbsent(handover.to(), length) == null) {
-          queue.add(handover.to());
+        if (distance.putIfAbsent(transfer.to(), length) == null) {
+          queue.add(transfer.to());
         }
       }
     }
     return Optional.empty();
   }
 
-  private BalancerStep step(Handover handover) {
+  private BalancerStep step(Transfer transfer) {
     return new BalancerStep.TransferLeader(
-        handover.shard(),
-        handover.to(),
+        transfer.shard(),
+        transfer.to(),
         "%s leads %d shards, %s %d"
             .formatted(
-                balancerContext.label(handover.from()),
-                led.get(handover.from()),
-                balancerContext.label(handover.to()),
-                led.get(handover.to())));
+                balancerContext.label(transfer.from()),
+                led.get(transfer.from()),
+                balancerContext.label(transfer.to()),
+                led.get(transfer.to())));
   }
 }

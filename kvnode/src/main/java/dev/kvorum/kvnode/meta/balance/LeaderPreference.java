@@ -56,7 +56,7 @@ final class LeaderPreference {
   }
 
   /** Whether the leadership may go to a node. */
-  boolean welcomes(long node) {
+  boolean isEligible(long node) {
     return candidates.contains(node) && !isFarther(node, 1);
   }
 

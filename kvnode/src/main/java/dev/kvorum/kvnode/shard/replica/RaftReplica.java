@@ -137,7 +137,7 @@ public final class RaftReplica {
   }
 
   /** Whether the lease of a granted read is still valid. Called after the engine was read. */
-  public boolean holds(ReadResult.Lease lease) {
+  public boolean isLeaseValid(ReadResult.Lease lease) {
     return published.leaseTerm() == lease.term()
         && context.clock().nanos() - lease.untilNanos() < 0;
   }
@@ -204,12 +204,12 @@ public final class RaftReplica {
    * Holds the writes of this leader for a cut, and answers with a view. The answer comes on the
    * replica thread; a replica that has ended gives none.
    */
-  public void hold(long cut, Consumer<HoldResult> answer) {
+  public void holdWrites(long cut, Consumer<HoldResult> answer) {
     inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.begin(cut, answer, now)));
   }
 
   /**
-   * Ends a hold, and confirms that it was never broken. It answers as {@link #hold} does.
+   * Ends a hold, and confirms that it was never broken. It answers as {@link #holdWrites} does.
    *
    * @param answer gets the duration of the hold; nothing if it was broken
    */

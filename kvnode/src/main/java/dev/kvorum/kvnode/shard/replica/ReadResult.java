@@ -9,9 +9,9 @@ public sealed interface ReadResult {
   /**
    * The engine may be read now.
    *
-   * @param lease for a read by lease: {@link RaftReplica#holds} must return true <i>after</i> the
-   *     engine was read. Otherwise the process is paused between the two, or transfers its
-   *     leadership, and answers with a value that another leader has overwritten.
+   * @param lease for a read by lease: {@link RaftReplica#isLeaseValid} must return true
+   *     <i>after</i> the engine was read. Otherwise the process is paused between the two, or
+   *     transfers its leadership, and answers with a value that another leader has overwritten.
    */
   record Granted(Optional<Lease> lease) implements ReadResult {}
 

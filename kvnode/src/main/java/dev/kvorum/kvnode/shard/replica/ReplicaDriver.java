@@ -125,7 +125,7 @@ final class ReplicaDriver {
     }
     reads.ask(core, now);
     proposals.openShard();
-    if (!hold.isOn()) {
+    if (!hold.isActive()) {
       proposals.expireKeys(now);
     }
     carryOut(now);
@@ -164,7 +164,7 @@ final class ReplicaDriver {
     return !inbox.isClosed()
         && (!core.isQuiet()
             || published.pending() > 0
-            || hold.isOn()
+            || hold.isActive()
             || applier.hasWork()
             || outgoing.isBusy()
             || install.isBusy());
@@ -172,7 +172,7 @@ final class ReplicaDriver {
 
   /** When this replica needs a turn though nothing else happens. */
   OptionalLong wakeAtNanos() {
-    return inbox.isClosed() || hold.isOn() ? OptionalLong.empty() : proposals.nextExpiryNanos();
+    return inbox.isClosed() || hold.isActive() ? OptionalLong.empty() : proposals.nextExpiryNanos();
   }
 
   void wantCheckpoint() {

@@ -50,7 +50,7 @@ public final class WriteHold {
     this.queuedMax = queuedMax;
   }
 
-  boolean isOn() {
+  boolean isActive() {
     return hold != null;
   }
 
@@ -61,7 +61,7 @@ public final class WriteHold {
 
   /** Proposes a write or a step of the shard, or lets it wait for the end of the hold. */
   void take(PendingWrite write, long now) {
-    if (!isOn()) {
+    if (!isActive()) {
       proposals.take(write, now);
     } else if (waiting.size() < queuedMax) {
       waiting.add(write);

@@ -300,7 +300,7 @@ public final class LocalShard implements Shard {
   private boolean stillHolds(ReadPermission.Granted permission) {
     return switch (permission) {
       case ReadPermission.Proven(Optional<ReadResult.Lease> lease) ->
-          lease.isEmpty() || replica.holds(lease.get());
+          lease.isEmpty() || replica.isLeaseValid(lease.get());
       case ReadPermission.Stale(long freshAsOf, long ageMaxNanos) ->
           clock.nanos() - freshAsOf <= ageMaxNanos;
     };

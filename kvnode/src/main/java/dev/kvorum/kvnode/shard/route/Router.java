@@ -143,7 +143,7 @@ public final class Router implements KeyValueStore {
     ChangesResult result =
         RequestRetry.ofKey(uncounted, keyspace, (int) request.range().from())
             .run(
-                new ChangesRetry(request, replicas, remoteWatches, () -> notFound(keyspace)),
+                new ChangesRead(request, replicas, remoteWatches, () -> notFound(keyspace)),
                 deadlineNanos);
     return result instanceof ChangesResult.Refused(Outcome.Refusal why) && isClosed(keyspace, why)
         ? new ChangesResult.Refused(new Outcome.KeyspaceNotReady())

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -137,7 +137,7 @@ class BackupFilesTest {
 
   @Test
   void rowsThatDoNotHaveTheSumOfTheNodesGiveNoVerifiedBackup() {
-    var lost = RowSum.of(ODD_ROWS.subList(0, 1));
+    var lost = RowChecksum.of(ODD_ROWS.subList(0, 1));
     assertNotVerified(
         new FixedCut(FixedCut.CLUSTER, FixedCut.AT, "default", ODD_ROWS, lost),
         "and the nodes had 6 rows");
@@ -168,7 +168,7 @@ class BackupFilesTest {
         new BackupRepository("folder", new FolderTarget(folder.resolve("a/b")), Optional.empty());
     for (String name : List.of("verified", "manifest")) {
       Manifest made =
-          new FixedCut(FixedCut.CLUSTER, FixedCut.AT, name, ODD_ROWS, RowSum.ZERO)
+          new FixedCut(FixedCut.CLUSTER, FixedCut.AT, name, ODD_ROWS, RowChecksum.ZERO)
               .backUp(repository);
       assertTrue(repository.find(made.id()).isVerified());
       repository.find(made.id()).delete();
@@ -219,7 +219,8 @@ class BackupFilesTest {
   void theLatestBackupOfSeveralClustersIsRefused() throws Exception {
     BackupRepository repository = repository(false);
     FixedCut.of(ODD_ROWS).backUp(repository);
-    new FixedCut(new UUID(3, 4).toString(), FixedCut.AT + 9_000, "default", List.of(), RowSum.ZERO)
+    new FixedCut(
+            new UUID(3, 4).toString(), FixedCut.AT + 9_000, "default", List.of(), RowChecksum.ZERO)
         .backUp(repository);
     assertEquals(
         ExitCode.USAGE,
@@ -242,10 +243,10 @@ class BackupFilesTest {
   @Test
   void theLatestOfSeveralSalvagedDisksIsNotRestored() throws Exception {
     var repository = new BackupRepository("", new FolderTarget(folder), Optional.empty());
-    var salvage = new NewBackup(repository, "1", 1_000, FixedCut.SILENT);
+    var salvage = new VerifiedBackupWriter(repository, "1", 1_000, FixedCut.SILENT);
     String first = salvage.make(FixedCut.of(ODD_ROWS), Manifest.SALVAGE).id();
     salvage.make(
-        new FixedCut(FixedCut.CLUSTER, FixedCut.AT + 9_000, "default", List.of(), RowSum.ZERO),
+        new FixedCut(FixedCut.CLUSTER, FixedCut.AT + 9_000, "default", List.of(), RowChecksum.ZERO),
         Manifest.SALVAGE);
     assertSays(
         2,

@@ -4,8 +4,8 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.backup.RowSum;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -19,7 +19,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /** A cut of one keyspace with given rows in two shards. */
-record FixedCut(String cluster, long atMillis, String keyspace, List<BackupRow> rows, RowSum error)
+record FixedCut(
+    String cluster, long atMillis, String keyspace, List<BackupRow> rows, RowChecksum error)
     implements CutSource {
 
   static final String CLUSTER = new UUID(1, 2).toString();
@@ -30,7 +31,7 @@ record FixedCut(String cluster, long atMillis, String keyspace, List<BackupRow> 
   private static final int PART_BYTES = 1_000;
 
   static FixedCut of(List<BackupRow> rows) {
-    return new FixedCut(CLUSTER, AT, "default", rows, RowSum.ZERO);
+    return new FixedCut(CLUSTER, AT, "default", rows, RowChecksum.ZERO);
   }
 
   /** Rows in key order, with random bytes that fill several parts. */
@@ -46,7 +47,8 @@ record FixedCut(String cluster, long atMillis, String keyspace, List<BackupRow> 
   }
 
   Manifest backUp(BackupRepository repository) throws IOException, DamagedBackupException {
-    return new NewBackup(repository, "1.2.3", PART_BYTES, SILENT).make(this, Manifest.CUT);
+    return new VerifiedBackupWriter(repository, "1.2.3", PART_BYTES, SILENT)
+        .make(this, Manifest.CUT);
   }
 
   @Override
@@ -81,7 +83,7 @@ record FixedCut(String cluster, long atMillis, String keyspace, List<BackupRow> 
         rows.stream().filter(row -> shard.range().contains(PartitionKey.hash(row.key()))).toList();
     return new RowPage(
         own.subList(Math.max(0, number - 1), number),
-        RowSum.of(own.subList(0, number)).plus(error),
+        RowChecksum.of(own.subList(0, number)).plus(error),
         number < own.size());
   }
 

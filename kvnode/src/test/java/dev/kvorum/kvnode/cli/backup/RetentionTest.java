@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ class RetentionTest {
     Manifest otherCluster = backUp(new UUID(3, 4).toString(), "default", 0);
     Manifest otherKeyspace = backUp(FixedCut.CLUSTER, "orders", 1);
     Manifest salvage =
-        new NewBackup(repository, "1", 1_000, FixedCut.SILENT)
+        new VerifiedBackupWriter(repository, "1", 1_000, FixedCut.SILENT)
             .make(cut(FixedCut.CLUSTER, "default", 2), Manifest.SALVAGE);
     folder(backUp(3)).markDamaged();
     backUp(4);
@@ -87,7 +87,7 @@ class RetentionTest {
 
   private static FixedCut cut(String cluster, String keyspace, long hour) {
     return new FixedCut(
-        cluster, FixedCut.AT + hour * HOUR, keyspace, FixedCut.randomRows(1), RowSum.ZERO);
+        cluster, FixedCut.AT + hour * HOUR, keyspace, FixedCut.randomRows(1), RowChecksum.ZERO);
   }
 
   private BackupFolder folder(Manifest manifest) throws IOException {

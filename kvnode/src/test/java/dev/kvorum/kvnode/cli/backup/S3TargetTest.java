@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.backup.RowSum;
+import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,13 +42,14 @@ class S3TargetTest {
         BackupRepository repository =
             repository("s3://backups/a b/c/", proxy.port(), MinioServer.PASSWORD)) {
       List<BackupRow> rows = FixedCut.randomRows(9);
-      new FixedCut(FixedCut.CLUSTER, FixedCut.AT - 5_000, "default", rows, RowSum.ZERO)
+      new FixedCut(FixedCut.CLUSTER, FixedCut.AT - 5_000, "default", rows, RowChecksum.ZERO)
           .backUp(repository);
       Manifest newest = FixedCut.of(rows).backUp(repository);
       new Retention(repository, 1, FixedCut.SILENT).apply(newest);
       assertEquals(1, repository.backups().size());
       assertEquals(List.of(), repository.unfinishedOf(FixedCut.CLUSTER));
-      assertEquals(RowSum.of(rows), RowSum.of(BackupFilesTest.rows(repository.find("latest"))));
+      assertEquals(
+          RowChecksum.of(rows), RowChecksum.of(BackupFilesTest.rows(repository.find("latest"))));
       assertEquals(Set.of(faults), proxy.happened);
     }
   }

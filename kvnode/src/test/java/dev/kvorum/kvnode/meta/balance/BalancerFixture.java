@@ -44,7 +44,7 @@ final class BalancerFixture {
   ClusterState state;
   long now = 1_000_000;
   final Set<Long> silent = new HashSet<>();
-  final Set<Long> slow = new HashSet<>();
+  final Set<Long> leaderBackoff = new HashSet<>();
   final Set<Long> behind = new HashSet<>();
   final Set<Long> adopting = new HashSet<>();
 
@@ -146,7 +146,7 @@ final class BalancerFixture {
     return new ClusterObservation(
         now,
         nodes,
-        slow,
+        leaderBackoff,
         shards,
         transferring,
         Map.of(),

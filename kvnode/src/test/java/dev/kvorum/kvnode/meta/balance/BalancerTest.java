@@ -323,11 +323,11 @@ class BalancerTest {
   void noLeaderGoesToANodeThatHasJustStartedUnlessItsOwnHas() {
     BalancerFixture cluster = new BalancerFixture(3, 3, 3);
     cluster.leaders.replaceAll((_, _) -> A);
-    cluster.slow.addAll(Set.of(B, C));
+    cluster.leaderBackoff.addAll(Set.of(B, C));
     cluster.assertNoStep();
-    cluster.slow.add(A);
+    cluster.leaderBackoff.add(A);
     assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
-    cluster.slow.removeAll(Set.of(A, B));
+    cluster.leaderBackoff.removeAll(Set.of(A, B));
     var transfer =
         assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
     assertEquals(B, transfer.toNode());

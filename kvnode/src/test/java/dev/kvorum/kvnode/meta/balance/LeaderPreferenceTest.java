@@ -88,9 +88,9 @@ class LeaderPreferenceTest {
   @Test
   void aPreferredNodeWarmsUpAndCatchesUpFirst() {
     cluster.does(new SetLeaderZones(List.of("c")));
-    cluster.slow.add(102L);
+    cluster.leaderBackoff.add(102L);
     assertEquals(List.of(2L, 2L, 2L), settled());
-    cluster.slow.clear();
+    cluster.leaderBackoff.clear();
     cluster.state.shards().forEach(shard -> cluster.behind.add(shard.replicaOn(102).orElseThrow()));
     assertEquals(List.of(2L, 2L, 2L), settled());
   }
@@ -131,7 +131,7 @@ class LeaderPreferenceTest {
     return Balancer.plan(cluster.state, cluster.observation(), BalancerFixture.RULES)
         .leaderFitness()
         .stream()
-        .map(LeaderFitness::objection)
+        .map(LeaderEligibility::objection)
         .toList();
   }
 }

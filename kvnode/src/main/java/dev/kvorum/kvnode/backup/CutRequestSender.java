@@ -1,0 +1,110 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.peer.PeerNetwork;
+import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.shard.route.DeadlineWatch;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Sends {@link CutRequest}s to nodes, this one included, and waits for their replies. */
+public final class CutRequestSender {
+
+  /** One request to one node. */
+  record Call(long node, CutRequest request) {}
+
+  private final NodeContext context;
+  private final PeerNetwork peers;
+  private final DeadlineWatch deadlines;
+  private final CutHandler here;
+
+  public CutRequestSender(
+      NodeContext context, PeerNetwork peers, DeadlineWatch deadlines, CutHandler here) {
+    this.context = context;
+    this.peers = peers;
+    this.deadlines = deadlines;
+    this.here = here;
+  }
+
+  /** Sends all requests at once. Returns a reply for each, in their order, by the timeout. */
+  List<CutReply> send(List<Call> calls, long timeoutNanos) {
+    long deadline = context.clock().nanos() + timeoutNanos;
+    var replies = new AtomicReferenceArray<CutReply>(calls.size());
+    var open = new AtomicInteger(calls.size());
+    Thread waiting = Thread.currentThread();
+    for (int i = 0; i < calls.size(); i++) {
+      int place = i;
+      send(
+          calls.get(i),
+          deadline,
+          reply -> {
+            replies.set(place, reply);
+            if (open.decrementAndGet() == 0) {
+              LockSupport.unpark(waiting);
+            }
+          });
+    }
+    while (open.get() > 0 && context.clock().nanos() - deadline < 0) {
+      deadlines.parkUntil(deadline);
+    }
+    return IntStream.range(0, calls.size())
+        .mapToObj(
+            i ->
+                Objects.requireNonNullElseGet(
+                    replies.get(i), () -> failed(calls.get(i), "doesn't answer")))
+        .toList();
+  }
+
+  /** Sends a request to all nodes, and waits for their replies until the timeout. */
+  void sendToAll(CutRequest request, long timeoutNanos) {
+    send(
+        context.map().state().stream()
+            .flatMap(state -> state.nodes().stream())
+            .map(node -> new Call(node.id(), request))
+            .toList(),
+        timeoutNanos);
+  }
+
+  private void send(Call call, long deadline, Consumer<CutReply> reply) {
+    OptionalInt level = peers.level(call.node());
+    if (call.node() == context.self()) {
+      here.answer(call.request(), reply);
+    } else if (level.isEmpty()) {
+      reply.accept(failed(call, "isn't connected"));
+    } else if (level.getAsInt() < FeatureLevel.CUTS) {
+      reply.accept(
+          failed(
+              call,
+              "runs %s, which makes no backups".formatted(FeatureLevel.release(level.getAsInt()))));
+    } else {
+      deadlines.request(
+          peers,
+          call.node(),
+          call.request().encode(),
+          deadline,
+          response ->
+              reply.accept(
+                  response instanceof PeerResponse.Replied(byte[] payload)
+                      ? CutReply.decode(payload)
+                      : failed(call, "doesn't answer")));
+    }
+  }
+
+  private CutReply failed(Call call, String what) {
+    String name =
+        context
+            .map()
+            .state()
+            .flatMap(state -> state.node(call.node()))
+            .map(node -> node.label() + " at " + node.address())
+            .orElse("node " + Long.toUnsignedString(call.node()));
+    return new CutReply.Failed(name + " " + what);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The keyspaces that a cut has, and those that it names as left out. */
+public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut) {
+
+  /** All keyspaces that a cut can have. */
+  public static KeyspaceSelection all(ClusterState state) {
+    List<Keyspace> taken = new ArrayList<>();
+    List<Cut.LeftOut> leftOut = new ArrayList<>();
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.hasPlainName()) {
+        reasonToLeaveOut(keyspace, state)
+            .ifPresentOrElse(
+                reason -> leftOut.add(new Cut.LeftOut(keyspace.name(), reason)),
+                () -> taken.add(keyspace));
+      }
+    }
+    return new KeyspaceSelection(taken, leftOut);
+  }
+
+  /** Also names the keyspaces that have no name of their own: their data ends with the disk. */
+  public static KeyspaceSelection ofSalvage(ClusterState state) {
+    KeyspaceSelection all = all(state);
+    Stream<Cut.LeftOut> unnamed =
+        state.keyspaces().stream()
+            .filter(keyspace -> !keyspace.hasPlainName())
+            .map(each -> new Cut.LeftOut(each.name(), each.isDropped() ? "dropped" : "new"));
+    return new KeyspaceSelection(all.taken, Stream.concat(all.leftOut.stream(), unnamed).toList());
+  }
+
+  /**
+   * A drop may wait for ever for a shard without a majority, and must keep no backup from being
+   * made.
+   */
+  private static Optional<String> reasonToLeaveOut(Keyspace keyspace, ClusterState state) {
+    if (keyspace.isLeaderless()) {
+      return Optional.of("leaderless");
+    }
+    if (keyspace.settings().closed() && state.successor(keyspace.name()).isEmpty()) {
+      return Optional.of("dropped");
+    }
+    return state.hasNeverServed(keyspace.name()) ? Optional.of("new") : Optional.empty();
+  }
+
+  /**
+   * @param names or ids. A keyspace that is being restored is found only by its id, for its sum
+   * @throws CutRefusedException if a cut can't have one of them
+   */
+  static KeyspaceSelection named(ClusterState state, List<String> names) {
+    return new KeyspaceSelection(
+        names.stream().map(name -> named(state, name)).distinct().toList(), List.of());
+  }
+
+  private static Keyspace named(ClusterState state, String name) {
+    Keyspace keyspace =
+        state
+            .keyspaceByNameOrId(name)
+            .filter(found -> !found.isDropped())
+            .orElseThrow(
+                () ->
+                    new CutRefusedException(
+                        CutRefusedException.Reason.NO_SUCH_KEYSPACE,
+                        KeyspaceValidation.unknown(state, name).why()));
+    if (keyspace.isLeaderless()) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.LEADERLESS,
+          "keyspace %s is leaderless, so no leader can hold its writes for a backup: use 'kv export'"
+              .formatted(name));
+    }
+    boolean isById = !keyspace.name().equals(name);
+    if (state.isFounding(keyspace.name()) || keyspace.settings().loading() && !isById) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.UNAVAILABLE,
+          "keyspace %s is being made or restored".formatted(name));
+    }
+    return keyspace;
+  }
+}

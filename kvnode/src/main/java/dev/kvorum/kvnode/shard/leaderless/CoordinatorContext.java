@@ -1,0 +1,84 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.route.DeadlineWatch;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The state that all requests share which this node coordinates.
+ *
+ * @param movedBytes the node's counter, to which sweeps add the keys and values that they fetch
+ */
+public record CoordinatorContext(
+    NodeContext node, ReplicaCalls calls, VersionClock versions, LongAdder movedBytes) {
+
+  public CoordinatorContext(
+      NodeContext node,
+      DeadlineWatch watch,
+      ReplicaService here,
+      VersionClock versions,
+      LongAdder movedBytes) {
+    this(node, new ReplicaCalls(node, watch, here), versions, movedBytes);
+  }
+
+  /** Then a request begins anew, maybe with a newer map: an answer may be lost. */
+  static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  long attemptUntil(long deadlineNanos) {
+    long until = node.clock().nanos() + ATTEMPT_NANOS;
+    return until - deadlineNanos < 0 ? until : deadlineNanos;
+  }
+
+  /** A request to store a client's value, or deletion, with its version. */
+  ReplicaRequest.Store write(
+      ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
+    return store(
+        shard,
+        new RegisterCommand.Write(shard.epoch(), key, value),
+        value.value().isEmpty(),
+        deadlineNanos);
+  }
+
+  /** The same, of a value that a replica has already. */
+  ReplicaRequest.Store copy(
+      ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
+    return store(
+        shard,
+        new RegisterCommand.Copy(shard.epoch(), key, value),
+        value.value().isEmpty(),
+        deadlineNanos);
+  }
+
+  /**
+   * @param deletes whether it is done on a full disk, too
+   */
+  ReplicaRequest.Store store(
+      ShardDescriptor shard, RegisterCommand command, boolean deletes, long deadlineNanos) {
+    long remainingMillis = (deadlineNanos - node.clock().nanos()) / NANOS_PER_MILLI;
+    return new ReplicaRequest.Store(
+        shard.id(), shard.epoch(), (int) Math.max(1, remainingMillis), deletes, command.encode());
+  }
+
+  /**
+   * A new version; empty if this node can't give one now.
+   *
+   * @param above a time that others have shown
+   */
+  OptionalLong nextVersion(long above) {
+    long number =
+        node.map()
+            .state()
+            .flatMap(state -> state.node(node.self()))
+            .map(NodeInfo::number)
+            .orElse(0L);
+    return number == 0 ? OptionalLong.empty() : versions.next(above, number);
+  }
+}

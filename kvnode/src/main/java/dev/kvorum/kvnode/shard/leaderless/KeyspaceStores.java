@@ -1,0 +1,78 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Hands each request to the store for the mode of its keyspace.
+ *
+ * @param raft for keyspaces whose shards have leaders
+ */
+public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore leaderless)
+    implements KeyValueStore {
+
+  private KeyValueStore of(String keyspace) {
+    if (map.shardsOf(keyspace).isEmpty()) {
+      var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
+    }
+    return isLeaderless(keyspace) ? leaderless : raft;
+  }
+
+  @Override
+  public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    return of(keyspace).write(keyspace, command, deadlineNanos);
+  }
+
+  @Override
+  public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
+    return of(keyspace).writeToOne(keyspace, command, deadlineNanos);
+  }
+
+  @Override
+  public boolean isLeaderless(String keyspace) {
+    return map.isLeaderless(keyspace);
+  }
+
+  @Override
+  public OptionalLong groupOf(String keyspace, byte[] key) {
+    return of(keyspace).groupOf(keyspace, key);
+  }
+
+  @Override
+  public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
+    return of(keyspace).writeGroup(keyspace, group, deadlineNanos);
+  }
+
+  @Override
+  public Outcome.OfRead read(
+      String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
+    return of(keyspace).read(keyspace, key, consistency, deadlineNanos);
+  }
+
+  @Override
+  public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+    return of(keyspace).scan(keyspace, request, deadlineNanos);
+  }
+
+  @Override
+  public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
+    return of(keyspace).changes(keyspace, request, deadlineNanos);
+  }
+
+  @Override
+  public Optional<KeyspaceLayout> layout(String keyspace) {
+    return raft.layout(keyspace);
+  }
+}

@@ -1,0 +1,148 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import dev.kvorum.kvnode.shard.route.RequestRetry;
+import dev.kvorum.kvnode.shard.route.Router;
+import dev.kvorum.kvnode.shard.route.Scanner;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The keys of leaderless keyspaces. This node asks the replicas of a key itself. It refuses
+ * whatever needs an order of writes: conditions, idempotency keys, a TTL, atomic batches and
+ * watches.
+ */
+public final class LeaderlessStore implements KeyValueStore {
+
+  private final CoordinatorContext coordination;
+  private final ClusterMap map;
+  private final Router router;
+  private final Scanner scanner;
+
+  /**
+   * @param router knows which shard has a key, as for all keyspaces
+   * @param threads runs each task on a virtual thread of its own
+   */
+  public LeaderlessStore(CoordinatorContext coordination, Router router, Executor threads) {
+    this.coordination = coordination;
+    map = coordination.node().map();
+    this.router = router;
+    scanner = new Scanner(threads);
+  }
+
+  @Override
+  public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    return command instanceof Command.Write write
+        ? write(keyspace, write, ConsistencyLevel.QUORUM, deadlineNanos)
+        : new Outcome.NeedsRaft(keyspace);
+  }
+
+  @Override
+  public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
+    return write(keyspace, command, ConsistencyLevel.ONE, deadlineNanos);
+  }
+
+  private Outcome.OfWrite write(
+      String keyspace, Command.Write command, ConsistencyLevel need, long deadlineNanos) {
+    if (needsRaft(command)) {
+      return new Outcome.NeedsRaft(keyspace);
+    }
+    if (!map.allows(FeatureLevel.LEADERLESS)) {
+      return new Outcome.Busy(); // the cluster uses it, so this node will soon be prepared
+    }
+    Optional<byte[]> value =
+        command instanceof Command.Put put ? Optional.of(put.value()) : Optional.empty();
+    if (value.isPresent() && map.isFull(keyspace)) {
+      return new Outcome.QuotaExceeded();
+    }
+    var request = new QuorumWrite(coordination, command.key(), value, need, withoutShard(keyspace));
+    return ofKey(keyspace, command.key()).run(request, deadlineNanos);
+  }
+
+  private static boolean needsRaft(Command.Write command) {
+    return !(command.condition() instanceof Condition.Always)
+        || command.idempotencyKey().isPresent()
+        || command instanceof Command.Touch
+        || command instanceof Command.Put put && put.ttlMillis().orElse(0) > 0;
+  }
+
+  private RequestRetry<ShardDescriptor> ofKey(String keyspace, byte[] key) {
+    return RequestRetry.ofOpenKey(router.retries(), keyspace, PartitionKey.hash(key));
+  }
+
+  /**
+   * None once the keyspace is to be dropped. Its replicas can't refuse requests in that epoch, as
+   * they still compare their keys, so no node sends any (rule A2).
+   */
+  private List<ShardDescriptor> shards(String keyspace) {
+    return map.shardsOf(keyspace).stream().filter(shard -> !shard.settings().closed()).toList();
+  }
+
+  private Supplier<Outcome.Refusal> withoutShard(String keyspace) {
+    return () -> router.notFound(keyspace);
+  }
+
+  /** No two writes go together. */
+  @Override
+  public OptionalLong groupOf(String keyspace, byte[] key) {
+    return OptionalLong.empty();
+  }
+
+  @Override
+  public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
+    return group.writes().stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
+  }
+
+  @Override
+  public Outcome.OfRead read(
+      String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
+    RequestRetry.Request<ShardDescriptor, Outcome.OfRead> request =
+        switch (needOf(consistency)) {
+          case ONE -> new SingleRead(coordination, key, withoutShard(keyspace));
+          case QUORUM -> new QuorumRead(coordination, key, withoutShard(keyspace));
+        };
+    return ofKey(keyspace, key).run(request, deadlineNanos);
+  }
+
+  private static ConsistencyLevel needOf(Consistency consistency) {
+    return Consistency.isOfOneReplica(consistency) ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM;
+  }
+
+  @Override
+  public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+    var page =
+        new LeaderlessScan(
+            coordination, scanner, request, needOf(request.consistency()), withoutShard(keyspace));
+    return RequestRetry.of(
+            router.retries(),
+            () -> Optional.of(shards(keyspace)).filter(shards -> !shards.isEmpty()))
+        .run(page, deadlineNanos);
+  }
+
+  @Override
+  public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
+    return new ChangesResult.Refused(new Outcome.NeedsRaft(keyspace));
+  }
+
+  @Override
+  public Optional<KeyspaceLayout> layout(String keyspace) {
+    return router.layout(keyspace);
+  }
+}

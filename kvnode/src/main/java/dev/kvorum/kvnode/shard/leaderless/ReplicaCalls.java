@@ -1,0 +1,194 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.leaderless.Round;
+import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.shard.route.DeadlineWatch;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** Sends requests to the replicas of leaderless shards, here and on other nodes. */
+public final class ReplicaCalls {
+
+  /** After this time without enough answers, all replicas are asked. */
+  private static final long HURRY_NANOS = Duration.ofMillis(20).toNanos();
+
+  private final NodeContext node;
+  private final DeadlineWatch watch;
+  private final ReplicaService here;
+  private final MissedWrites missedWrites = new MissedWrites();
+
+  ReplicaCalls(NodeContext node, DeadlineWatch watch, ReplicaService here) {
+    this.node = node;
+    this.watch = watch;
+    this.here = here;
+  }
+
+  /**
+   * Asks until enough replicas have answered, none is left, or the deadline has passed. Blocks the
+   * thread.
+   *
+   * @param request for each node
+   * @return the replies that don't count as answers
+   */
+  List<ReplicaReply> ask(
+      Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
+    return new Call(round, request, deadlineNanos).await(round.begin());
+  }
+
+  /** As {@link #ask}, but asks all replicas at once. */
+  List<ReplicaReply> askAll(
+      Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
+    return new Call(round, request, deadlineNanos).await(round.hurry());
+  }
+
+  /** Asks the replica here; see {@link ReplicaService#answer}. */
+  void answerHere(ReplicaRequest request, Consumer<ReplicaReply> end) {
+    here.answer(request, end);
+  }
+
+  /** Sends a request to nodes, and waits for no answer. */
+  void tell(List<Long> nodes, ReplicaRequest request, long deadlineNanos) {
+    for (long each : nodes) {
+      send(each, request, deadlineNanos, _ -> {});
+    }
+  }
+
+  MissedWrites missedWrites() {
+    return missedWrites;
+  }
+
+  private void send(
+      long to, ReplicaRequest request, long deadlineNanos, Consumer<ReplicaReply> end) {
+    Consumer<ReplicaReply> noting =
+        reply -> {
+          if (isFailure(reply)
+              && (request instanceof ReplicaRequest.Store
+                  || request instanceof ReplicaRequest.Sweep)) {
+            missedWrites.add(request.shard(), to);
+          }
+          end.accept(reply);
+        };
+    if (to == node.self()) {
+      here.answer(request, noting);
+    } else {
+      watch.request(
+          node.peers(),
+          to,
+          request.encode(),
+          deadlineNanos,
+          response -> noting.accept(reply(response)));
+    }
+  }
+
+  private record Arrived(long node, ReplicaReply reply) {}
+
+  /** One round, on the thread that waits for it. */
+  private final class Call {
+
+    private final Round<ReplicaReply> round;
+    private final LongFunction<ReplicaRequest> request;
+    private final long deadlineNanos;
+    private final Thread waiting = Thread.currentThread();
+    private final Queue<Arrived> arrived = new ConcurrentLinkedQueue<>();
+    private final List<ReplicaReply> failures = new ArrayList<>();
+    private final AtomicInteger lacking;
+
+    Call(Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
+      this.round = round;
+      this.request = request;
+      this.deadlineNanos = deadlineNanos;
+      lacking = new AtomicInteger(round.needed());
+    }
+
+    List<ReplicaReply> await(List<Long> first) {
+      long hurryNanos = round.hasAskedAll() ? deadlineNanos : node.clock().nanos() + HURRY_NANOS;
+      send(first);
+      while (!round.hasEnough() && !round.isOver()) {
+        Arrived next = arrived.poll();
+        if (next != null) {
+          take(next);
+          continue;
+        }
+        long now = node.clock().nanos();
+        if (now - deadlineNanos >= 0) {
+          break;
+        }
+        if (now - hurryNanos >= 0) {
+          hurryNanos = deadlineNanos;
+          send(round.hurry());
+          continue;
+        }
+        watch.parkUntil(Math.min(hurryNanos, deadlineNanos));
+        if (Thread.interrupted()) {
+          throw new IllegalStateException("the server stops and can't wait for the replicas");
+        }
+      }
+      return failures;
+    }
+
+    private void take(Arrived next) {
+      if (isFailure(next.reply())) {
+        failures.add(next.reply());
+        send(round.failed());
+      } else {
+        round.answered(next.node(), next.reply());
+      }
+    }
+
+    /** The replica here comes last, as it answers on this thread. */
+    private void send(List<Long> nodes) {
+      for (long each : nodes) {
+        if (each != node.self()) {
+          sendTo(each);
+        }
+      }
+      if (nodes.contains(node.self())) {
+        sendTo(node.self());
+      }
+    }
+
+    private void sendTo(long to) {
+      ReplicaCalls.this.send(to, request.apply(to), deadlineNanos, reply -> arrived(to, reply));
+    }
+
+    private void arrived(long from, ReplicaReply reply) {
+      arrived.add(new Arrived(from, reply));
+      // The thread sleeps on while all goes well and more answers are needed.
+      if (isFailure(reply)) {
+        lacking.set(0);
+      }
+      if (lacking.decrementAndGet() <= 0 && Thread.currentThread() != waiting) {
+        LockSupport.unpark(waiting);
+      }
+    }
+  }
+
+  private static boolean isFailure(ReplicaReply reply) {
+    return reply instanceof ReplicaReply.Refusal || reply instanceof ReplicaReply.Unknown;
+  }
+
+  private static ReplicaReply reply(PeerResponse response) {
+    return switch (response) {
+      case PeerResponse.Replied(byte[] payload) -> decode(payload);
+      case PeerResponse.Busy _ -> new ReplicaReply.Busy();
+      case PeerResponse.NotTaken _ -> ReplicaReply.unavailable();
+      case PeerResponse.Lost _ -> new ReplicaReply.Unknown();
+    };
+  }
+
+  private static ReplicaReply decode(byte[] payload) {
+    try {
+      return ReplicaReply.decode(payload);
+    } catch (IllegalArgumentException e) {
+      return new ReplicaReply.Unknown(); // from a newer version
+    }
+  }
+}

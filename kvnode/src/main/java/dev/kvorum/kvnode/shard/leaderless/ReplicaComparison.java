@@ -1,0 +1,265 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.leaderless.Round;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.RegisterState;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Compares a leaderless replica here with others, page by page in the order of the keys, in one
+ * epoch. Of pages that are the same only the digest is sent.
+ */
+final class ReplicaComparison {
+
+  private static final int ROWS_MAX = 1024;
+  private static final int BYTES_MAX = 256 << 10;
+  private static final int ATTEMPTS = 2;
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long BUSY_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** How long it rests after each page, as a multiple of the time that the page took. */
+  private static final int REST = 19;
+
+  private static final int URGENT_REST = 1;
+
+  /** So that it doesn't rest for minutes after the machine has stood still for a while. */
+  private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  private final CoordinatorContext coordination;
+  private final RaftReplica replica;
+  private final RegisterReader reader;
+  private final ShardDescriptor shard;
+  private final Clock clock;
+  private final int rest;
+  private final BooleanSupplier goesOn;
+
+  /** Keys that are deleted here, as far as the walk has come. */
+  private long deletions;
+
+  /**
+   * @param isUrgent whether it rests only as long as it works
+   * @param goesOn asked before each page
+   */
+  ReplicaComparison(
+      CoordinatorContext coordination,
+      RaftReplica replica,
+      ShardDescriptor shard,
+      boolean isUrgent,
+      BooleanSupplier goesOn) {
+    this.coordination = coordination;
+    this.replica = replica;
+    this.shard = shard;
+    reader = new RegisterReader(replica.machine());
+    clock = coordination.node().clock();
+    rest = isUrgent ? URGENT_REST : REST;
+    this.goesOn = goesOn;
+  }
+
+  /**
+   * Reads all keys here once, and takes over what is newer at the replicas on other nodes.
+   *
+   * @return the nodes that have answered for all keys; empty if it has not come to the end
+   */
+  Optional<Set<Long>> with(List<Long> nodes) {
+    Set<Long> answering = new LinkedHashSet<>(nodes);
+    boolean needsOthers = !shard.votingNodes().equals(List.of(coordination.node().self()));
+    KeyRange left = KeyRange.ALL;
+    while (!left.isEmpty()) {
+      if (!goesOn.getAsBoolean() || needsOthers && answering.isEmpty()) {
+        return Optional.empty();
+      }
+      long begun = clock.nanos();
+      Optional<RegisterPage> done = ownPage(left).map(page -> compareWithAll(answering, page));
+      if (done.isEmpty()) {
+        return Optional.empty();
+      }
+      countDeletions(done.get());
+      left = LeaderlessScan.after(done.get().covered(), left, Direction.FORWARD);
+      restAfter(begun);
+    }
+    return Optional.of(answering);
+  }
+
+  private void restAfter(long begunNanos) {
+    clock.parkNanos(this, Math.min(rest * (clock.nanos() - begunNanos), REST_NANOS_MAX));
+  }
+
+  /** Returns the part of the page that is done, and removes the nodes that don't answer. */
+  private RegisterPage compareWithAll(Set<Long> answering, RegisterPage own) {
+    Set<Long> open = new LinkedHashSet<>(answering);
+    RegisterPage page = own;
+    if (!reader.hasSwept()) { // otherwise every node sends all rows to a new replica
+      page = compare(open.stream().limit(1).toList(), page, open);
+    }
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      page = compare(List.copyOf(open), page, open);
+    }
+    answering.removeAll(open);
+    return page;
+  }
+
+  /**
+   * Also moves this node's clock past them. A shard forgets deletions by the slowest clock of its
+   * replicas, and would keep those of a node whose date was a year ahead for a year.
+   */
+  private void countDeletions(RegisterPage page) {
+    for (RegisterPage.Row row : page.rows()) {
+      if (row.value().value().isEmpty()) {
+        coordination.versions().observe(row.value().version());
+        deletions++;
+      }
+    }
+  }
+
+  private Optional<RegisterPage> ownPage(KeyRange range) {
+    return whileOpen(
+            () -> reader.page(range, Direction.FORWARD, ROWS_MAX, BYTES_MAX, shard.epoch()))
+        .flatMap(page -> page);
+  }
+
+  /** Empty if the replica has ended meanwhile, and its engine is closed. */
+  private <T> Optional<T> whileOpen(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (EngineException e) {
+      if (replica.hasEnded()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Asks some nodes at once.
+   *
+   * @param open loses each node whose rows this replica now has
+   * @return the first part of the page, for which that is true
+   */
+  private RegisterPage compare(List<Long> nodes, RegisterPage own, Set<Long> open) {
+    if (nodes.isEmpty()) {
+      return own;
+    }
+    var round = new Round<ReplicaReply>(nodes, nodes.size());
+    var request =
+        new ReplicaRequest.Compare(
+            shard.id(),
+            shard.epoch(),
+            false,
+            own.covered(),
+            Direction.FORWARD,
+            ROWS_MAX,
+            BYTES_MAX,
+            own.digest());
+    coordination.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
+    RegisterPage page = own;
+    for (long node : nodes) {
+      Optional<RegisterPage> merged =
+          switch (round.answers().get(node)) {
+            case ReplicaReply.Same _ -> Optional.of(page);
+            case ReplicaReply.Rows(RegisterPage theirs) -> takeOver(page, theirs);
+            case null, default -> Optional.empty();
+          };
+      if (merged.isPresent()) {
+        page = merged.get();
+        open.remove(node);
+      }
+    }
+    return page;
+  }
+
+  private Optional<RegisterPage> takeOver(RegisterPage own, RegisterPage theirs) {
+    MergedPage merged = MergedPage.of(own, theirs);
+    List<ReplicaRequest.Store> newer =
+        merged.newer().stream()
+            .map(
+                row ->
+                    coordination.copy(shard, row.key(), row.value(), clock.nanos() + TIMEOUT_NANOS))
+            .toList();
+    List<CompletableFuture<ReplicaReply>> replies = newer.stream().map(this::store).toList();
+    boolean stored = true;
+    for (int i = 0; i < newer.size(); i++) {
+      stored &= isStored(newer.get(i), replies.get(i).join());
+    }
+    long bytes = merged.newer().stream().mapToLong(RegisterPage.Row::bytes).sum();
+    coordination.movedBytes().add(bytes);
+    return stored ? Optional.of(merged.page()) : Optional.empty();
+  }
+
+  /** Tries again while the replica here is busy. */
+  private boolean isStored(ReplicaRequest.Store store, ReplicaReply first) {
+    ReplicaReply reply = first;
+    while (reply instanceof ReplicaReply.Busy && !replica.hasEnded() && goesOn.getAsBoolean()) {
+      clock.parkNanos(this, BUSY_NANOS);
+      reply = store(store).join();
+    }
+    return reply instanceof ReplicaReply.Stored;
+  }
+
+  private CompletableFuture<ReplicaReply> store(ReplicaRequest.Store store) {
+    var reply = new CompletableFuture<ReplicaReply>();
+    coordination.calls().answerHere(store, reply::complete);
+    return reply;
+  }
+
+  /**
+   * The replica has been compared with a majority: notes that in its log, unless it is there
+   * already. Returns false if it isn't.
+   *
+   * @param isWhole whether it was compared with all others
+   */
+  boolean recordEnd(boolean isWhole) {
+    RegisterState known = replica.machine().registerState();
+    boolean isKnown =
+        known.comparedEpoch() == shard.epoch()
+            && (!isWhole || known.wholeEpoch() == shard.epoch())
+            && known.deletions() == deletions;
+    return isKnown || log(new RegisterCommand.Compared(shard.epoch(), isWhole, deletions));
+  }
+
+  /**
+   * Removes the deletions that the shard has forgotten, once in an epoch. That comes before the
+   * walk, where one page would have to skip all of them. Returns false if that didn't end.
+   */
+  boolean forgetDeletions() {
+    boolean isDone = replica.machine().registerState().comparedEpoch() == shard.epoch();
+    if (isDone || shard.deletions().forgotten() == 0) {
+      return true;
+    }
+    KeyRange left = KeyRange.ALL;
+    while (goesOn.getAsBoolean()) {
+      long begun = clock.nanos();
+      KeyRange range = left;
+      Optional<List<byte[]>> keys = whileOpen(() -> reader.forgotten(range, ROWS_MAX));
+      if (keys.filter(List::isEmpty).isPresent()) {
+        return true;
+      }
+      if (keys.isEmpty() || !log(new RegisterCommand.Forget(shard.epoch(), keys.get()))) {
+        return false;
+      }
+      left = new KeyRange(keys.get().getLast(), left.end());
+      restAfter(begun);
+    }
+    return false;
+  }
+
+  private boolean log(RegisterCommand command) {
+    ReplicaRequest.Store store =
+        coordination.store(shard, command, true, clock.nanos() + TIMEOUT_NANOS);
+    return isStored(store, store(store).join());
+  }
+}

@@ -1,0 +1,97 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import java.nio.ByteBuffer;
+
+/**
+ * The answer of one replica of a leaderless shard. As bytes, little-endian: u8 kind, then the
+ * fields of the kind.
+ */
+sealed interface ReplicaReply {
+
+  /**
+   * @param time of the node's clock for versions; 0 if the value was asked for
+   * @param value without the value if only the version was asked for
+   */
+  record Found(long time, RegisterValue value) implements ReplicaReply {}
+
+  /** The replica has the write on its disk, or a newer one; or it has noted to sweep. */
+  record Stored() implements ReplicaReply {}
+
+  record Rows(RegisterPage page) implements ReplicaReply {}
+
+  /** The replica's rows have the digest of the request. */
+  record Same() implements ReplicaReply {}
+
+  /** Nobody knows whether the replica stores the write. */
+  record Unknown() implements ReplicaReply {}
+
+  /** The replica did nothing. */
+  sealed interface Refusal extends ReplicaReply {}
+
+  /**
+   * The replica is in another epoch than the request.
+   *
+   * @param epoch 0 if it can't answer in any epoch now
+   */
+  record InEpoch(long epoch) implements Refusal {}
+
+  record Busy() implements Refusal {}
+
+  record DiskFull() implements Refusal {}
+
+  /** The replica can't be reached, or can't answer in any epoch now. */
+  static Refusal unavailable() {
+    return new InEpoch(0);
+  }
+
+  byte FOUND = 1;
+  byte STORED = 2;
+  byte ROWS = 3;
+  byte SAME = 4;
+  byte IN_EPOCH = 5;
+  byte BUSY = 6;
+  byte DISK_FULL = 7;
+  byte UNKNOWN = 8;
+
+  default byte[] encode() {
+    return switch (this) {
+      case Found(long time, RegisterValue value) -> value.encode(begin(FOUND).u64(time)).done();
+      case Stored _ -> begin(STORED).done();
+      case Rows(RegisterPage page) -> page.encode(begin(ROWS)).done();
+      case Same _ -> begin(SAME).done();
+      case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
+      case Busy _ -> begin(BUSY).done();
+      case DiskFull _ -> begin(DISK_FULL).done();
+      case Unknown _ -> begin(UNKNOWN).done();
+    };
+  }
+
+  private static WireBuffer begin(byte kind) {
+    return new WireBuffer().u8(kind);
+  }
+
+  /** Throws {@link IllegalArgumentException} for bytes that are no such reply. */
+  static ReplicaReply decode(byte[] bytes) {
+    if (bytes.length == 0) {
+      throw new IllegalArgumentException("an empty reply of a replica");
+    }
+    return WireBuffer.read(bytes, "a reply of a replica", bytes[0], in -> read(bytes[0], in));
+  }
+
+  private static ReplicaReply read(byte kind, ByteBuffer in) {
+    return switch (kind) {
+      case FOUND -> new Found(in.getLong(), RegisterValue.decode(in));
+      case STORED -> new Stored();
+      case ROWS -> new Rows(RegisterPage.decode(in));
+      case SAME -> new Same();
+      case IN_EPOCH -> new InEpoch(in.getLong());
+      case BUSY -> new Busy();
+      case DISK_FULL -> new DiskFull();
+      case UNKNOWN -> new Unknown();
+      default -> throw new IllegalArgumentException("reply " + kind + ": from a newer version");
+    };
+  }
+}

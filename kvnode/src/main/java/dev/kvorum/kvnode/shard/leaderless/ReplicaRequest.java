@@ -1,0 +1,125 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import java.nio.ByteBuffer;
+
+/**
+ * A request to one replica of a leaderless shard. The replica answers only in the epoch that the
+ * request names (rule L6). As bytes, little-endian: u8 kind, u64 shard, u64 epoch, then the fields
+ * of the kind.
+ */
+sealed interface ReplicaRequest {
+
+  long shard();
+
+  long epoch();
+
+  /** Asks for a key's version alone. */
+  record GetVersion(long shard, long epoch, byte[] key) implements ReplicaRequest {}
+
+  /**
+   * Asks for a key's version and value.
+   *
+   * @param alone whether no other replica is asked: one that has never compared its keys with the
+   *     others refuses that
+   */
+  record GetValue(long shard, long epoch, boolean alone, byte[] key) implements ReplicaRequest {}
+
+  /**
+   * Stores a value or a deletion.
+   *
+   * @param remainingMillis how long the sender still waits
+   * @param command encoded, as the log gets it
+   */
+  record Store(long shard, long epoch, int remainingMillis, boolean deletes, byte[] command)
+      implements ReplicaRequest {}
+
+  /**
+   * Asks for the rows of a range, unless they have this digest.
+   *
+   * @param alone as in {@link GetValue}
+   * @param digest empty if the sender has none
+   */
+  record Compare(
+      long shard,
+      long epoch,
+      boolean alone,
+      KeyRange range,
+      Direction direction,
+      int rowsMax,
+      int bytesMax,
+      byte[] digest)
+      implements ReplicaRequest {}
+
+  /** Asks for a sweep, in whichever epoch: the replica has missed a write. */
+  record Sweep(long shard, long epoch) implements ReplicaRequest {}
+
+  int GET_VERSION = 0xA0;
+  int GET_VALUE = 0xA1;
+  int STORE = 0xA2;
+  int COMPARE = 0xA3;
+  int SWEEP = 0xA4;
+  int KINDS = 0xF0;
+
+  /** Whether a request of another node is one of these; looks at nothing but its first byte. */
+  static boolean isReplicaRequest(byte[] bytes) {
+    return bytes.length > 0 && (bytes[0] & KINDS) == GET_VERSION;
+  }
+
+  default byte[] encode() {
+    return switch (this) {
+      case GetVersion(long _, long _, byte[] key) -> begin(GET_VERSION).bytes(key).done();
+      case GetValue get -> begin(GET_VALUE).u8(get.alone() ? 1 : 0).bytes(get.key()).done();
+      case Store store ->
+          begin(STORE)
+              .u32(store.remainingMillis())
+              .u8(store.deletes() ? 1 : 0)
+              .bytes(store.command())
+              .done();
+      case Sweep _ -> begin(SWEEP).done();
+      case Compare compare ->
+          begin(COMPARE)
+              .u8(compare.alone() ? 1 : 0)
+              .range(compare.range())
+              .u8(compare.direction() == Direction.FORWARD ? 0 : 1)
+              .u32(compare.rowsMax())
+              .u32(compare.bytesMax())
+              .bytes(compare.digest())
+              .done();
+    };
+  }
+
+  private WireBuffer begin(int kind) {
+    return new WireBuffer().u8(kind).u64(shard()).u64(epoch());
+  }
+
+  /** Throws {@link IllegalArgumentException} for bytes that are no such request. */
+  static ReplicaRequest decode(byte[] bytes) {
+    return WireBuffer.read(
+        bytes, "a request to a replica", bytes[0], in -> read(bytes[0] & 0xff, in));
+  }
+
+  private static ReplicaRequest read(int kind, ByteBuffer in) {
+    long shard = in.getLong();
+    long epoch = in.getLong();
+    return switch (kind) {
+      case GET_VERSION -> new GetVersion(shard, epoch, WireBuffer.bytes(in));
+      case GET_VALUE -> new GetValue(shard, epoch, WireBuffer.flag(in), WireBuffer.bytes(in));
+      case STORE -> new Store(shard, epoch, in.getInt(), WireBuffer.flag(in), WireBuffer.bytes(in));
+      case SWEEP -> new Sweep(shard, epoch);
+      case COMPARE ->
+          new Compare(
+              shard,
+              epoch,
+              WireBuffer.flag(in),
+              WireBuffer.range(in),
+              WireBuffer.direction(in),
+              in.getInt(),
+              in.getInt(),
+              WireBuffer.bytes(in));
+      default -> throw new IllegalArgumentException("request " + kind + ": from a newer version");
+    };
+  }
+}

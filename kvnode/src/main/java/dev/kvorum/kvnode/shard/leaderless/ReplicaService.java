@@ -1,0 +1,202 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.peer.Reply;
+import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.route.LocalShards;
+import dev.kvorum.kvnode.shard.route.ReadLimit;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Answers for the leaderless replicas on this node. A replica answers only when all of its log is
+ * applied: otherwise, after a restart, it lacks writes that it has confirmed (rule L12).
+ */
+public final class ReplicaService implements RequestHandler {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** More than any request takes that only reads. */
+  private static final long READ_NANOS = 2_000 * NANOS_PER_MILLI;
+
+  /**
+   * The parts of the node that it uses.
+   *
+   * @param hasRoom whether the disk takes more than deletions
+   * @param threads runs each task on a virtual thread of its own
+   */
+  public record Host(
+      LocalShards local, Clock clock, BooleanSupplier hasRoom, ReadLimit limit, Executor threads) {}
+
+  private final Host host;
+  private final VersionClock versions;
+  private final RequestHandler others;
+
+  /**
+   * @param others handles all other requests
+   */
+  public ReplicaService(Host host, VersionClock versions, RequestHandler others) {
+    this.host = host;
+    this.versions = versions;
+    this.others = others;
+  }
+
+  @Override
+  public void handle(long node, byte[] payload, Reply reply) {
+    if (!ReplicaRequest.isReplicaRequest(payload)) {
+      others.handle(node, payload, reply);
+      return;
+    }
+    ReplicaRequest request = ReplicaRequest.decode(payload);
+    if (request instanceof ReplicaRequest.Store store) {
+      RegisterCommand.decode(store.command()); // otherwise the replica halts when it applies it
+      answer(request, answer -> reply.send(answer.encode()));
+    } else {
+      host.threads().execute(() -> reply(request, reply));
+    }
+  }
+
+  /** Replies even if the engine fails: without a reply the sender waits for its deadline. */
+  private void reply(ReplicaRequest request, Reply reply) {
+    try {
+      answer(request, answer -> reply.send(answer.encode()));
+    } catch (RuntimeException e) {
+      reply.send(ReplicaReply.unavailable().encode());
+      throw e;
+    }
+  }
+
+  /**
+   * Answers a request. One that reads is answered before this returns, on the calling thread; a
+   * {@link ReplicaRequest.Store} when the write is on the disk.
+   */
+  void answer(ReplicaRequest request, Consumer<ReplicaReply> end) {
+    Optional<RaftReplica> found =
+        host.local().leaderlessReplica(request.shard()).filter(ReplicaService::isReady);
+    if (found.isEmpty()) {
+      end.accept(ReplicaReply.unavailable());
+      return;
+    }
+    RaftReplica replica = found.get();
+    switch (request) {
+      case ReplicaRequest.Store store -> store(replica, store, end);
+      case ReplicaRequest.Sweep _ -> {
+        host.local().sweeps().request(replica.id());
+        end.accept(new ReplicaReply.Stored());
+      }
+      case ReplicaRequest.GetVersion get ->
+          end.accept(
+              read(
+                  replica,
+                  reader -> reader.find(get.key(), get.epoch()).map(ReplicaService::withoutValue),
+                  found(replica)));
+      case ReplicaRequest.GetValue get ->
+          end.accept(
+              read(
+                  replica,
+                  reader ->
+                      mayAnswer(reader, get.alone())
+                          ? reader.find(get.key(), get.epoch())
+                          : Optional.empty(),
+                  value -> new ReplicaReply.Found(0, value))); // only writes need the time
+
+      case ReplicaRequest.Compare compare ->
+          end.accept(read(replica, reader -> page(reader, compare), page -> rows(page, compare)));
+    }
+  }
+
+  private static boolean isReady(RaftReplica replica) {
+    return replica.isOnlyMemberWithAllApplied();
+  }
+
+  void store(RaftReplica replica, ReplicaRequest.Store store, Consumer<ReplicaReply> end) {
+    if (!store.deletes() && !host.hasRoom().getAsBoolean()) {
+      end.accept(new ReplicaReply.DiskFull());
+      return;
+    }
+    var write =
+        new PendingWrite(
+            store.command(),
+            store.deletes() ? PendingWrite.DiskSpace.FREED : PendingWrite.DiskSpace.USED,
+            host.clock().nanos() + store.remainingMillis() * NANOS_PER_MILLI,
+            result -> end.accept(reply(result, new RegisterReader(replica.machine()))));
+    if (!replica.offer(write)) {
+      end.accept(new ReplicaReply.Busy());
+    }
+  }
+
+  private static ReplicaReply reply(WriteResult result, RegisterReader reader) {
+    return switch (result) {
+      case WriteResult.Ended(Outcome.Replaced _) -> new ReplicaReply.Stored();
+      case WriteResult.Ended(Outcome.Unknown _) -> new ReplicaReply.Unknown();
+      case WriteResult.Ended _ -> new ReplicaReply.Busy();
+      case WriteResult.KeyNotInShard _ -> new ReplicaReply.InEpoch(reader.epoch());
+      case WriteResult.NotLeader _ -> ReplicaReply.unavailable();
+    };
+  }
+
+  private static RegisterValue withoutValue(RegisterValue found) {
+    return new RegisterValue(found.version(), Optional.empty());
+  }
+
+  /** The time is above all writes that the replica refuses as too old. */
+  private Function<RegisterValue, ReplicaReply> found(RaftReplica replica) {
+    long closed = replica.machine().registerState().bounds().closed();
+    return value ->
+        new ReplicaReply.Found(Math.max(versions.time(), Version.timeOf(closed)), value);
+  }
+
+  private static boolean mayAnswer(RegisterReader reader, boolean alone) {
+    return !alone || reader.hasSwept();
+  }
+
+  private static Optional<RegisterPage> page(
+      RegisterReader reader, ReplicaRequest.Compare compare) {
+    return mayAnswer(reader, compare.alone())
+        ? reader.page(
+            compare.range(),
+            compare.direction(),
+            compare.rowsMax(),
+            compare.bytesMax(),
+            compare.epoch())
+        : Optional.empty();
+  }
+
+  private static ReplicaReply rows(RegisterPage page, ReplicaRequest.Compare compare) {
+    return Arrays.equals(page.digest(), compare.digest())
+        ? new ReplicaReply.Same()
+        : new ReplicaReply.Rows(page);
+  }
+
+  private <T> ReplicaReply read(
+      RaftReplica replica,
+      Function<RegisterReader, Optional<T>> read,
+      Function<T, ReplicaReply> reply) {
+    var reader = new RegisterReader(replica.machine());
+    try {
+      return host.limit()
+          .read(() -> read.apply(reader), READ_NANOS)
+          .map(found -> found.map(reply).orElseGet(() -> new ReplicaReply.InEpoch(reader.epoch())))
+          .orElseGet(ReplicaReply.Busy::new);
+    } catch (EngineException e) {
+      if (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
+        return ReplicaReply.unavailable();
+      }
+      throw e;
+    }
+  }
+}

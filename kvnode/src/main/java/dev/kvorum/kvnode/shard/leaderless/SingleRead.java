@@ -1,0 +1,71 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+import dev.kvorum.kvnode.leaderless.Round;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
+import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads one key of a leaderless shard at one replica, which may have an old value. If this node has
+ * a replica, no other one answers: so what clients of this node see of a key never gets older.
+ */
+record SingleRead(
+    CoordinatorContext coordination, byte[] key, Supplier<Outcome.Refusal> withoutShard)
+    implements Request<ShardDescriptor, Outcome.OfRead> {
+
+  @Override
+  public Attempt<Outcome.OfRead> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
+    long self = coordination.node().self();
+    ReplicaNodes nodes = ReplicaNodes.of(shard, self, PartitionKey.hash(key));
+    long until = coordination.attemptUntil(deadlineNanos);
+    Optional<RegisterValue> found =
+        nodes.isHere(self)
+            ? ask(shard, List.of(self), true, until).or(() -> takenOver(shard, nodes, until))
+            : ask(shard, nodes.voters(), true, until);
+    return found
+        .<Attempt<Outcome.OfRead>>map(value -> new Attempt.Done<>(QuorumRead.outcome(value), true))
+        .orElseGet(Attempt.NoLeader::new);
+  }
+
+  private Optional<RegisterValue> ask(
+      ShardDescriptor shard, List<Long> nodes, boolean alone, long until) {
+    var round = new Round<ReplicaReply>(nodes, 1);
+    coordination
+        .calls()
+        .ask(round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), alone, key), until);
+    return round.answers().values().stream().findFirst().map(QuorumRead::value);
+  }
+
+  /**
+   * The replica here is new, and may lack the key: gives it the value that a majority has, and then
+   * reads it here.
+   */
+  private Optional<RegisterValue> takenOver(ShardDescriptor shard, ReplicaNodes nodes, long until) {
+    Optional<RegisterValue> current =
+        new QuorumRead(coordination, key, withoutShard).read(shard, nodes, until);
+    if (current.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Long> here = List.of(coordination.node().self());
+    var stored = new Round<ReplicaReply>(here, 1);
+    ReplicaRequest.Store store = coordination.copy(shard, key, current.get(), until);
+    coordination.calls().ask(stored, _ -> store, until);
+    return stored.hasEnough() ? ask(shard, here, false, until) : Optional.empty();
+  }
+
+  @Override
+  public Outcome.OfRead timedOut() {
+    return new Outcome.NoQuorum(0, 0);
+  }
+
+  @Override
+  public Outcome.OfRead withoutTarget() {
+    return withoutShard.get();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.kvorum.kvnode.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.memory.MemoryStore;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.replica.FakeClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** The views that a node keeps, and their pages. */
+class PinnedViewsTest {
+
+  private static final long CUT = 8;
+  private static final long OTHER = 16;
+
+  private final FakeClock clock = new FakeClock();
+  private final PinnedViews views = new PinnedViews(clock, Runnable::run);
+  private final Engine engine = new MemoryStore().open(1);
+  private final ScriptedLog log = new ScriptedLog(ScriptedLog.machine(engine));
+
+  @Test
+  void aViewThatNobodyAsksForIsClosed() {
+    ShardViewPager unconfirmed = pages();
+    views.add(CUT, 1, unconfirmed);
+    pass(2_000);
+    assertEquals(Optional.empty(), unconfirmed.read(0, 1));
+    ShardViewPager confirmed = pages();
+    views.add(OTHER, 1, confirmed);
+    views.renew(OTHER);
+    pass(59_000);
+    views.renew(OTHER);
+    pass(59_000);
+    assertTrue(confirmed.read(0, 1).isPresent());
+    pass(1_000);
+    assertEquals(Optional.empty(), confirmed.read(0, 1));
+  }
+
+  @Test
+  void aShardHasOneViewWhichOnlyALaterAttemptReplaces() {
+    ShardViewPager first = pages();
+    assertTrue(views.add(CUT + 2, 1, first));
+    assertFalse(views.add(OTHER, 1, pages()));
+    assertFalse(views.add(CUT + 1, 1, pages()), "an earlier attempt that comes late");
+    assertTrue(views.add(OTHER, 2, pages()));
+    assertTrue(views.add(CUT + 3, 1, pages()));
+    assertEquals(Optional.empty(), first.read(0, 1));
+    views.release(CUT + 2);
+    assertTrue(views.find(CUT + 3, 1).isPresent());
+  }
+
+  @Test
+  void pagesComeInTurnAndTheLastOneHasTheSumOfAll() {
+    List.of("c", "a", "b").forEach(key -> log.apply(ScriptedLog.put(key, "v")));
+    try (ShardViewPager pages = pages()) {
+      log.apply(ScriptedLog.put("after the view", "v"));
+      assertEquals(Optional.empty(), pages.read(1, 1), "out of turn");
+      List<BackupRow> rows = new ArrayList<>();
+      RowPage page = null;
+      for (int number = 0; number < 3; number++) {
+        page = RowPage.decode(pages.read(number, 1).orElseThrow().encode());
+        assertEquals(page.sum(), pages.read(number, 1).orElseThrow().sum(), "a repeat");
+        assertEquals(number < 2, page.more());
+        rows.addAll(page.rows());
+      }
+      assertEquals(
+          List.of("a", "b", "c"), rows.stream().map(row -> new String(row.key())).toList());
+      assertEquals(RowChecksum.of(rows.reversed()), page.sum());
+    }
+  }
+
+  /** The value is from Python's hashlib, by the rule in docs/formats.md. */
+  @Test
+  void theSumOfRowsIsThisNumber() {
+    var rows =
+        List.of(
+            new BackupRow(ScriptedLog.bytes("a"), ScriptedLog.bytes("1"), 7, StoredValue.NEVER),
+            new BackupRow(new byte[] {-1}, new byte[] {0, 1}, 8, 1_798_250_000_000L));
+    assertEquals(
+        "f4f393e6335eefab54b4fa4b8a147ef520cbdf8fabeb54b4c87e1b73dc5e6077",
+        RowChecksum.of(rows).hex());
+  }
+
+  @Test
+  void requestsAndRepliesAreReadAsTheyWereWritten() {
+    for (CutRequest request :
+        List.of(
+            new CutRequest.FindLeader(1),
+            new CutRequest.Hold(-1, 2, 3),
+            new CutRequest.Confirm(-1, 2, 3),
+            new CutRequest.ReadPage(-1, 2, 3, 4, true),
+            new CutRequest.Renew(-1),
+            new CutRequest.Release(-1))) {
+      assertEquals(Optional.of(request), CutRequest.decode(request.encode()));
+    }
+    for (CutReply reply :
+        List.of(
+            new CutReply.Done(),
+            new CutReply.NotLeader(OptionalLong.of(-1)),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), true),
+            new CutReply.Confirmed(1),
+            new CutReply.InUse(),
+            new CutReply.Gone(),
+            new CutReply.Failed("why"))) {
+      assertEquals(reply, CutReply.decode(reply.encode()));
+    }
+  }
+
+  private ShardViewPager pages() {
+    return new ShardViewPager(
+        ShardView.of(engine).orElseThrow(), new ShardView.Selection(HashRange.ALL, 0));
+  }
+
+  private void pass(long millis) {
+    clock.passMillis(millis);
+    views.tick(clock.nanos());
+  }
+}

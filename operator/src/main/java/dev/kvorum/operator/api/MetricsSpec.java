@@ -1,0 +1,29 @@
+package dev.kvorum.operator.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.Map;
+
+/** How metrics are collected. */
+@ValidationRule(
+    value =
+        "!has(self.interval) || (self.interval != '' && self.interval.matches("
+            + "'^([0-9]+y)?([0-9]+w)?([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?([0-9]+ms)?$'))",
+    message = "metrics.interval must be a duration with its unit, as 30s or 1m")
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record MetricsSpec(
+    @JsonPropertyDescription("Make a PodMonitor where its CRD exists.") @Default("true")
+        Boolean podMonitor,
+    @Default("30s") @Size(max = 32) String interval,
+    @JsonPropertyDescription("Labels of the PodMonitor, by which a Prometheus selects it.")
+        Map<String, String> labels) {
+
+  public MetricsSpec {
+    podMonitor = podMonitor == null || podMonitor;
+    interval = interval == null ? "30s" : interval;
+    labels = labels == null ? Map.of() : labels;
+  }
+}

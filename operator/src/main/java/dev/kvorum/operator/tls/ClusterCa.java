@@ -1,0 +1,146 @@
+package dev.kvorum.operator.tls;
+
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.plan.Reason;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The operator's CA for one cluster: keeps the Secrets {@code NAME-ca} and {@code NAME-tls}. */
+final class ClusterCa {
+
+  private static final Logger LOG = System.getLogger(ClusterCa.class.getName());
+
+  private static final int CA_DAYS = 3650;
+  private static final int CERTIFICATE_DAYS = 365;
+
+  /** A new certificate is valid also for a machine whose clock is behind by this much. */
+  private static final Duration BACKDATED = Duration.ofHours(1);
+
+  /**
+   * The fingerprint of the certificate that the operator has written. Labels don't suffice: they
+   * stay when cert-manager takes the Secret over.
+   */
+  private static final String ISSUED = "kvorum.dev/issued";
+
+  private final CertificateStore store;
+  private final Keytool keytool;
+  private final KVCluster cluster;
+  private final String name;
+  private final Instant now;
+
+  private record Ca(CertifiedKey key, Instant since) {}
+
+  ClusterCa(CertificateStore store, Keytool keytool, KVCluster cluster, Instant now) {
+    this.store = store;
+    this.keytool = keytool;
+    this.cluster = cluster;
+    this.name = cluster.getMetadata().getName();
+    this.now = now;
+  }
+
+  /** Makes what is missing, and renews what is due. */
+  void reconcile() throws CertificateProblem {
+    String secret = ObjectNames.tlsSecret(name);
+    Optional<StoredFiles> stored = store.secret(secret);
+    Optional<CertifiedKey> current =
+        stored.isPresent() ? Optional.of(issued(stored.get())) : Optional.empty();
+    Ca ca = ca();
+    TrustBundle bundle =
+        stored.map(TrustBundle::of).orElse(TrustBundle.EMPTY).withCurrent(ca.key().chain(), now);
+    NodeTrust trust = new NodeTrust(bundle.cas(), ObjectNames.tlsName(cluster));
+    boolean isDue = current.filter(key -> !Renewal.isDue(key, trust, ca.since(), now)).isEmpty();
+    CertifiedKey key =
+        isDue ? keytool.node(ca.key(), dnsNames(), validity(CERTIFICATE_DAYS)) : current.get();
+    Map<String, String> files = new TreeMap<>(key.files());
+    files.putAll(bundle.files());
+    Map<String, String> annotations = new TreeMap<>(bundle.annotations());
+    annotations.put(ISSUED, TrustBundle.fingerprint(key.certificate()));
+    store.writeSecret(secret, stored, files, annotations);
+    if (isDue) {
+      log(secret, key);
+    }
+  }
+
+  private CertifiedKey issued(StoredFiles stored) throws CertificateProblem {
+    CertifiedKey key = read(stored);
+    if (!TrustBundle.fingerprint(key.certificate()).equals(stored.annotations().get(ISSUED))) {
+      throw notOurs(stored);
+    }
+    return key;
+  }
+
+  private Ca ca() throws CertificateProblem {
+    String secret = ObjectNames.caSecret(name);
+    Optional<StoredFiles> stored = store.secret(secret);
+    if (stored.isEmpty()) {
+      CertifiedKey made = keytool.ca(name, validity(CA_DAYS));
+      store.writeSecret(secret, stored, made.files(), Map.of());
+      log(secret, made);
+      return new Ca(made, now);
+    }
+    CertifiedKey key = read(stored.get());
+    if (now.isAfter(key.certificate().getNotAfter().toInstant())) {
+      throw CertificateProblem.unusable("the CA has expired; delete the Secret to get a new one")
+          .inSecret(secret);
+    }
+    store.updateOwners(secret, stored.get());
+    return new Ca(key, Instant.parse(stored.get().metadata().getCreationTimestamp()));
+  }
+
+  private CertifiedKey read(StoredFiles stored) throws CertificateProblem {
+    if (!stored.isMadeFor(cluster)) {
+      throw notOurs(stored);
+    }
+    try {
+      return CertifiedKey.of(stored.files());
+    } catch (CertificateProblem e) {
+      throw CertificateProblem.unusable(e.getMessage() + "; delete the Secret to get a new one")
+          .inSecret(stored.metadata().getName());
+    }
+  }
+
+  private static CertificateProblem notOurs(StoredFiles stored) {
+    return new CertificateProblem(
+        Reason.NAME_TAKEN,
+        "Secret %s was written by somebody else, so it is left unchanged: name the nodes' Secret in tls.secretName, or delete this one if it isn't needed"
+            .formatted(stored.metadata().getName()));
+  }
+
+  /** The names of both Services and of the pods, and localhost for {@code kubectl port-forward}. */
+  private List<String> dnsNames() {
+    String peers = ObjectNames.tlsName(cluster);
+    String service = name + "." + cluster.getMetadata().getNamespace();
+    return List.of(
+        peers,
+        peers + ".cluster.local",
+        "*." + peers,
+        "*." + peers + ".cluster.local",
+        ObjectNames.peers(name),
+        name,
+        service,
+        service + ".svc",
+        service + ".svc.cluster.local",
+        "localhost");
+  }
+
+  private Keytool.Validity validity(int days) {
+    return new Keytool.Validity(now.minus(BACKDATED), days);
+  }
+
+  private void log(String secret, CertifiedKey key) {
+    LOG.log(
+        Level.INFO,
+        "{0}/{1}: Secret {2} has a new certificate, which is valid until {3}",
+        cluster.getMetadata().getNamespace(),
+        name,
+        secret,
+        key.certificate().getNotAfter().toInstant());
+  }
+}

@@ -11,7 +11,7 @@ spec:
     kind: Issuer
     name: my-issuer
   dnsNames:
-  # Whoever gets a certificate with this name from this CA is a node, and an administrator. So let the issuer give it to nobody else.
+  # A certificate with this name from this CA gives the rights of a node and an administrator. Let the issuer give it to nobody else.
   - demo-peers.default.svc
   # For clients, and for kubectl port-forward.
   - demo

@@ -1,4 +1,4 @@
-# What kv does in a checkout before it runs: sourced by it, and no part of an installation.
+# Builds a checkout before kv runs. kv sources this file; an installation lacks it.
 
 stamp=$home/target/.kv-built
 

@@ -37,7 +37,7 @@ function end_of_sample(    i, p) {
   hot[thread " | " stack[1] (part(stack[1]) == "" ? caller(p) : "")]++
 }
 
-# What of ours, or of a library's, had called into the JDK.
+# The frame of ours, or of a library, that called into the JDK.
 function caller(p,    i) {
   for (i = 2; i <= depth; i++) if (part(stack[i]) != "") return " < " stack[i]
   return ""

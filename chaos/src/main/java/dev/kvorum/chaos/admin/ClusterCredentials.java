@@ -17,7 +17,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * What a run needs for a closed cluster, from the same variables as {@code kv}. The files are read
+ * The credentials for a closed cluster, from the same variables as {@code kv}. The files are read
  * for each use, as a run may last longer than a token or a CA.
  *
  * @param ca empty for the CAs of the Java runtime

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.access;
 
-/** What a node does with requests that lack a credential or a right. */
+/** How a node treats requests that lack a credential or a right. */
 public enum AccessMode {
   /** It serves them, and looks at no credential. */
   OPEN,

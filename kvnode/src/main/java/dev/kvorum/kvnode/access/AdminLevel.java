@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.access;
 
 import java.util.Locale;
 
-/** What a user may do on the admin port. Each level includes those before it. */
+/** A user's rights on the admin port. Each level includes those before it. */
 public enum AdminLevel {
   NONE,
   /** Read. */

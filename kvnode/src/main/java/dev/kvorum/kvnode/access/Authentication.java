@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.access;
 
-/** What a credential proves. */
+/** The result of checking a credential. */
 public sealed interface Authentication {
 
   /**

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** Somebody who makes requests, with the rights that were granted. All else is denied (rule S8). */
 public final class Principal {
 
-  /** Whoever has the nodes' certificate and key. No user can have this name. */
+  /** The holder of the nodes' certificate and key. No user can have this name. */
   public static final Principal NODE = unrestricted("(node)");
 
   /** A caller without a credential, where access isn't enforced. */

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.access;
 
 import java.util.Locale;
 
-/** What a user may do with a key. */
+/** A permission on a key. */
 public enum Right {
   /** Get, scan, watch and check. */
   READ,

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.access;
 
 /**
- * What the cluster keeps of a token. The hash is fast: a slow one would be paid by each request,
- * and 256 random bits can't be guessed.
+ * A token as the cluster stores it. The hash is fast: a slow one would be paid by each request, and
+ * 256 random bits can't be guessed.
  *
  * @param sha256 of the token's text, in hexadecimal
  * @param note for people

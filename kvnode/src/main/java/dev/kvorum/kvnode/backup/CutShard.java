@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.shard.machine.ShardView;
 /**
  * A shard in a {@link Cut}.
  *
- * @param node has the view of it
+ * @param node the node that holds this shard's view
  * @param from its first hash
  * @param to the first hash after it
  * @param term of the last entry of its log

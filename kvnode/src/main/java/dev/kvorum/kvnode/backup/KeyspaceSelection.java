@@ -36,10 +36,7 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     return new KeyspaceSelection(all.taken, Stream.concat(all.leftOut.stream(), unnamed).toList());
   }
 
-  /**
-   * A drop may wait for ever for a shard without a majority, and must keep no backup from being
-   * made.
-   */
+  /** A drop may wait for ever for a shard without a majority, and must not block backups. */
   private static Optional<String> reasonToLeaveOut(Keyspace keyspace, ClusterState state) {
     if (keyspace.isLeaderless()) {
       return Optional.of("leaderless");

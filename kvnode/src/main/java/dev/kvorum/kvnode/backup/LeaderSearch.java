@@ -69,7 +69,7 @@ final class LeaderSearch {
     return leaders;
   }
 
-  /** The replica here knows the leader as a rule; then each of the others has its turn. */
+  /** Asks the local replica first, and then the others in turn. */
   private long candidate(ShardDescriptor shard, int round) {
     List<Long> nodes = shard.nodes();
     return round == 0 && nodes.contains(node.self())

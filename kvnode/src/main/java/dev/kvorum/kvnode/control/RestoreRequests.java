@@ -60,7 +60,9 @@ public final class RestoreRequests {
   private Optional<RequestRefusal> impossibleVersion(Source backup) {
     return NextIds.isPossibleVersion(backup.highestVersion(), control.nowMillis())
         ? Optional.empty()
-        : conflict("no cluster has given out version %d yet".formatted(backup.highestVersion()));
+        : conflict(
+            "the backup's highest version, %d, is too high for the current time"
+                .formatted(backup.highestVersion()));
   }
 
   /** Deletes a keyspace that is still being restored. */

@@ -4,7 +4,7 @@ import io.helidon.http.HttpPrologue;
 import io.helidon.http.Status;
 import java.util.StringJoiner;
 
-/** What the audit log says of one request for a change. For the request's thread. */
+/** The audit log's entry for one request for a change. For the request's thread. */
 final class AuditEntry {
 
   private final StringJoiner text = new StringJoiner(" ");
@@ -18,7 +18,7 @@ final class AuditEntry {
     }
   }
 
-  /** What the change sets, beside what its path says. */
+  /** Adds a detail of the change that the path doesn't show. */
   void add(String detail) {
     text.add(detail);
   }

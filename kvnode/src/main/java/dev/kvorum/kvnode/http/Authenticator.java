@@ -29,7 +29,7 @@ final class Authenticator {
   private static final long CERTIFICATE_MILLIS = LiveTls.RELOAD_INTERVAL.toMillis();
 
   /**
-   * What a connection has proven last, so that its next request costs a comparison.
+   * A connection's last verified credential, so that its next request costs a comparison.
    *
    * @param header the value of {@code Authorization}; empty for a certificate
    */

@@ -15,7 +15,7 @@ final class ClientSession {
     this.certificates = certificates;
   }
 
-  /** What the client has shown in the TLS handshake, unchecked. */
+  /** The client's certificate chain, not verified. */
   List<X509Certificate> certificates() {
     return certificates.get();
   }

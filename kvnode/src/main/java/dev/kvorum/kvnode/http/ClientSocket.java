@@ -20,7 +20,7 @@ sealed interface ClientSocket permits ClientSocket.Plain, TlsClientSocket {
   /** Comes after the last response. */
   void finish();
 
-  /** What the client has shown, unchecked; empty if it has shown nothing. */
+  /** The client's certificate chain, not verified; empty if it presented none. */
   List<X509Certificate> certificates();
 
   record Plain(HelidonSocket socket) implements ClientSocket {

@@ -7,7 +7,9 @@ import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What each of a node's ports serves. Only {@code /health} and {@code /metrics} pass no gate. */
+/**
+ * The services on each of a node's ports. Only {@code /health} and {@code /metrics} pass no gate.
+ */
 final class PortServices {
 
   private static final HttpResponse CLIENTS_NEED_TLS =

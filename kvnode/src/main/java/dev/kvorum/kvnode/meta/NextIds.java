@@ -21,7 +21,7 @@ public record NextIds(
 
   private static final long VERSIONS_OF_ONE_OPENING = 1L << 32;
 
-  /** That of 34 years, or of 262,144 keyspaces that are opened at once. */
+  /** The range of versions of 34 years, or of 262,144 keyspaces that are opened at once. */
   private static final long VERSIONS_AHEAD_MAX = 1L << 50;
 
   NextIds(long replica, long shard, long operation) {

@@ -120,30 +120,10 @@ public final class NodeComponents {
     reporter =
         new NodeReporter(
             local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);
-    var replicaService =
-        new ReplicaService(
-            new ReplicaService.Host(
-                local,
-                platform.clock(),
-                log::hasRoom,
-                platform.readLimit(),
-                platform.requestThreads()),
-            versions,
-            new ForwardHandler(
-                local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads()));
+    ReplicaService replicaService = replicaService(versions);
     forwards = new InFlightForwards(replicaService, platform.clock());
     pinnedViews = new PinnedViews(platform.clock(), platform.requestThreads());
-    var cuts =
-        new CutHandler(
-            new CutHandler.Host(
-                self.node(),
-                map,
-                local,
-                platform.clock(),
-                platform.readLimit(),
-                platform.requestThreads()),
-            pinnedViews,
-            forwards);
+    CutHandler cuts = cutHandler();
     peers =
         platform.connect(
             dispatcher,
@@ -174,6 +154,29 @@ public final class NodeComponents {
             new CutRequestSender(context, peers, deadlines, cuts),
             router,
             platform.requestThreads());
+  }
+
+  /** Serves the requests of other nodes to leaderless replicas, and hands on forwarded ones. */
+  private ReplicaService replicaService(VersionClock versions) {
+    var host =
+        new ReplicaService.Host(
+            local, platform.clock(), log::hasRoom, platform.readLimit(), platform.requestThreads());
+    var forwarded =
+        new ForwardHandler(
+            local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads());
+    return new ReplicaService(host, versions, forwarded);
+  }
+
+  private CutHandler cutHandler() {
+    var host =
+        new CutHandler.Host(
+            self.node(),
+            map,
+            local,
+            platform.clock(),
+            platform.readLimit(),
+            platform.requestThreads());
+    return new CutHandler(host, pinnedViews, forwards);
   }
 
   /** Opens the replicas, if the disk belongs to a cluster. They run only after it has returned. */

@@ -193,7 +193,7 @@ final class PeerAcceptor {
     } else if (local.membership().isSuspended()
         || !local.isSufficient(hello.level())
         || forgotten.getOrDefault(hello.self().node(), 0L) > begun) {
-      lane.close(); // what the handshake found has changed since
+      lane.close(); // the state that the handshake checked has changed
     }
     try {
       former.forEach(lane::takeOverFrom);

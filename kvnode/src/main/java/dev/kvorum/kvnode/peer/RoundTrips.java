@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RoundTrips {
 
-  /** The first samples of a new process measure its start. */
+  /** The first samples of a new process include the JVM's start-up. */
   private static final int SAMPLES_MIN = 8;
 
   private static final int SAMPLES_MAX = 32;

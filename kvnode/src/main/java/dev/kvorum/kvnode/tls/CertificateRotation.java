@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which certificate a node shows and which CAs it trusts: trust first, use later (safety rule S1).
- * Pure. If a node used new files at once:
+ * Which certificate a node presents and which CAs it trusts: trust first, use later (safety rule
+ * S1). Pure. If a node used new files at once:
  *
  * <ol>
  *   <li>kubelet brings a Secret with a new CA to one pod a minute before the others;
@@ -81,7 +81,9 @@ record CertificateRotation(
     return new NodeTrust(trusted.stream().map(TrustedCa::certificate).toList(), settings.name());
   }
 
-  /** Other nodes show certificates of a replaced CA for the delay, which begins later for some. */
+  /**
+   * Other nodes present certificates of a replaced CA for the delay, which begins later for some.
+   */
   private Duration overlap() {
     Duration needed = settings.newCaDelay().multipliedBy(2);
     return settings.oldCaTrust().compareTo(needed) > 0 ? settings.oldCaTrust() : needed;

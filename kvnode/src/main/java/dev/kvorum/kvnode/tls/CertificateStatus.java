@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The certificate that a node shows, for operators.
+ * The certificate that a node presents, for operators.
  *
  * @param serial in hexadecimal
  * @param caNotAfter when its CA expires

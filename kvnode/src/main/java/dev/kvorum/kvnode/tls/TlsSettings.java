@@ -6,7 +6,7 @@ import java.time.Duration;
  * The settings of a node that uses TLS.
  *
  * @param name the DNS name that the certificates of all nodes have
- * @param newCaDelay how long a node trusts a new CA before it shows a certificate of it
+ * @param newCaDelay how long a node trusts a new CA before it presents a certificate of it
  * @param oldCaTrust how long a node trusts a CA that its file no longer names
  */
 public record TlsSettings(

@@ -3,7 +3,7 @@
  *
  * <p>{@link dev.kvorum.kvnode.tls.LiveTls} reads a node's {@link dev.kvorum.kvnode.tls.KeyFiles} at
  * intervals. {@code NodeCertificates} checks the three files together, {@code CertificateRotation}
- * decides which certificate the node shows and which CAs it trusts, and {@code NodeTrust} judges
+ * decides which certificate the node presents and which CAs it trusts, and {@code NodeTrust} judges
  * the certificates of others. {@link dev.kvorum.kvnode.tls.TlsChannel} encrypts one connection. All
  * cryptography is the JDK's.
  *

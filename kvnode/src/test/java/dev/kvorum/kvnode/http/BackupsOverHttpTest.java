@@ -108,7 +108,7 @@ class BackupsOverHttpTest {
     long before = servers.cluster.state().next().version();
     assertAnswer(
         409,
-        "No cluster has given out version 9007199254740992",
+        "The backup's highest version, 9007199254740992, is too high",
         "POST /admin/restores",
         BEGIN.formatted("orders", false, 0).replace("17", "9007199254740992"));
     assertEquals(before, servers.cluster.state().next().version());

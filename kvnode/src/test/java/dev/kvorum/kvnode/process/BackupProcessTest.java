@@ -74,8 +74,7 @@ class BackupProcessTest {
       }
       assertTrue(
           restore(cluster, "--as", "empty").startsWith("keyspace empty is restored: 0 rows"));
-      assertFails(
-          cluster, "a restore writes over none", "backup", "restore", "latest", "--in", backups());
+      assertFails(cluster, "exists already", "backup", "restore", "latest", "--in", backups());
       assertFails(
           cluster, "use 'kv export'", "backup", "create", "--to", backups(), "--keyspace", "carts");
     }

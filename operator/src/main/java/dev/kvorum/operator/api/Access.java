@@ -19,7 +19,7 @@ public record Access(
     mode = mode == null ? Mode.OPEN : mode;
   }
 
-  /** What nodes do with a request that lacks a token or a right. */
+  /** How nodes treat a request that lacks a token or a right. */
   public enum Mode {
     @JsonProperty("Open")
     OPEN,

@@ -55,7 +55,7 @@ public record KVUserSpec(
       @JsonPropertyDescription("read, write, or both.") @Required @Size(min = 1, max = 2)
           List<KeyRight> may) {}
 
-  /** What a grant allows. */
+  /** A permission on keys. */
   public enum KeyRight {
     @JsonProperty("read")
     READ,
@@ -63,7 +63,7 @@ public record KVUserSpec(
     WRITE
   }
 
-  /** What a user may do on the admin port. */
+  /** A user's rights on the admin port. */
   public enum AdminRight {
     @JsonProperty("view")
     VIEW,

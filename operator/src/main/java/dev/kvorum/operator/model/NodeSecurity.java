@@ -14,7 +14,7 @@ import java.util.Optional;
 public record NodeSecurity(
     Tls.Nodes nodes, Tls.Clients clients, Access.Mode access, Optional<String> secret) {
 
-  /** What the cluster's spec wants. */
+  /** The settings in the cluster's spec. */
   public static NodeSecurity of(KVCluster cluster) {
     KVClusterSpec spec = cluster.getSpec();
     if (!usesTls(spec)) {

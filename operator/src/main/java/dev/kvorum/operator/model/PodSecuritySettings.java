@@ -39,7 +39,7 @@ public final class PodSecuritySettings {
 
   private PodSecuritySettings() {}
 
-  /** What a pod, or the template of pods, runs with. */
+  /** The settings of a pod, or of the template of pods. */
   public static NodeSecurity of(PodSpec pod) {
     Access.Mode access = setting(pod, ACCESS).map(Access.Mode::valueOf).orElse(Access.Mode.OPEN);
     return setting(pod, NODES)

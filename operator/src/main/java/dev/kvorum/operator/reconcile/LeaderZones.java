@@ -83,9 +83,9 @@ final class LeaderZones {
     return wanted.isEmpty() && !zones.isEmpty() && isComplete
         ? unmet(
             Reason.NO_NODE_IN_ZONE,
-            "no pod runs on a Kubernetes node with such a name or label "
+            "no pod runs on a Kubernetes node that has one of these as its name or its label "
                 + LABEL
-                + ", so all may lead")
+                + ", so the preference is ignored")
         : Optional.empty();
   }
 

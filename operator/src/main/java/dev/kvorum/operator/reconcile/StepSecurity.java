@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the rollout of TLS and access, and the certificate's state, mean for one step. */
+/** The state of TLS, access and the certificate for one step. */
 record StepSecurity(KVCluster cluster, SecurityRollout rollout, CertificateState certificates) {
 
   /** The cluster as pods are made for it now. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificate that the operator shows to nodes. One of a new CA waits until the nodes' files
+ * The certificate that the operator presents to nodes. One of a new CA waits until the nodes' files
  * have that CA; until then they would refuse it.
  *
  * @param known the CAs that nodes are known to trust

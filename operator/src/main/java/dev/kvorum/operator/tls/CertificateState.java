@@ -4,7 +4,7 @@ import dev.kvorum.operator.plan.Step;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What one reconciliation has found out about the nodes' certificate. */
+/** The state of the nodes' certificate in one reconciliation. */
 public sealed interface CertificateState {
 
   /** No pod has TLS, or is about to. */

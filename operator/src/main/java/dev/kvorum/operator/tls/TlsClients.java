@@ -24,7 +24,8 @@ import javax.net.ssl.TrustManager;
  *
  * <ol>
  *   <li>cert-manager writes a certificate of a new CA, and that CA alone.
- *   <li>Nodes show their former certificate for ten more minutes, or until their files are usable.
+ *   <li>Nodes present their former certificate for ten more minutes, or until their files are
+ *       usable.
  *   <li>The operator can verify none of them, and repairs nothing meanwhile.
  * </ol>
  */

@@ -45,7 +45,7 @@ record Restore(AdminRequests admin, PrintStream err) {
         find("name", destination.name()).map(keyspace -> keyspace.path("id").asText());
     if (holder.isPresent() && !destination.replaces()) {
       throw BackupFailures.failed(
-          "there is a keyspace %s, and a restore writes over none".formatted(destination.name()),
+          "the keyspace %s exists already".formatted(destination.name()),
           "--as gives the new keyspace another name; --replace lets it take this one at the end.");
     }
     String id = begin(plan, destination, holder);

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.tls.ClientTls;
 import java.util.Optional;
 
 /**
- * What a client proves itself with, and how it checks servers.
+ * A client's credentials and trusted CAs.
  *
  * @param tls for endpoints with {@code https://}
  * @param token is sent with each request

@@ -13,11 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Moves leadership away from nodes that {@link LeaderPreference} objects to, and spreads it evenly
- * over those that it welcomes. A node that leads two shards more than another transfers one, if
- * need be through third nodes: along the shortest chain, beginning at its end, so that none of them
- * ever leads more than before. No leadership goes to a slow node, such as one that has just
- * started, unless the old leader is slow, too.
+ * Moves leadership away from nodes that {@link LeaderPreference} rules out, and spreads it evenly
+ * over the eligible ones. A node that leads two shards more than another transfers one, if need be
+ * through third nodes: along the shortest chain, beginning at its end, so that none of them ever
+ * leads more than before. No leadership goes to a node in backoff, such as one that has just
+ * started, unless the old leader is in backoff, too.
  */
 final class LeaderBalancer {
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How well a node is placed to lead, for people.
+ * Whether a node should lead, as {@code kv leaders} shows it.
  *
  * @param majorityMicros its round trip to a majority, the shortest of all its shards; 0 if unknown
  * @param objection why it should lead none of its shards; empty if it may lead one

@@ -71,7 +71,7 @@ final class LeaderPreference {
         .filter(_ -> isFarther(node, 2))
         .map(
             best ->
-                "a majority is %s from it, but only %s from another node"
+                "its round trip to a majority is %s, and another node's is %s"
                     .formatted(millis(node), millis(best)));
   }
 

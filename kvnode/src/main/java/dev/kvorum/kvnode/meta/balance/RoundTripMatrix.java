@@ -15,7 +15,7 @@ public record RoundTripMatrix(Map<Long, Map<Long, Long>> micros) {
     micros = Map.copyOf(micros);
   }
 
-  /** The shorter of both directions: a node that is busy measures too much. */
+  /** The shorter of both directions: a busy node overestimates the round trip. */
   OptionalLong between(long one, long other) {
     return one == other
         ? OptionalLong.of(0)

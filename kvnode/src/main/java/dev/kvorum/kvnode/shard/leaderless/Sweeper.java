@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Brings the leaderless replicas here up to date, one after the other, on a thread of its own. A
- * sweep compares all keys of a replica with those of the shard's other replicas, and takes over
- * what is newer there. Each replica looks after itself alone.
+ * sweep compares all keys of a replica with those of the shard's other replicas, and copies newer
+ * values from them. Each replica looks after itself alone.
  *
  * <p>A sweep begins in each new epoch that needs one, when the connection to another replica was
  * lost and is back, when a node reports that the replica has missed a write, and now and then.

@@ -94,7 +94,7 @@ public final class WriteHold {
           ShardView.of(machine.engine())
               .<HoldResult>map(
                   view -> new HoldResult.Held(view, current.term(), current.stampMillis()))
-              .orElseGet(() -> new HoldResult.Refused("it has not begun yet")));
+              .orElseGet(() -> new HoldResult.Refused("its replica has no state yet")));
     }
   }
 

@@ -35,7 +35,7 @@ class LeaderPreferenceTest {
     distances(2_000, 40_000, 40_000);
     assertEquals(List.of(3L, 3L, 0L), settled());
     assertEquals(
-        List.of("", "", "a majority is 40.0 ms from it, but only 2.0 ms from another node"),
+        List.of("", "", "its round trip to a majority is 40.0 ms, and another node's is 2.0 ms"),
         objections());
   }
 

@@ -12,6 +12,7 @@ final class SimCarrier {
   private final Thread thread = Thread.currentThread();
   private volatile Thread carried = thread;
   private final Map<Thread, Long> stallNanos = new HashMap<>();
+  private boolean isPreempting;
 
   /** Whether the calling thread belongs to this simulation, and not to another one beside it. */
   boolean isCurrent() {
@@ -26,6 +27,20 @@ final class SimCarrier {
 
   long takeStallNanos(Thread virtual) {
     return Objects.requireNonNullElse(stallNanos.remove(virtual), 0L);
+  }
+
+  /** Lets other events run before the calling virtual thread goes on. */
+  void preempt() {
+    isPreempting = true;
+    Thread.yield();
+    isPreempting = false;
+  }
+
+  /** Whether the carried thread has just stopped in {@link #preempt}; true only once for each. */
+  boolean takePreemption() {
+    boolean was = isPreempting;
+    isPreempting = false;
+    return was;
   }
 
   /** Lets a virtual thread go on until it waits or ends. */

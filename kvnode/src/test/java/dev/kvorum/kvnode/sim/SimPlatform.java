@@ -103,7 +103,7 @@ final class SimPlatform implements NodePlatform {
       @Override
       public <T> Optional<T> read(Supplier<T> read, long timeoutNanos) {
         T result = read.get();
-        Thread.yield();
+        node.carrier().preempt();
         return Optional.of(result);
       }
     };

@@ -41,6 +41,7 @@ final class SimRequestThreads implements Executor {
 
     private final Thread thread;
     private final BlockingQueue<Runnable> unlocked = new LinkedBlockingQueue<>();
+    private boolean isCarried;
     private boolean scheduled;
 
     CarriedThread(Runnable task) {
@@ -64,10 +65,15 @@ final class SimRequestThreads implements Executor {
       }
     }
 
-    /** Called by the JDK each time that the thread can go on. */
+    /**
+     * Called by the JDK each time that the thread can go on. The call also comes from its own
+     * carrier, if another simulation releases a lock while this thread is about to wait for it.
+     * That must take no simulated time: the node could die, and the thread would keep an engine
+     * open.
+     */
     @Override
     public void execute(Runnable continuation) {
-      if (node.carrier().isCurrent()) {
+      if (node.carrier().isCurrent() && (!isCarried || node.carrier().takePreemption())) {
         scheduled = true;
         long nanos = delay.getAsLong() + node.carrier().takeStallNanos(thread);
         node.after(nanos, () -> goOn(continuation));
@@ -78,10 +84,12 @@ final class SimRequestThreads implements Executor {
 
     private void goOn(Runnable continuation) {
       scheduled = false;
+      isCarried = true;
       node.carrier().carry(thread, continuation);
       while (!scheduled && isHeldUp()) {
         node.carrier().carry(thread, nextUnlocked());
       }
+      isCarried = false;
       Optional<Throwable> thrown = failure;
       failure = Optional.empty();
       if (thrown.isPresent()) {

@@ -3,30 +3,24 @@ package dev.kvorum.kvnode.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
+import dev.kvorum.kvnode.CapturedLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PeerFinderTest {
 
   private static final UUID OWN = new UUID(1, 1);
-  private static final Logger LOG = Logger.getLogger(PeerFinder.class.getName());
   private static final PeerAddress ONE = new PeerAddress("one", 1);
   private static final PeerAddress TWO = new PeerAddress("two", 1);
 
   private final Map<PeerAddress, PeerIdentity> there = new HashMap<>();
   private final Map<Long, PeerAddress> found = new HashMap<>();
-  private final List<String> logged = new ArrayList<>();
-  private final Handler handler = new Recording();
+  private final CapturedLog log = new CapturedLog(PeerFinder.class.getName());
   private final PeerFinder peerFinder =
       new PeerFinder(
           new LocalNode(
@@ -38,27 +32,9 @@ class PeerFinderTest {
           _ -> true,
           found::put);
 
-  private final class Recording extends Handler {
-    @Override
-    public void publish(LogRecord line) {
-      logged.add(line.getMessage());
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void close() {}
-  }
-
-  @BeforeEach
-  void listen() {
-    LOG.addHandler(handler);
-  }
-
   @AfterEach
-  void listenNoMore() {
-    LOG.removeHandler(handler);
+  void closeLog() {
+    log.close();
   }
 
   @Test
@@ -67,7 +43,7 @@ class PeerFinderTest {
     there.put(TWO, in(new UUID(9, 9), 3));
     lookRound();
     lookRound();
-    assertEquals(2, logged.size(), logged::toString);
+    assertEquals(2, log.lines().size(), log.lines()::toString);
     assertTrue(peerFinder.otherClusterFound().isPresent());
     assertEquals(Map.of(), found);
 
@@ -76,11 +52,11 @@ class PeerFinderTest {
     lookRound();
     assertEquals(Optional.empty(), peerFinder.otherClusterFound());
     assertEquals(Map.of(2L, ONE), found);
-    assertEquals(2, logged.size());
+    assertEquals(2, log.lines().size());
 
     there.put(ONE, in(new UUID(8, 8), 2));
     lookRound();
-    assertEquals(3, logged.size(), "it has become so again");
+    assertEquals(3, log.lines().size(), "it has become so again");
   }
 
   private void lookRound() {

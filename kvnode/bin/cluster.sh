@@ -127,6 +127,12 @@ await() {
 admin() { curl -sSf --max-time 10 -X "$1" "http://127.0.0.1:$((port + 101))$2" "${@:3}"; }
 no_operation() { admin GET /admin/cluster | jq -e '.operations | length == 0' >/dev/null; }
 
+# Writes tls.key and tls.crt, which is also its own CA.
+make_certificate() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /CN=bench \
+    -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout "$dir/tls.key" -out "$dir/tls.crt" 2>"$dir/openssl.log" || fail 'openssl failed'
+}
+
 now_ms() { date +%s%3N; }
 
 gone() { ! kill -0 "$1"; }

@@ -46,6 +46,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private long nextCheckNanos;
   private boolean isCounting;
   private long countedFromNanos;
+  private boolean hasTried;
   private volatile boolean isRunning;
 
   /** Makes this node ready for a feature level, and then runs a task. */
@@ -76,7 +77,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
 
   /** On the replica thread. Only the node that leads meta raises the level by itself. */
   void tick(long now) {
-    if (now - nextCheckNanos < 0) {
+    if (now - nextCheckNanos < 0 && !isFirstTryOfNewCluster()) {
       return;
     }
     nextCheckNanos = now + CHECK_NANOS;
@@ -93,8 +94,29 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     boolean isDue = isNew(state.get()) || now - countedFromNanos >= afterNanos;
     if (isDue && !isRunning && refusal(state.get()).isEmpty()) {
       isRunning = true;
+      hasTried = true;
       tools.threads().execute(() -> raise(state.get()));
     }
+  }
+
+  /**
+   * Whether the cluster is new and about to use the newest level, but this node can't use it yet. A
+   * founder whose first start isn't committed yet has boot 0. Any thread.
+   */
+  public boolean isPendingInNewCluster() {
+    return !node.map().allows(newest)
+        && node.map()
+            .state()
+            .filter(state -> state.removedNodes().isEmpty())
+            .filter(
+                state -> state.nodes().stream().allMatch(each -> each.boot() <= 1 && !isOld(each)))
+            .isPresent();
+  }
+
+  /** The nodes of a new cluster wait for the level, so the first try doesn't wait for a check. */
+  private boolean isFirstTryOfNewCluster() {
+    return !hasTried
+        && node.map().state().filter(known -> known.level() < newest && isNew(known)).isPresent();
   }
 
   @Override

@@ -7,11 +7,16 @@ import dev.kvorum.kvnode.peer.PeerLanes;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /** The phase of a node between start and stop, and what it waits for. Any thread. */
 final class NodeReadiness {
+
+  /** A founder that doesn't start must not keep the others from serving. */
+  private static final long LEVEL_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final NodeComponents core;
   private final NodeDisk disk;
@@ -20,6 +25,7 @@ final class NodeReadiness {
   private final Optional<PodDiscovery> discovery;
   private final NodeTermination termination;
   private volatile boolean wasReady;
+  private OptionalLong levelDeadlineNanos = OptionalLong.empty();
 
   NodeReadiness(
       NodeComponents core,
@@ -46,12 +52,28 @@ final class NodeReadiness {
     if (lanes.isSuspended()) {
       return Phase.STARTING;
     }
-    wasReady |=
-        core.context().local().replicas().stream()
-                .noneMatch(replica -> replica.leader() == HardState.NOBODY)
-            && core.context().local().leaderlessReplicas().stream()
-                .allMatch(RaftReplica::isOnlyMemberWithAllApplied);
+    if (!wasReady && knowsAllLeaders() && !waitsForFeatureLevel()) {
+      wasReady = true;
+    }
     return wasReady ? Phase.READY : Phase.STARTING;
+  }
+
+  private boolean knowsAllLeaders() {
+    return core.context().local().replicas().stream()
+            .noneMatch(replica -> replica.leader() == HardState.NOBODY)
+        && core.context().local().leaderlessReplicas().stream()
+            .allMatch(RaftReplica::isOnlyMemberWithAllApplied);
+  }
+
+  /**
+   * Otherwise the first requests to a new cluster could be refused as if it were being upgraded.
+   */
+  private synchronized boolean waitsForFeatureLevel() {
+    long now = System.nanoTime();
+    if (levelDeadlineNanos.isEmpty()) {
+      levelDeadlineNanos = OptionalLong.of(now + LEVEL_WAIT_NANOS);
+    }
+    return now - levelDeadlineNanos.getAsLong() < 0 && core.levels().isPendingInNewCluster();
   }
 
   String detail() {
@@ -61,7 +83,11 @@ final class NodeReadiness {
           lanes
               .suspension()
               .map(why -> "it waits until a majority of meta's voters lets it in: " + why)
-              .orElseGet(this::missingLeaders);
+              .orElseGet(
+                  () ->
+                      knowsAllLeaders()
+                          ? "waiting for all founders to enable the features of this version"
+                          : missingLeaders());
       case READY -> "";
       case DRAINING ->
           termination.removal().isDone()

@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The first moments of a cluster. */
+@Tag("process")
+@Timeout(1800)
+class NewClusterProcessTest {
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @Test
+  void aNodeThatIsReadyTakesRequestsOfTheNewestFeatureLevel() throws Exception {
+    try (var cluster = new ProcessCluster(folder, 3, "memory", List.of())) {
+      long since = System.nanoTime();
+      ProcessCluster.await("a node is ready", () -> cluster.isReady(0));
+      try (var http = new RawHttp(cluster.clientPort(0), 60_000)) {
+        var answer = http.send("PUT", "/kv/default/first?ttl=1h", Map.of(), "value");
+        boolean hasGivenUpWaiting = System.nanoTime() - since > Duration.ofSeconds(10).toNanos();
+        if (answer.status() > 501 || (answer.status() == 501 && hasGivenUpWaiting)) {
+          throw new OutOfTime("the machine is too busy: " + answer);
+        }
+        assertEquals(201, answer.status(), answer::toString);
+      }
+    }
+  }
+
+  @Test
+  void aMajorityBecomesReadyWithoutTheThirdFounder() throws Exception {
+    try (var cluster = new ProcessCluster(folder, 3, "memory", List.of())) {
+      cluster.kill(2);
+      ProcessCluster.await("two nodes are ready", () -> cluster.isReady(0) && cluster.isReady(1));
+      assertEquals(
+          FeatureLevel.FIRST, cluster.admin(0, "GET", "/admin/upgrade").path("level").asInt());
+    }
+  }
+}

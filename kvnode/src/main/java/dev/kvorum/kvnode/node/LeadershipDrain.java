@@ -4,8 +4,8 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;
 import java.time.Duration;
-import java.util.List;
-import java.util.OptionalLong;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -23,19 +23,24 @@ record LeadershipDrain(ReplicaThreads replicaThreads, InFlightForwards forwards)
   /** Returns when nothing is left to transfer or to answer, or after a few seconds. */
   void run() {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    List<RaftReplica> leading = leading();
-    while (!leading.isEmpty() && System.nanoTime() - deadline < 0) {
-      leading.forEach(replica -> replica.transferLeadership(OptionalLong.empty()));
+    Map<RaftReplica, LeadershipHandover> handovers = new HashMap<>();
+    while (System.nanoTime() - deadline < 0 && transferAll(handovers)) {
       LockSupport.parkNanos(this, RETRY_INTERVAL.toNanos());
-      leading = leading();
     }
     while (!forwards.areIdleFor(IDLE_TIME.toNanos()) && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(this, IDLE_TIME.toNanos() / 10);
     }
   }
 
-  private List<RaftReplica> leading() {
-    return replicaThreads.replicas().stream().filter(LeadershipDrain::leadsForOthers).toList();
+  /** Returns whether a transfer was asked for. */
+  private boolean transferAll(Map<RaftReplica, LeadershipHandover> handovers) {
+    boolean asked = false;
+    for (RaftReplica replica : replicaThreads.replicas()) {
+      if (leadsForOthers(replica)) {
+        asked |= handovers.computeIfAbsent(replica, LeadershipHandover::new).transfer();
+      }
+    }
+    return asked;
   }
 
   private static boolean leadsForOthers(RaftReplica replica) {

@@ -1,0 +1,48 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.util.Iterator;
+import java.util.OptionalLong;
+
+/**
+ * Transfers the leadership of one replica whose node is stopping. The first target is the voter
+ * with the longest log. If that node is stopping too, the leadership comes back, and each voter
+ * then gets it once at most: otherwise the nodes of a cluster that stops would hold elections until
+ * they exit.
+ */
+final class LeadershipHandover {
+
+  private final RaftReplica replica;
+  private final Iterator<Long> otherVoters;
+  private OptionalLong target = OptionalLong.empty();
+  private long term;
+
+  /** The replica must be the leader. */
+  LeadershipHandover(RaftReplica replica) {
+    this.replica = replica;
+    RaftStatus status = replica.status();
+    term = status.term();
+    otherVoters =
+        status.members().voters().stream().filter(voter -> voter != replica.id()).iterator();
+  }
+
+  /**
+   * Asks for a transfer. To be repeated while the replica leads.
+   *
+   * @return false if no voter is left that could keep the leadership
+   */
+  boolean transfer() {
+    RaftStatus status = replica.status();
+    if (status.term() != term) {
+      if (!otherVoters.hasNext()) {
+        return false;
+      }
+      term = status.term();
+      target = OptionalLong.of(otherVoters.next());
+    }
+    boolean isTargetUp = target.isPresent() && status.isHeard(target.getAsLong());
+    replica.transferLeadership(isTargetUp ? target : OptionalLong.empty());
+    return true;
+  }
+}

@@ -54,14 +54,18 @@ load_failed() {
 # The end of a script that has printed its figures.
 verdict() { [ "$failed" = 0 ] || fail 'some requests failed: the figures are those of the others'; }
 
-# Starts nodes with the options given and waits until they are ready.
-start_cluster() {
-  trap 'exit 130' INT TERM HUP
-  trap clean_up EXIT
+make_directory() {
   need curl
   kv --help >/dev/null || fail 'there is no kv' # which may have to be built, and says so
   dir=$(mktemp -d -p "${KV_BENCH_DIR:-/var/tmp}" kvorum-bench.XXXXXX)
   data=$dir/data
+}
+
+# Starts nodes with the options given and waits until they are ready.
+start_cluster() {
+  trap 'exit 130' INT TERM HUP
+  trap clean_up EXIT
+  make_directory
   start_nodes "$@"
   nodes=$(find "$data" -maxdepth 1 -name 'node*' | wc -l)
   KVORUM_ENDPOINTS=$(addresses 1)
@@ -127,8 +131,9 @@ await() {
 admin() { curl -sSf --max-time 10 -X "$1" "http://127.0.0.1:$((port + 101))$2" "${@:3}"; }
 no_operation() { admin GET /admin/cluster | jq -e '.operations | length == 0' >/dev/null; }
 
-# Writes tls.key and tls.crt, which is also its own CA.
+# Writes tls.key and tls.crt, which is also its own CA. The nodes' settings for them are in tls_settings.
 make_certificate() {
+  tls_settings=(KVORUM_TLS_NODES=required KVORUM_TLS_NAME=localhost "KVORUM_TLS_CERT=$dir/tls.crt" "KVORUM_TLS_KEY=$dir/tls.key" "KVORUM_TLS_CA=$dir/tls.crt")
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /CN=bench \
     -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout "$dir/tls.key" -out "$dir/tls.crt" 2>"$dir/openssl.log" || fail 'openssl failed'
 }

@@ -4,11 +4,22 @@
 
 rounds=${ROUNDS:-5}
 seconds=${SECONDS_EACH:-5}
+read -ra etcd <<<"${ETCD:-etcd}"
 
 build_client() {
   need go golang
   need jq
   (cd "$here/../kvload" && go build -trimpath -o "$dir/kvload" .) || fail 'the client could not be built'
+}
+
+# etcd_member N CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.
+etcd_member() {
+  local number=$1 client=$2 each members=
+  shift 2
+  for each in $(seq $#); do members+=,e$each=${!each}; done
+  member_command=("${etcd[@]}" --name "e$number" --data-dir "$dir/e$number" --log-level error --quota-backend-bytes 8000000000
+    --listen-client-urls "$client" --advertise-client-urls "$client"
+    --listen-peer-urls "${!number}" --initial-advertise-peer-urls "${!number}" --initial-cluster "${members#,}")
 }
 
 # keyspace_address NAME [ENDPOINTS]

@@ -12,7 +12,7 @@ public final class CapturedLog extends Handler implements AutoCloseable {
 
   private final Logger logger;
   private final Level level;
-  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final List<LogRecord> records = new CopyOnWriteArrayList<>();
 
   public CapturedLog(String name) {
     logger = Logger.getLogger(name);
@@ -23,16 +23,24 @@ public final class CapturedLog extends Handler implements AutoCloseable {
   }
 
   public List<String> lines() {
-    return List.copyOf(lines);
+    return records.stream().map(LogRecord::getMessage).toList();
   }
 
   public List<String> with(String part) {
-    return lines.stream().filter(line -> line.contains(part)).toList();
+    return lines().stream().filter(line -> line.contains(part)).toList();
+  }
+
+  public List<LogRecord> records() {
+    return List.copyOf(records);
+  }
+
+  public void clear() {
+    records.clear();
   }
 
   @Override
   public void publish(LogRecord line) {
-    lines.add(line.getMessage());
+    records.add(line);
   }
 
   @Override

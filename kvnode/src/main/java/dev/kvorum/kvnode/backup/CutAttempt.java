@@ -62,8 +62,8 @@ final class CutAttempt {
   /**
    * @throws CutRefusedException if the attempt is void
    */
-  Cut run(ClusterState state, KeyspaceSelection choice) {
-    List<Keyspace> keyspaces = choice.taken();
+  Cut run(ClusterState state, KeyspaceSelection selection) {
+    List<Keyspace> keyspaces = selection.taken();
     Map<Long, Long> owners =
         search.find(
             keyspaces.stream()
@@ -81,7 +81,7 @@ final class CutAttempt {
           atMillis,
           pauseMicros,
           tiled,
-          choice.leftOut());
+          selection.leftOut());
     } catch (CutRefusedException e) {
       var release = new CutRequest.Release(id);
       calls.send(

@@ -114,10 +114,10 @@ final class OperationCoordinator {
     stallDetector
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
-    List<LeaderEligibility> fitness =
-        state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderFitness() : List.of();
+    List<LeaderEligibility> eligibility =
+        state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderEligibility() : List.of();
     nodeReporter.setClusterView(
-        Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), fitness)));
+        Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), eligibility)));
     clusterPoller.setFastPolling(balancerPlan.next().isPresent() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));
   }

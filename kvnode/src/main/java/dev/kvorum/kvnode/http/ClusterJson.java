@@ -114,17 +114,17 @@ final class ClusterJson {
             .put("leaders", leaders);
     observed.stream()
         .flatMap(seen -> seen.leaderFitness().stream())
-        .filter(fitness -> fitness.node() == node.id())
-        .forEach(fitness -> put(fitness, json));
+        .filter(eligibility -> eligibility.node() == node.id())
+        .forEach(eligibility -> put(eligibility, json));
     return json;
   }
 
-  private static void put(LeaderEligibility fitness, ObjectNode node) {
-    if (fitness.majorityMicros() > 0) {
-      node.put("majorityRoundTripMicros", fitness.majorityMicros());
+  private static void put(LeaderEligibility eligibility, ObjectNode node) {
+    if (eligibility.majorityMicros() > 0) {
+      node.put("majorityRoundTripMicros", eligibility.majorityMicros());
     }
-    if (!fitness.objection().isEmpty()) {
-      node.put("shouldNotLead", fitness.objection());
+    if (!eligibility.objection().isEmpty()) {
+      node.put("shouldNotLead", eligibility.objection());
     }
   }
 

@@ -47,7 +47,7 @@ record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyValueSto
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     Outcome.OfRead outcome = store.read(keyspace, key, consistency, deadlineNanos);
-    count(keyspace, RequestKind.GET, need(consistency), outcome);
+    count(keyspace, RequestKind.GET, consistencyLabel(consistency), outcome);
     return outcome;
   }
 
@@ -57,20 +57,20 @@ record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyValueSto
     count(
         keyspace,
         RequestKind.SCAN,
-        need(request.consistency()),
+        consistencyLabel(request.consistency()),
         result instanceof ScanResult.Refused(Outcome.Refusal why) ? why : result);
     return result;
   }
 
-  private static String need(Consistency consistency) {
+  private static String consistencyLabel(Consistency consistency) {
     return Consistency.isOfOneReplica(consistency) ? ONE : QUORUM;
   }
 
-  private void count(String keyspace, RequestKind kind, String need, Object outcome) {
+  private void count(String keyspace, RequestKind kind, String consistencyLabel, Object outcome) {
     if (store.isLeaderless(keyspace)) {
       metrics.leaderlessOperation(
           kind,
-          need,
+          consistencyLabel,
           switch (outcome) {
             case Outcome.Unknown _ -> OutcomeClass.UNKNOWN;
             case Outcome.NeedsRaft _ -> OutcomeClass.CLIENT_ERROR;

@@ -168,10 +168,10 @@ public final class Metrics {
   }
 
   /**
-   * @param need one replica, or a majority
+   * @param consistencyLabel one replica, or a majority
    */
-  void leaderlessOperation(RequestKind kind, String need, OutcomeClass outcome) {
-    leaderless.labels(kind.label(), need, outcome.label()).inc();
+  void leaderlessOperation(RequestKind kind, String consistencyLabel, OutcomeClass outcome) {
+    leaderless.labels(kind.label(), consistencyLabel, outcome.label()).inc();
   }
 
   void watch(Connections connections, String listener) {

@@ -134,12 +134,14 @@ public final class NodeComponents {
     prober = new RoundTripProber(context, peers, meter.roundTrips());
     deadlines = new DeadlineWatch(platform.clock());
     router = new Router(context, deadlines, meter.retryStats(), platform.requestThreads());
-    var coordination =
+    var coordinatorContext =
         new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     stores =
         new KeyspaceStores(
-            map, router, new LeaderlessStore(coordination, router, platform.requestThreads()));
-    sweeper = new Sweeper(coordination, dispatcher, options.sweepInterval());
+            map,
+            router,
+            new LeaderlessStore(coordinatorContext, router, platform.requestThreads()));
+    sweeper = new Sweeper(coordinatorContext, dispatcher, options.sweepInterval());
     levels =
         new FeatureLevelUpgrade(
             context,

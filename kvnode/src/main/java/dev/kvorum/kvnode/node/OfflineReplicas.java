@@ -105,7 +105,7 @@ final class OfflineReplicas implements AutoCloseable {
     replicas.review();
     scheduler.everyTick(replicas::tick);
     threads.start("wal", walWriter);
-    threads.start("replicas", scheduler.tasks().getFirst());
+    threads.startAll("replicas", scheduler.tasks());
   }
 
   long node() {

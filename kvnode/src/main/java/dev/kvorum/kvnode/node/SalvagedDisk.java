@@ -89,9 +89,9 @@ public final class SalvagedDisk implements CutSource {
               .formatted(shard));
     }
     ClusterState state = replicas.state();
-    KeyspaceSelection choice = KeyspaceSelection.ofSalvage(state);
+    KeyspaceSelection selection = KeyspaceSelection.ofSalvage(state);
     List<CutKeyspace> keyspaces =
-        choice.taken().stream()
+        selection.taken().stream()
             .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis)))
             .toList();
     cut =
@@ -101,7 +101,7 @@ public final class SalvagedDisk implements CutSource {
             System.currentTimeMillis(),
             0,
             keyspaces,
-            choice.leftOut());
+            selection.leftOut());
   }
 
   /** When the node last wrote to its log, by the wall clock. */

@@ -101,9 +101,9 @@ class RestoreCommandTest {
     loadForDefault();
     cluster.does(KeyspaceCommandTest.create("orders", 1)).reaches(3);
     cluster.does(new KeyspaceCommand.Drop(2, 1, AT)).does(new RestoreCommand.Replace(1, 168, AT));
-    KeyspaceSelection choice = KeyspaceSelection.all(cluster.state);
-    assertEquals(List.of("default"), choice.taken().stream().map(Keyspace::name).toList());
-    assertEquals(List.of(new Cut.LeftOut("orders", "dropped")), choice.leftOut());
+    KeyspaceSelection selection = KeyspaceSelection.all(cluster.state);
+    assertEquals(List.of("default"), selection.taken().stream().map(Keyspace::name).toList());
+    assertEquals(List.of(new Cut.LeftOut("orders", "dropped")), selection.leftOut());
   }
 
   @Test

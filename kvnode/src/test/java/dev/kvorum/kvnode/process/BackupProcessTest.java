@@ -74,7 +74,14 @@ class BackupProcessTest {
       }
       assertTrue(
           restore(cluster, "--as", "empty").startsWith("keyspace empty is restored: 0 rows"));
-      assertFails(cluster, "exists already", "backup", "restore", "latest", "--in", backups());
+      assertFails(
+          cluster,
+          "the keyspace default exists already",
+          "backup",
+          "restore",
+          "latest",
+          "--in",
+          backups());
       assertFails(
           cluster, "use 'kv export'", "backup", "create", "--to", backups(), "--keyspace", "carts");
     }

@@ -2,9 +2,10 @@ package dev.kvorum.kvnode.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.LoggedEvents;
+import dev.kvorum.kvnode.shard.replica.EventLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class ShardEventsTest {
   @Test
   void aSplitAndAMergeAreLoggedOnceEachByTheLeader() {
     try (var cluster = ReshardScenario.of(EngineKind.MEMORY);
-        var logged = new LoggedEvents()) {
+        var logged = new CapturedLog(EventLog.class.getName())) {
       ReshardScenario.write(cluster, "v");
       long parent = cluster.shard();
       ReshardScenario.reshard(cluster, 2);
@@ -26,12 +27,12 @@ class ShardEventsTest {
               .orElseThrow();
       assertEquals(
           List.of("shard split shard=" + parent + " child=" + child),
-          withoutTerm(logged.of("shard split")));
+          withoutTerm(logged.with("shard split")));
       ReshardScenario.reshard(cluster, 1);
       long kept = cluster.shard();
       assertEquals(
           List.of("shard merged shard=" + kept + " absorbed=" + (parent + child - kept)),
-          withoutTerm(logged.of("shard merged")));
+          withoutTerm(logged.with("shard merged")));
     }
   }
 

@@ -8,15 +8,16 @@ import java.util.Optional;
  *
  * @param waiting what was found to be blocked before the step was found; everything if there is no
  *     step
- * @param leaderFitness of the nodes that can take replicas, and vote in a shard that has a leader
+ * @param leaderEligibility of the nodes that can take replicas, and vote in a shard that has a
+ *     leader
  */
 public record BalancerPlan(
     Optional<BalancerStep> next,
     List<BlockedOperation> waiting,
-    List<LeaderEligibility> leaderFitness) {
+    List<LeaderEligibility> leaderEligibility) {
 
   public BalancerPlan {
     waiting = List.copyOf(waiting);
-    leaderFitness = List.copyOf(leaderFitness);
+    leaderEligibility = List.copyOf(leaderEligibility);
   }
 }

@@ -28,7 +28,9 @@ public record LeaderEligibility(long node, long majorityMicros, String objection
                         node,
                         preference.majorityMicros(node),
                         preference.objection(node).orElse("")))
-            .forEach(fitness -> best.merge(fitness.node(), fitness, LeaderEligibility::better));
+            .forEach(
+                eligibility ->
+                    best.merge(eligibility.node(), eligibility, LeaderEligibility::better));
       }
     }
     return List.copyOf(best.values());

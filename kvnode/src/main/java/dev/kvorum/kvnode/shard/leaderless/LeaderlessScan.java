@@ -32,10 +32,10 @@ import java.util.stream.Stream;
  * @param withoutKeyspace the outcome if the map has no such keyspace
  */
 record LeaderlessScan(
-    CoordinatorContext coordination,
+    CoordinatorContext context,
     Scanner scanner,
     ScanRequest request,
-    ConsistencyLevel need,
+    ConsistencyLevel level,
     Supplier<Outcome.Refusal> withoutKeyspace)
     implements Request<List<ShardDescriptor>, ScanResult> {
 
@@ -68,9 +68,9 @@ record LeaderlessScan(
     KeyRange rest = part.range();
     ScanRequest look = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
     int deleted = 0;
-    long lookUntil = coordination.attemptUntil(deadlineNanos);
+    long lookUntil = context.attemptUntil(deadlineNanos);
     while (!rest.isEmpty()) {
-      long until = coordination.attemptUntil(deadlineNanos);
+      long until = context.attemptUntil(deadlineNanos);
       Optional<RegisterPage> page = new ShardPage(shard, look.within(rest), until).read();
       if (page.isEmpty()) {
         return new ShardScan.Refused(new Outcome.NoQuorum(0, shard.votingNodes().size()));
@@ -86,7 +86,7 @@ record LeaderlessScan(
       }
       deleted += page.get().rows().size();
       if (!after.isEmpty()
-          && (deleted >= DELETED_MAX || coordination.node().clock().nanos() - lookUntil >= 0)) {
+          && (deleted >= DELETED_MAX || context.node().clock().nanos() - lookUntil >= 0)) {
         return new ShardScan.Deleted(shard.range(), page.get().rows().getLast().key());
       }
       rest = after;
@@ -135,7 +135,7 @@ record LeaderlessScan(
       this.shard = shard;
       this.part = part;
       this.until = until;
-      nodes = ReplicaNodes.of(shard, coordination.node().self(), (int) shard.id());
+      nodes = ReplicaNodes.of(shard, context.node().self(), (int) shard.id());
       order =
           part.direction() == Direction.FORWARD
               ? Arrays::compareUnsigned
@@ -145,15 +145,15 @@ record LeaderlessScan(
     /** Empty if too few replicas answer. */
     Optional<RegisterPage> read() {
       var first = new Round<ReplicaReply>(nodes.voters(), 1);
-      coordination
+      context
           .calls()
-          .ask(first, _ -> compare(part.range(), need == ConsistencyLevel.ONE, NO_DIGEST), until);
+          .ask(first, _ -> compare(part.range(), level == ConsistencyLevel.ONE, NO_DIGEST), until);
       Optional<Map.Entry<Long, ReplicaReply>> answer =
           first.answers().entrySet().stream().findFirst();
       if (answer.isEmpty() || !(answer.get().getValue() instanceof ReplicaReply.Rows(var page))) {
         return Optional.empty();
       }
-      return need == ConsistencyLevel.ONE
+      return level == ConsistencyLevel.ONE
           ? Optional.of(page)
           : confirmed(answer.get().getKey(), page);
     }
@@ -174,7 +174,7 @@ record LeaderlessScan(
       List<Long> others = nodes.voters().stream().filter(node -> node != from).toList();
       var round = new Round<ReplicaReply>(others, nodes.majority() - 1);
       byte[] digest = page.digest();
-      coordination.calls().ask(round, _ -> compare(page.covered(), false, digest), until);
+      context.calls().ask(round, _ -> compare(page.covered(), false, digest), until);
       if (!round.hasEnough()) {
         return Optional.empty();
       }
@@ -200,7 +200,7 @@ record LeaderlessScan(
         if (covered.contains(key)) {
           Optional<RegisterValue> value = same(key, pages);
           if (value.isEmpty() && repairs++ < REPAIRS_MAX) {
-            value = new QuorumRead(coordination, key, withoutKeyspace).read(shard, nodes, until);
+            value = new QuorumRead(context, key, withoutKeyspace).read(shard, nodes, until);
           }
           if (value.isEmpty()) {
             return rows.isEmpty()

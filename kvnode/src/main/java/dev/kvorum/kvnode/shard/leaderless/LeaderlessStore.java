@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  */
 public final class LeaderlessStore implements KeyValueStore {
 
-  private final CoordinatorContext coordination;
+  private final CoordinatorContext context;
   private final ClusterMap map;
   private final Router router;
   private final Scanner scanner;
@@ -40,9 +40,9 @@ public final class LeaderlessStore implements KeyValueStore {
    * @param router knows which shard has a key, as for all keyspaces
    * @param threads runs each task on a virtual thread of its own
    */
-  public LeaderlessStore(CoordinatorContext coordination, Router router, Executor threads) {
-    this.coordination = coordination;
-    map = coordination.node().map();
+  public LeaderlessStore(CoordinatorContext context, Router router, Executor threads) {
+    this.context = context;
+    map = context.node().map();
     this.router = router;
     scanner = new Scanner(threads);
   }
@@ -60,7 +60,7 @@ public final class LeaderlessStore implements KeyValueStore {
   }
 
   private Outcome.OfWrite write(
-      String keyspace, Command.Write command, ConsistencyLevel need, long deadlineNanos) {
+      String keyspace, Command.Write command, ConsistencyLevel level, long deadlineNanos) {
     if (needsRaft(command)) {
       return new Outcome.NeedsRaft(keyspace);
     }
@@ -72,7 +72,7 @@ public final class LeaderlessStore implements KeyValueStore {
     if (value.isPresent() && map.isFull(keyspace)) {
       return new Outcome.QuotaExceeded();
     }
-    var request = new QuorumWrite(coordination, command.key(), value, need, withoutShard(keyspace));
+    var request = new QuorumWrite(context, command.key(), value, level, withoutShard(keyspace));
     return ofKey(keyspace, command.key()).run(request, deadlineNanos);
   }
 
@@ -114,14 +114,14 @@ public final class LeaderlessStore implements KeyValueStore {
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     RequestRetry.Request<ShardDescriptor, Outcome.OfRead> request =
-        switch (needOf(consistency)) {
-          case ONE -> new SingleRead(coordination, key, withoutShard(keyspace));
-          case QUORUM -> new QuorumRead(coordination, key, withoutShard(keyspace));
+        switch (levelOf(consistency)) {
+          case ONE -> new SingleRead(context, key, withoutShard(keyspace));
+          case QUORUM -> new QuorumRead(context, key, withoutShard(keyspace));
         };
     return ofKey(keyspace, key).run(request, deadlineNanos);
   }
 
-  private static ConsistencyLevel needOf(Consistency consistency) {
+  private static ConsistencyLevel levelOf(Consistency consistency) {
     return Consistency.isOfOneReplica(consistency) ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM;
   }
 
@@ -129,7 +129,7 @@ public final class LeaderlessStore implements KeyValueStore {
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     var page =
         new LeaderlessScan(
-            coordination, scanner, request, needOf(request.consistency()), withoutShard(keyspace));
+            context, scanner, request, levelOf(request.consistency()), withoutShard(keyspace));
     return RequestRetry.of(
             router.retries(),
             () -> Optional.of(shards(keyspace)).filter(shards -> !shards.isEmpty()))

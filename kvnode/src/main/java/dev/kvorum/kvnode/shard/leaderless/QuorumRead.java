@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
 
-  private final CoordinatorContext coordination;
+  private final CoordinatorContext context;
   private final byte[] key;
   private final Supplier<Outcome.Refusal> withoutShard;
   private Outcome.Refusal refusal = new Outcome.NoQuorum(0, 0);
@@ -31,16 +31,16 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
   /**
    * @param withoutShard the outcome if the map has no shard for the key
    */
-  QuorumRead(CoordinatorContext coordination, byte[] key, Supplier<Outcome.Refusal> withoutShard) {
-    this.coordination = coordination;
+  QuorumRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refusal> withoutShard) {
+    this.context = context;
     this.key = key;
     this.withoutShard = withoutShard;
   }
 
   @Override
   public Attempt<Outcome.OfRead> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    ReplicaNodes nodes = ReplicaNodes.of(shard, coordination.node().self(), PartitionKey.hash(key));
-    return read(shard, nodes, coordination.attemptUntil(deadlineNanos))
+    ReplicaNodes nodes = ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(key));
+    return read(shard, nodes, context.attemptUntil(deadlineNanos))
         .<Attempt<Outcome.OfRead>>map(value -> new Attempt.Done<>(outcome(value), true))
         .orElseGet(Attempt.NoLeader::new);
   }
@@ -63,7 +63,7 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
       ShardDescriptor shard, ReplicaNodes nodes, long until) {
     long nearest = nodes.voters().getFirst();
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
-    coordination
+    context
         .calls()
         .ask(
             round,
@@ -83,7 +83,7 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
   /** Writes the newest value to the replicas that lack it, until a majority has it. */
   private Optional<RegisterValue> madeEqual(ShardDescriptor shard, ReplicaNodes nodes, long until) {
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
-    coordination
+    context
         .calls()
         .askAll(
             round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), false, key), until);
@@ -114,9 +114,9 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
         nodes.voters().stream()
             .filter(node -> !answers.containsKey(node) || !has(answers.get(node), newest))
             .toList();
-    ReplicaRequest.Store store = coordination.copy(shard, key, newest, until);
+    ReplicaRequest.Store store = context.copy(shard, key, newest, until);
     var round = new Round<ReplicaReply>(behind, lacking);
-    List<ReplicaReply> failures = coordination.calls().askAll(round, _ -> store, until);
+    List<ReplicaReply> failures = context.calls().askAll(round, _ -> store, until);
     boolean isBusy =
         failures.stream()
             .anyMatch(

@@ -23,10 +23,10 @@ import java.util.function.Supplier;
  */
 final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
 
-  private final CoordinatorContext coordination;
+  private final CoordinatorContext context;
   private final byte[] key;
   private final Optional<byte[]> value;
-  private final ConsistencyLevel need;
+  private final ConsistencyLevel level;
   private final Supplier<Outcome.Refusal> withoutShard;
   private long version = Version.NONE;
   private boolean mayBeStored;
@@ -37,26 +37,26 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
    * @param withoutShard the outcome if the map has no shard for the key
    */
   QuorumWrite(
-      CoordinatorContext coordination,
+      CoordinatorContext context,
       byte[] key,
       Optional<byte[]> value,
-      ConsistencyLevel need,
+      ConsistencyLevel level,
       Supplier<Outcome.Refusal> withoutShard) {
-    this.coordination = coordination;
+    this.context = context;
     this.key = key;
     this.value = value;
-    this.need = need;
+    this.level = level;
     this.withoutShard = withoutShard;
   }
 
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    ReplicaNodes nodes = ReplicaNodes.of(shard, coordination.node().self(), PartitionKey.hash(key));
-    long until = coordination.attemptUntil(deadlineNanos);
+    ReplicaNodes nodes = ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(key));
+    long until = context.attemptUntil(deadlineNanos);
     if (version == Version.NONE) {
-      var versions = new Round<ReplicaReply>(nodes.voters(), need.of(nodes));
+      var versions = new Round<ReplicaReply>(nodes.voters(), level.of(nodes));
       List<ReplicaReply> failures =
-          coordination
+          context
               .calls()
               .ask(
                   versions,
@@ -65,7 +65,7 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
       if (!versions.hasEnough()) {
         return failed(versions, nodes, failures);
       }
-      OptionalLong next = coordination.nextVersion(newestTime(versions));
+      OptionalLong next = context.nextVersion(newestTime(versions));
       if (next.isEmpty()) {
         return new Attempt.Done<>(new Outcome.Busy(), true);
       }
@@ -85,12 +85,12 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
 
   private Attempt<Outcome.OfWrite> store(ShardDescriptor shard, ReplicaNodes nodes, long until) {
     ReplicaRequest.Store store =
-        coordination.write(shard, key, new RegisterValue(version, value), until);
-    var stored = new Round<ReplicaReply>(nodes.voters(), need.of(nodes));
-    List<ReplicaReply> failures = coordination.calls().askAll(stored, _ -> store, until);
+        context.write(shard, key, new RegisterValue(version, value), until);
+    var stored = new Round<ReplicaReply>(nodes.voters(), level.of(nodes));
+    List<ReplicaReply> failures = context.calls().askAll(stored, _ -> store, until);
     if (stored.hasEnough()) {
       // Only now: a learner could spread a write that was reported as not done.
-      coordination.calls().tell(nodes.learners(), store, until);
+      context.calls().tell(nodes.learners(), store, until);
       return new Attempt.Done<>(
           value.isPresent() ? new Outcome.Replaced(version) : new Outcome.Deleted(version), true);
     }

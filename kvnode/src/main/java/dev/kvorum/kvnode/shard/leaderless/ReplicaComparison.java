@@ -40,7 +40,7 @@ final class ReplicaComparison {
   /** So that it doesn't rest for minutes after the machine has stood still for a while. */
   private static final long REST_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-  private final CoordinatorContext coordination;
+  private final CoordinatorContext context;
   private final RaftReplica replica;
   private final RegisterReader reader;
   private final ShardDescriptor shard;
@@ -56,16 +56,16 @@ final class ReplicaComparison {
    * @param goesOn asked before each page
    */
   ReplicaComparison(
-      CoordinatorContext coordination,
+      CoordinatorContext context,
       RaftReplica replica,
       ShardDescriptor shard,
       boolean isUrgent,
       BooleanSupplier goesOn) {
-    this.coordination = coordination;
+    this.context = context;
     this.replica = replica;
     this.shard = shard;
     reader = new RegisterReader(replica.machine());
-    clock = coordination.node().clock();
+    clock = context.node().clock();
     rest = isUrgent ? URGENT_REST : REST;
     this.goesOn = goesOn;
   }
@@ -77,7 +77,7 @@ final class ReplicaComparison {
    */
   Optional<Set<Long>> with(List<Long> nodes) {
     Set<Long> answering = new LinkedHashSet<>(nodes);
-    boolean needsOthers = !shard.votingNodes().equals(List.of(coordination.node().self()));
+    boolean needsOthers = !shard.votingNodes().equals(List.of(context.node().self()));
     KeyRange left = KeyRange.ALL;
     while (!left.isEmpty()) {
       if (!goesOn.getAsBoolean() || needsOthers && answering.isEmpty()) {
@@ -120,7 +120,7 @@ final class ReplicaComparison {
   private void countDeletions(RegisterPage page) {
     for (RegisterPage.Row row : page.rows()) {
       if (row.value().value().isEmpty()) {
-        coordination.versions().observe(row.value().version());
+        context.versions().observe(row.value().version());
         deletions++;
       }
     }
@@ -165,7 +165,7 @@ final class ReplicaComparison {
             ROWS_MAX,
             BYTES_MAX,
             own.digest());
-    coordination.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
+    context.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
     RegisterPage page = own;
     for (long node : nodes) {
       Optional<RegisterPage> merged =
@@ -186,9 +186,7 @@ final class ReplicaComparison {
     MergedPage merged = MergedPage.of(own, theirs);
     List<ReplicaRequest.Store> newer =
         merged.newer().stream()
-            .map(
-                row ->
-                    coordination.copy(shard, row.key(), row.value(), clock.nanos() + TIMEOUT_NANOS))
+            .map(row -> context.copy(shard, row.key(), row.value(), clock.nanos() + TIMEOUT_NANOS))
             .toList();
     List<CompletableFuture<ReplicaReply>> replies = newer.stream().map(this::store).toList();
     boolean stored = true;
@@ -196,7 +194,7 @@ final class ReplicaComparison {
       stored &= isStored(newer.get(i), replies.get(i).join());
     }
     long bytes = merged.newer().stream().mapToLong(RegisterPage.Row::bytes).sum();
-    coordination.movedBytes().add(bytes);
+    context.movedBytes().add(bytes);
     return stored ? Optional.of(merged.page()) : Optional.empty();
   }
 
@@ -212,7 +210,7 @@ final class ReplicaComparison {
 
   private CompletableFuture<ReplicaReply> store(ReplicaRequest.Store store) {
     var reply = new CompletableFuture<ReplicaReply>();
-    coordination.calls().answerHere(store, reply::complete);
+    context.calls().answerHere(store, reply::complete);
     return reply;
   }
 
@@ -258,8 +256,7 @@ final class ReplicaComparison {
   }
 
   private boolean log(RegisterCommand command) {
-    ReplicaRequest.Store store =
-        coordination.store(shard, command, true, clock.nanos() + TIMEOUT_NANOS);
+    ReplicaRequest.Store store = context.store(shard, command, true, clock.nanos() + TIMEOUT_NANOS);
     return isStored(store, store(store).join());
   }
 }

@@ -15,15 +15,14 @@ import java.util.function.Supplier;
  * Reads one key of a leaderless shard at one replica, which may have an old value. If this node has
  * a replica, no other one answers: so what clients of this node see of a key never gets older.
  */
-record SingleRead(
-    CoordinatorContext coordination, byte[] key, Supplier<Outcome.Refusal> withoutShard)
+record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refusal> withoutShard)
     implements Request<ShardDescriptor, Outcome.OfRead> {
 
   @Override
   public Attempt<Outcome.OfRead> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    long self = coordination.node().self();
+    long self = context.node().self();
     ReplicaNodes nodes = ReplicaNodes.of(shard, self, PartitionKey.hash(key));
-    long until = coordination.attemptUntil(deadlineNanos);
+    long until = context.attemptUntil(deadlineNanos);
     Optional<RegisterValue> found =
         nodes.isHere(self)
             ? ask(shard, List.of(self), true, until).or(() -> takenOver(shard, nodes, until))
@@ -36,7 +35,7 @@ record SingleRead(
   private Optional<RegisterValue> ask(
       ShardDescriptor shard, List<Long> nodes, boolean alone, long until) {
     var round = new Round<ReplicaReply>(nodes, 1);
-    coordination
+    context
         .calls()
         .ask(round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), alone, key), until);
     return round.answers().values().stream().findFirst().map(QuorumRead::value);
@@ -48,14 +47,14 @@ record SingleRead(
    */
   private Optional<RegisterValue> takenOver(ShardDescriptor shard, ReplicaNodes nodes, long until) {
     Optional<RegisterValue> current =
-        new QuorumRead(coordination, key, withoutShard).read(shard, nodes, until);
+        new QuorumRead(context, key, withoutShard).read(shard, nodes, until);
     if (current.isEmpty()) {
       return Optional.empty();
     }
-    List<Long> here = List.of(coordination.node().self());
+    List<Long> here = List.of(context.node().self());
     var stored = new Round<ReplicaReply>(here, 1);
-    ReplicaRequest.Store store = coordination.copy(shard, key, current.get(), until);
-    coordination.calls().ask(stored, _ -> store, until);
+    ReplicaRequest.Store store = context.copy(shard, key, current.get(), until);
+    context.calls().ask(stored, _ -> store, until);
     return stored.hasEnough() ? ask(shard, here, false, until) : Optional.empty();
   }
 

@@ -39,7 +39,7 @@ public final class Sweeper implements Runnable {
 
   private static final System.Logger LOG = System.getLogger(Sweeper.class.getName());
 
-  private final CoordinatorContext coordination;
+  private final CoordinatorContext context;
   private final LocalShards local;
   private final MessageDispatcher connections;
   private final Clock clock;
@@ -68,10 +68,10 @@ public final class Sweeper implements Runnable {
   /**
    * @param every how often all replicas are compared, whatever happens
    */
-  public Sweeper(CoordinatorContext coordination, MessageDispatcher connections, Duration every) {
-    this.coordination = coordination;
-    local = coordination.node().local();
-    clock = coordination.node().clock();
+  public Sweeper(CoordinatorContext context, MessageDispatcher connections, Duration every) {
+    this.context = context;
+    local = context.node().local();
+    clock = context.node().clock();
     this.connections = connections;
     everyNanos = every.toNanos();
   }
@@ -101,8 +101,8 @@ public final class Sweeper implements Runnable {
 
   /** The work that can't wait for the end of a sweep. */
   private void tick() {
-    coordination.versions().prepare();
-    coordination.calls().missedWrites().takeDue(clock.nanos()).forEach(this::requestSweep);
+    context.versions().prepare();
+    context.calls().missedWrites().takeDue(clock.nanos()).forEach(this::requestSweep);
     local
         .sweeps()
         .setCurrent(last.keySet().stream().filter(this::isCurrent).collect(Collectors.toSet()));
@@ -110,9 +110,9 @@ public final class Sweeper implements Runnable {
 
   /** Not needed where a connection between two replicas is lost: both sweep when it is back. */
   private void requestSweep(MissedWrites.Replica behind) {
-    long self = coordination.node().self();
+    long self = context.node().self();
     boolean isConnected = behind.node() == self || connections.reachable().contains(behind.node());
-    coordination
+    context
         .node()
         .map()
         .shard(behind.shard())
@@ -121,9 +121,7 @@ public final class Sweeper implements Runnable {
         .map(shard -> new ReplicaRequest.Sweep(shard.id(), shard.epoch()))
         .ifPresent(
             request ->
-                coordination
-                    .calls()
-                    .tell(List.of(behind.node()), request, clock.nanos() + AGAIN_NANOS));
+                context.calls().tell(List.of(behind.node()), request, clock.nanos() + AGAIN_NANOS));
   }
 
   private boolean isCurrent(long replica) {
@@ -142,7 +140,7 @@ public final class Sweeper implements Runnable {
     return local.leaderlessReplicas().stream()
         .flatMap(
             replica ->
-                coordination.node().map().shard(replica.shard()).stream()
+                context.node().map().shard(replica.shard()).stream()
                     .flatMap(shard -> due(replica, shard).stream()));
   }
 
@@ -170,7 +168,7 @@ public final class Sweeper implements Runnable {
    * leaves, nor for voters while a learner gets its data.
    */
   private boolean isAwaited(ShardDescriptor shard) {
-    long self = coordination.node().self();
+    long self = context.node().self();
     if (!shard.votingNodes().contains(self)) {
       return shard.memberOn(self).isPresent();
     }
@@ -189,7 +187,7 @@ public final class Sweeper implements Runnable {
   }
 
   private List<Long> others(ShardDescriptor shard) {
-    return shard.nodes().stream().filter(node -> node != coordination.node().self()).toList();
+    return shard.nodes().stream().filter(node -> node != context.node().self()).toList();
   }
 
   private void sweep(Due due) {
@@ -219,8 +217,7 @@ public final class Sweeper implements Runnable {
   private boolean compare(Due due) {
     ShardDescriptor shard = due.shard();
     var comparison =
-        new ReplicaComparison(
-            coordination, due.replica(), shard, due.isUrgent(), () -> goesOn(due));
+        new ReplicaComparison(context, due.replica(), shard, due.isUrgent(), () -> goesOn(due));
     List<Long> others = others(shard);
     Optional<Set<Long>> walked =
         comparison.forgetDeletions() ? comparison.with(others) : Optional.empty();
@@ -230,7 +227,7 @@ public final class Sweeper implements Runnable {
     Set<Long> answered = walked.get();
     long voters =
         shard.votingNodes().stream()
-            .filter(node -> node == coordination.node().self() || answered.contains(node))
+            .filter(node -> node == context.node().self() || answered.contains(node))
             .count();
     boolean isWhole = answered.size() == others.size();
     boolean finished = voters > shard.votingNodes().size() / 2 && comparison.recordEnd(isWhole);

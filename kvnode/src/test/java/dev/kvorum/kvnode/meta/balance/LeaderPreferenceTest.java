@@ -129,7 +129,7 @@ class LeaderPreferenceTest {
 
   private List<String> objections() {
     return Balancer.plan(cluster.state, cluster.observation(), BalancerFixture.RULES)
-        .leaderFitness()
+        .leaderEligibility()
         .stream()
         .map(LeaderEligibility::objection)
         .toList();

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
-import dev.kvorum.kvnode.shard.replica.LoggedEvents;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class ClockWatchTest {
   private final FakeClock clock = new FakeClock();
   private final ClockWatch clockWatch =
       new ClockWatch(clock, new EventLog(clock, new ClusterMap()));
-  private final LoggedEvents logged = new LoggedEvents();
+  private final CapturedLog logged = new CapturedLog(EventLog.class.getName());
 
   @AfterEach
   void close() {

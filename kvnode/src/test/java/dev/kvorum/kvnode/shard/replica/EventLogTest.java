@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.raft.LeadershipReason;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EventLogTest {
 
   @TempDir private Path folder;
-  private final LoggedEvents logged = new LoggedEvents();
+  private final CapturedLog logged = new CapturedLog(EventLog.class.getName());
   private TestGroup group;
 
   @AfterEach
@@ -52,7 +53,7 @@ class EventLogTest {
     Member next = follower(leader);
     group.passMillis(100);
     String before = shardAndTerm(leader);
-    logged.forget();
+    logged.clear();
     leader.replica.transferLeadership(OptionalLong.of(next.replica.id()));
     group.until(next.replica::leads);
     assertEquals(
@@ -70,7 +71,7 @@ class EventLogTest {
     group.until(() -> !leader.replica.leads());
     assertEquals(
         List.of("leader stepped down" + before + " reason=lost-quorum"),
-        logged.of("leader stepped down"));
+        logged.with("leader stepped down"));
   }
 
   @Test
@@ -84,7 +85,7 @@ class EventLogTest {
     group.settle();
     assertEquals(
         List.of("leader stepped down" + before + " reason=newer-term"),
-        logged.of("leader stepped down"));
+        logged.with("leader stepped down"));
   }
 
   @Test
@@ -97,7 +98,7 @@ class EventLogTest {
     group.delivers = _ -> false;
     changeMembers(leader, all.without(id));
     group.passMillis(50);
-    assertEquals(List.of(), logged.of("membership changed"));
+    assertEquals(List.of(), logged.with("membership changed"));
     group.delivers = _ -> true;
     awaitMembershipLine(1);
     changeMembers(leader, all.withLearner(id));
@@ -112,7 +113,7 @@ class EventLogTest {
             start + " removed=" + changed.node + " voters=" + others,
             start + " added=" + changed.node + " voters=" + others,
             start + " promoted=" + changed.node + " voters=" + nodes(all)),
-        logged.of("membership changed"));
+        logged.with("membership changed"));
   }
 
   private static void changeMembers(Member leader, Membership next) {
@@ -120,7 +121,7 @@ class EventLogTest {
   }
 
   private void awaitMembershipLine(int count) {
-    group.until(() -> logged.of("membership changed").size() == count);
+    group.until(() -> logged.with("membership changed").size() == count);
   }
 
   private String nodes(Membership members) {
@@ -134,11 +135,11 @@ class EventLogTest {
     Member leader = leaderOfThree();
     group.passMillis(100);
     Membership now = leader.replica.status().members();
-    logged.forget();
+    logged.clear();
     leader.replica.changeMembership(now.without(leader.replica.id()).at(now.epoch() + 1));
     group.until(() -> !leader.replica.leads());
-    assertEquals(1, logged.of("membership changed").size(), logged.lines()::toString);
-    assertTrue(logged.of("leader stepped down").getFirst().endsWith(" reason=removed"));
+    assertEquals(1, logged.with("membership changed").size(), logged.lines()::toString);
+    assertTrue(logged.with("leader stepped down").getFirst().endsWith(" reason=removed"));
   }
 
   @Test
@@ -147,13 +148,13 @@ class EventLogTest {
     group.passMillis(100);
     Membership now = leader.replica.status().members();
     leader.replica.changeMembership(now.at(now.epoch() + 1));
-    group.until(() -> !logged.of("membership changed").isEmpty());
-    logged.forget();
+    group.until(() -> !logged.with("membership changed").isEmpty());
+    logged.clear();
     group.members.forEach(Member::kill);
     group.members.forEach(Member::open);
     group.write(group.leader(), put("k", "v"));
-    assertEquals(1, logged.of("leader elected").size());
-    assertEquals(List.of(), logged.of("membership changed"));
+    assertEquals(1, logged.with("leader elected").size());
+    assertEquals(List.of(), logged.with("membership changed"));
   }
 
   @Test
@@ -170,8 +171,8 @@ class EventLogTest {
         message -> !(message instanceof Message.SnapshotChunk chunk) || chunk.offset() == 0;
     group.until(() -> group.sent.stream().anyMatch(message -> !group.delivers.test(message)));
     group.delivers = _ -> true; // the next chunk comes when it is sent again
-    group.until(() -> !logged.of("snapshot installed").isEmpty());
-    group.until(() -> !logged.of("snapshot sent").isEmpty());
+    group.until(() -> !logged.with("snapshot installed").isEmpty());
+    group.until(() -> !logged.with("snapshot sent").isEmpty());
     long bytes =
         group.sent.stream()
             .filter(Message.SnapshotChunk.class::isInstance)
@@ -185,7 +186,7 @@ class EventLogTest {
   }
 
   private void assertLine(String beginning) {
-    List<String> found = logged.of(beginning);
+    List<String> found = logged.with(beginning);
     assertEquals(1, found.size(), () -> beginning + " in " + logged.lines());
     long millis = Long.parseLong(found.getFirst().substring(beginning.length()));
     assertTrue(millis >= 500 && millis < 5_000, found::toString);
@@ -195,7 +196,7 @@ class EventLogTest {
   void aLogThatIsWrittenSlowlyIsAWarningThatComesAgainWhenTheWaitHasDoubled() {
     Member leader = leaderOfThree();
     group.passMillis(100);
-    logged.forget();
+    logged.clear();
     follower(leader).holdsLog = true;
     group.offer(leader, put("k", "v"));
     group.passMillis(900);
@@ -215,7 +216,7 @@ class EventLogTest {
     group.passMillis(1_500);
     assertEquals(
         List.of("slow disk shard=" + group.shard.id() + " operation=engine-flush millis=1000"),
-        logged.of("slow disk"));
+        logged.with("slow disk"));
   }
 
   @Test
@@ -229,14 +230,14 @@ class EventLogTest {
     group.passMillis(20);
     leader.holdsLog = false;
     group.passMillis(2_000);
-    assertEquals(List.of(), logged.of("slow disk"));
+    assertEquals(List.of(), logged.with("slow disk"));
   }
 
   @Test
   void aQuiescentShardLogsNothing() {
     Member leader = leaderOfThree();
     group.until(() -> group.members.stream().noneMatch(member -> member.replica.wantsTicks()));
-    logged.forget();
+    logged.clear();
     group.passMillis(5_000);
     group.write(leader, put("k", "v"));
     group.passMillis(5_000);
@@ -251,19 +252,19 @@ class EventLogTest {
       log.leaderElected(shard, 7, LeadershipReason.ELECTION_TIMEOUT);
     }
     log.clockJump(-5_000);
-    assertEquals(LogLimit.LINES_MAX, logged.of("leader elected").size());
+    assertEquals(LogLimit.LINES_MAX, logged.with("leader elected").size());
     assertEquals(
         List.of("clock jump millis=-5000"),
-        logged.of("clock jump"),
+        logged.with("clock jump"),
         "each event has its own limit");
     clock.passMillis(LogLimit.PERIOD.toMillis() - 1);
     log.tick(clock.nanos());
-    assertEquals(List.of(), logged.of("lines left out"));
+    assertEquals(List.of(), logged.with("lines left out"));
     clock.passMillis(1);
     log.tick(clock.nanos());
     log.tick(clock.nanos());
     assertEquals(
-        List.of("lines left out count=290 event=leader-elected"), logged.of("lines left out"));
+        List.of("lines left out count=290 event=leader-elected"), logged.with("lines left out"));
     log.leaderElected(5, 8, LeadershipReason.TRANSFER);
     assertEquals("leader elected shard=5 term=8 reason=transfer", logged.lines().getLast());
   }

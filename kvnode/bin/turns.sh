@@ -12,13 +12,13 @@ build_client() {
   (cd "$here/../kvload" && go build -trimpath -o "$dir/kvload" .) || fail 'the client could not be built'
 }
 
-# etcd_member N CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.
+# etcd_member N LISTEN_URL CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.
 etcd_member() {
-  local number=$1 client=$2 each members=
-  shift 2
+  local number=$1 listen=$2 client=$3 each members=
+  shift 3
   for each in $(seq $#); do members+=,e$each=${!each}; done
   member_command=("${etcd[@]}" --name "e$number" --data-dir "$dir/e$number" --log-level error --quota-backend-bytes 8000000000
-    --listen-client-urls "$client" --advertise-client-urls "$client"
+    --listen-client-urls "$listen" --advertise-client-urls "$client"
     --listen-peer-urls "${!number}" --initial-advertise-peer-urls "${!number}" --initial-cluster "${members#,}")
 }
 

@@ -17,6 +17,9 @@ record LeadershipDrain(ReplicaThreads replicaThreads, InFlightForwards forwards)
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
+  /** A node that is stopping too has given a leadership back by then. */
+  private static final Duration RETURN_TIME = RETRY_INTERVAL.multipliedBy(3);
+
   /** Longer than other nodes take to learn of the new leaders, and an answer to leave. */
   private static final Duration IDLE_TIME = Duration.ofMillis(200);
 
@@ -24,11 +27,14 @@ record LeadershipDrain(ReplicaThreads replicaThreads, InFlightForwards forwards)
   void run() {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Map<RaftReplica, LeadershipHandover> handovers = new HashMap<>();
-    while (System.nanoTime() - deadline < 0 && transferAll(handovers)) {
+    long mayEndAt = System.nanoTime();
+    for (long now = mayEndAt; now - deadline < 0; now = System.nanoTime()) {
+      if (transferAll(handovers)) {
+        mayEndAt = now + RETURN_TIME.toNanos();
+      } else if (now - mayEndAt >= 0 && forwards.areIdleFor(IDLE_TIME.toNanos())) {
+        return;
+      }
       LockSupport.parkNanos(this, RETRY_INTERVAL.toNanos());
-    }
-    while (!forwards.areIdleFor(IDLE_TIME.toNanos()) && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(this, IDLE_TIME.toNanos() / 10);
     }
   }
 

@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 
 /**
  * Transfers the leadership of one replica whose node is stopping. The first target is the voter
- * with the longest log. If that node is stopping too, the leadership comes back, and each voter
- * then gets it once at most: otherwise the nodes of a cluster that stops would hold elections until
- * they exit.
+ * with the longest log. If that node is stopping too, the leadership comes back, and this tries
+ * once more for each other voter. Without a limit, the nodes of a cluster that stops would hold
+ * elections until they exit.
  */
 final class LeadershipHandover {
 
@@ -41,8 +41,12 @@ final class LeadershipHandover {
       term = status.term();
       target = OptionalLong.of(otherVoters.next());
     }
-    boolean isTargetUp = target.isPresent() && status.isHeard(target.getAsLong());
-    replica.transferLeadership(isTargetUp ? target : OptionalLong.empty());
+    replica.transferLeadership(isTargetCaughtUp(status) ? target : OptionalLong.empty());
     return true;
+  }
+
+  private boolean isTargetCaughtUp(RaftStatus status) {
+    return target.stream()
+        .anyMatch(id -> status.caughtUp().contains(id) && status.members().voters().contains(id));
   }
 }

@@ -49,7 +49,7 @@ class LeadershipHandoverTest {
     }
   }
 
-  /** As {@link LeadershipDrain} does it on each node: every 100 ms, for 3 s. */
+  /** A stopping leader asks for a transfer every 100 ms; no node exits within these 3 s. */
   private static void drainAllBut(TestGroup group, Predicate<Member> stays) {
     Map<RaftReplica, LeadershipHandover> handovers = new HashMap<>();
     for (int round = 0; round < 30; round++) {

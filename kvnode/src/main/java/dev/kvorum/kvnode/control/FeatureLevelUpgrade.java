@@ -43,6 +43,8 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   /** The newest level that this node knows. */
   private final int newest;
 
+  private final boolean isFirstStart;
+
   private long nextCheckNanos;
   private boolean isCounting;
   private long countedFromNanos;
@@ -65,8 +67,11 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
 
   /**
    * @param after how long all nodes have to know the new level before it is used
+   * @param boot this node's boot counter
    */
-  public FeatureLevelUpgrade(NodeContext node, PeerNetwork peers, Tools tools, Duration after) {
+  public FeatureLevelUpgrade(
+      NodeContext node, PeerNetwork peers, Tools tools, Duration after, long boot) {
+    isFirstStart = boot == 1;
     this.node = node;
     this.peers = peers;
     this.tools = tools;
@@ -91,7 +96,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       isCounting = true;
       countedFromNanos = now;
     }
-    boolean isDue = isNew(state.get()) || now - countedFromNanos >= afterNanos;
+    boolean isDue = isNewAndComplete(state.get()) || now - countedFromNanos >= afterNanos;
     if (isDue && !isRunning && refusal(state.get()).isEmpty()) {
       isRunning = true;
       hasTried = true;
@@ -100,23 +105,24 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   }
 
   /**
-   * Whether the cluster is new and about to use the newest level, but this node can't use it yet. A
-   * founder whose first start isn't committed yet has boot 0. Any thread.
+   * Whether the cluster is new and about to use the newest level, but this node can't use it yet.
+   * Any thread.
    */
   public boolean isPendingInNewCluster() {
     return !node.map().allows(newest)
         && node.map()
             .state()
-            .filter(state -> state.removedNodes().isEmpty())
-            .filter(
-                state -> state.nodes().stream().allMatch(each -> each.boot() <= 1 && !isOld(each)))
+            .filter(state -> isNew(state) && alive(state).noneMatch(this::isOld))
             .isPresent();
   }
 
   /** The nodes of a new cluster wait for the level, so the first try doesn't wait for a check. */
   private boolean isFirstTryOfNewCluster() {
     return !hasTried
-        && node.map().state().filter(known -> known.level() < newest && isNew(known)).isPresent();
+        && node.map()
+            .state()
+            .filter(known -> known.level() < newest && isNewAndComplete(known))
+            .isPresent();
   }
 
   @Override
@@ -160,10 +166,19 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     return node.local().replicaOfShard(ShardDescriptor.META).filter(RaftReplica::leads).isPresent();
   }
 
-  /** Whether no node has ever run another version: then there is nothing to go back to. */
-  private static boolean isNew(ClusterState state) {
-    return state.removedNodes().isEmpty()
-        && state.nodes().stream().allMatch(member -> member.boot() == 1);
+  /**
+   * Whether no node has ever run another version: then there is nothing to go back to. The map
+   * alone can't tell: just after all nodes were restarted it still has their former boot counters.
+   */
+  private boolean isNew(ClusterState state) {
+    return isFirstStart
+        && state.removedNodes().isEmpty()
+        && state.nodes().stream().allMatch(member -> member.boot() <= 1);
+  }
+
+  /** A node has boot 0 until its first start is committed. */
+  private boolean isNewAndComplete(ClusterState state) {
+    return isNew(state) && alive(state).allMatch(member -> member.boot() == 1);
   }
 
   private static Stream<NodeInfo> alive(ClusterState state) {

@@ -148,7 +148,8 @@ public final class NodeComponents {
             peers,
             new FeatureLevelUpgrade.Tools(
                 this::prepareLevel, router::change, deadlines, platform.requestThreads()),
-            options.finishUpgradeAfter());
+            options.finishUpgradeAfter(),
+            self.boot());
     control = new ControlLoop(context, reporter, joinQueue, levels, options.balancer());
     backups =
         new BackupCoordinator(

@@ -15,7 +15,7 @@ import java.util.UUID;
 /** The phase of a node between start and stop, and what it waits for. Any thread. */
 final class NodeReadiness {
 
-  /** A founder that doesn't start must not keep the others from serving. */
+  /** A node of a new cluster that doesn't start must not keep the others from serving. */
   private static final long LEVEL_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final NodeComponents core;
@@ -65,9 +65,7 @@ final class NodeReadiness {
             .allMatch(RaftReplica::isOnlyMemberWithAllApplied);
   }
 
-  /**
-   * Otherwise the first requests to a new cluster could be refused as if it were being upgraded.
-   */
+  /** A new cluster would refuse requests for the newest features until it has raised its level. */
   private synchronized boolean waitsForFeatureLevel() {
     long now = System.nanoTime();
     if (levelDeadlineNanos.isEmpty()) {
@@ -83,17 +81,19 @@ final class NodeReadiness {
           lanes
               .suspension()
               .map(why -> "it waits until a majority of meta's voters lets it in: " + why)
-              .orElseGet(
-                  () ->
-                      knowsAllLeaders()
-                          ? "waiting for all founders to enable the features of this version"
-                          : missingLeaders());
+              .orElseGet(this::missing);
       case READY -> "";
       case DRAINING ->
           termination.removal().isDone()
               ? "the cluster has removed this node; it may be stopped"
               : "stopping: the node transfers its leaderships and finishes requests in flight";
     };
+  }
+
+  private String missing() {
+    return knowsAllLeaders() && core.levels().isPendingInNewCluster()
+        ? "waiting for the other nodes of the new cluster"
+        : missingLeaders();
   }
 
   private String missingLeaders() {

@@ -46,4 +46,13 @@ class NewClusterProcessTest {
           FeatureLevel.FIRST, cluster.admin(0, "GET", "/admin/upgrade").path("level").asInt());
     }
   }
+
+  @Test
+  void aFounderThatNeverStartsHoldsTheLevelBackOnlyUntilItIsDead() throws Exception {
+    try (var cluster = new ProcessCluster(folder, 3, "memory", List.of("--dead-after=3s"))) {
+      cluster.kill(2);
+      ProcessCluster.await("two nodes are ready", () -> cluster.isReady(0) && cluster.isReady(1));
+      cluster.awaitNewestLevel();
+    }
+  }
 }

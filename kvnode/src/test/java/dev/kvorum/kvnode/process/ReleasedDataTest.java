@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.FreePorts;
@@ -71,6 +72,10 @@ class ReleasedDataTest {
     awaitReady();
     for (int node = 0; node < NODES; node++) {
       assertEquals(rows(RELEASE + name + ".jsonl"), scan(ports.get(NODES + node)));
+      assertFalse(
+          Files.readString(folder.resolve("node" + (node + 1)).resolve("node.json"))
+              .contains("level"),
+          "the release must still open this disk");
     }
   }
 

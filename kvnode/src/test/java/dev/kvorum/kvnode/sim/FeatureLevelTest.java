@@ -14,16 +14,20 @@ class FeatureLevelTest {
 
   private static final int WAIT_MILLIS = 11 * 60_000;
 
+  /** As when all nodes of an old version have run once, and are upgraded at the same time. */
   @Test
-  void aNewClusterUsesTheNewestLevelAtOnce() {
+  void restartedNodesDoNotTakeTheirClusterForNewWhileTheMapHasTheirFirstBoots() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.propose(new MetaCommand.Form(cluster.formed()));
-      // The simulation counts the creation of a disk as a start; here it is the only one.
+      // The simulation counts the creation of a disk as a start, so these nodes are in their
+      // second.
       cluster
           .nodes()
           .forEach(
               node -> cluster.propose(new NodeBooted(node.id(), 1, node.address().toString(), "")));
-      cluster.until("all know it", () -> lowest(cluster) == FeatureLevel.NEWEST);
+      cluster.pass(5_000);
+      assertTrue(cluster.map().nodes().stream().allMatch(node -> node.boot() == 1));
+      assertEquals(FeatureLevel.FIRST, cluster.map().level());
     }
   }
 

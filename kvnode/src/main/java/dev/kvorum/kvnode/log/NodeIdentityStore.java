@@ -44,7 +44,7 @@ public final class NodeIdentityStore {
   /**
    * Creates the identity of a node that hasn't started yet, unless there is one. Returns its id.
    */
-  static long format(Disk disk, LongSupplier nodeIds) throws IOException {
+  public static long format(Disk disk, LongSupplier nodeIds) throws IOException {
     var file = new IdentityFile(disk);
     Optional<NodeIdentity> found = find(file, disk);
     if (found.isPresent()) {

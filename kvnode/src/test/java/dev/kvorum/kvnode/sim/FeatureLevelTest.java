@@ -14,13 +14,23 @@ class FeatureLevelTest {
 
   private static final int WAIT_MILLIS = 11 * 60_000;
 
-  /** As when all nodes of an old version have run once, and are upgraded at the same time. */
+  @Test
+  void aNewClusterUsesTheNewestLevelAtOnce() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.propose(new MetaCommand.Form(cluster.formed()));
+      cluster.nodes().forEach(cluster::registerStart);
+      cluster.pass(200);
+      assertEquals(FeatureLevel.NEWEST, lowest(cluster));
+    }
+  }
+
+  /** The nodes of an old version have run once, and are upgraded at the same time. */
   @Test
   void restartedNodesDoNotTakeTheirClusterForNewWhileTheMapHasTheirFirstBoots() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(cluster::kill);
+      cluster.nodes().forEach(cluster::boot);
       cluster.propose(new MetaCommand.Form(cluster.formed()));
-      // The simulation counts the creation of a disk as a start, so these nodes are in their
-      // second.
       cluster
           .nodes()
           .forEach(

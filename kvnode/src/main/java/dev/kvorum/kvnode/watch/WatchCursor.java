@@ -54,7 +54,7 @@ public record WatchCursor(long keyspace, List<WatchPosition> positions) {
   WatchCursor havingSeen(WatchCursor other) {
     List<WatchPosition> seen = new ArrayList<>();
     for (WatchPosition theirs : other.positions) {
-      in(theirs.range()).forEach(own -> seen.add(own.havingSeen(theirs.version())));
+      in(theirs.range()).forEach(own -> seen.add(own.havingSeen(theirs.seen())));
     }
     return new WatchCursor(keyspace, seen);
   }

@@ -64,4 +64,12 @@ class WatchCursorTest {
                 .toList());
     assertTrue(largest.text().length() < 6_000, () -> largest.text().length() + " characters");
   }
+
+  @Test
+  void aCursorHasSeenAllThatAnotherOneHasSeen() {
+    var before = new WatchCursor(1, List.of(new WatchPosition(HashRange.ALL, 2, 4)));
+    var after = new WatchCursor(1, List.of(new WatchPosition(HashRange.ALL, 3, 5)));
+    assertEquals(
+        List.of(new WatchPosition(HashRange.ALL, 2, 5)), before.havingSeen(after).positions());
+  }
 }

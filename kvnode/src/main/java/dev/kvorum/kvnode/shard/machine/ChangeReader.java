@@ -62,6 +62,10 @@ final class ChangeReader {
     return Optional.of(new ShardChanges.Answered(result));
   }
 
+  private static long versionIn(Function<byte[], Optional<byte[]>> rows) {
+    return Counters.decode(rows.apply(EngineKeys.COUNTERS)).version();
+  }
+
   /** Reads one page: from the newest changes on the heap, or from one view of the engine. */
   private final class PageReader {
     private final HashRange covered;
@@ -81,9 +85,12 @@ final class ChangeReader {
 
     private int bytes;
 
+    /** The version as of which keys are found absent. */
+    private long absentAt = applied;
+
     /**
-     * A value was newer than the changes on the heap, so that the page doesn't tell it. A key that
-     * is written all the time needs a view.
+     * The engine was newer than the changes on the heap, so that the page doesn't tell a value, or
+     * can't say as of when a key is absent. A key that is written all the time needs a view.
      */
     private boolean isOvertaken;
 
@@ -165,7 +172,9 @@ final class ChangeReader {
 
     private ChangesResult.Page recent(List<IndexedChange> rows, long reached, List<Part> parts) {
       long end = Math.max(applied, rows.isEmpty() ? reached : rows.getLast().version());
-      return read(rows.iterator(), reached, end, parts, key -> get(key, end));
+      ChangesResult.Page page = read(rows.iterator(), reached, end, parts, key -> get(key, end));
+      isOvertaken |= !deleted.isEmpty() && versionIn(machine.engine()::get) > absentAt;
+      return page;
     }
 
     private Optional<byte[]> get(byte[] key, long end) {
@@ -177,6 +186,7 @@ final class ChangeReader {
     private ChangesResult.Page stored(long reached, List<Part> parts) {
       try (View view = machine.engine().view();
           Cursor rows = view.scan(EngineKeys.changesAfter(reached), Direction.FORWARD)) {
+        absentAt = versionIn(view::get);
         return read(IndexedChange.decode(rows), reached, applied, parts, view::get);
       }
     }
@@ -238,7 +248,7 @@ final class ChangeReader {
             .map(value -> new KeyChange(KeyChange.Type.PUT, row.key(), value.value(), version))
             .ifPresent(this::add);
       } else if (stored.isEmpty()) {
-        addAbsent(new KeyChange(row.type(), row.key(), new byte[0], Math.max(applied, version)));
+        addAbsent(new KeyChange(row.type(), row.key(), new byte[0], absentAt));
       }
     }
 

@@ -25,6 +25,8 @@ public sealed interface ChangesResult {
 
     /** The positions after this page; one that it covers in part is divided. */
     public List<WatchPosition> advance(List<WatchPosition> positions) {
+      // An absent key is told as of now, which may be after the end of a page that was cut off.
+      long newest = changes.stream().mapToLong(KeyChange::version).max().orElse(0);
       List<WatchPosition> advanced = new ArrayList<>();
       for (WatchPosition position : positions) {
         if (!position.overlaps(covered)) {
@@ -35,7 +37,7 @@ public sealed interface ChangesResult {
         if (range.from() < covered.from()) {
           advanced.add(position.within(new HashRange(0, covered.from())));
         }
-        advanced.add(position.within(covered).advancedTo(version));
+        advanced.add(position.within(covered).advancedTo(version).havingSeen(newest));
         if (covered.to() < range.to()) {
           advanced.add(position.within(new HashRange(covered.to(), HashRange.END)));
         }

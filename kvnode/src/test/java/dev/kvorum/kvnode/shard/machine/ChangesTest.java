@@ -176,6 +176,28 @@ class ChangesTest {
     assertEquals(List.of("PUT a= 3"), text(page(1)));
   }
 
+  /** A replica that has applied the put and not the second deletion would tell the value again. */
+  @Test
+  void aPageThatTellsADeletionEarlyIsFollowedByNoReplicaThatLacksIt() {
+    log.applyAll(put("k", "1"), delete("k"), put("k", "2"), delete("k"));
+    var page = assertInstanceOf(ChangesResult.Page.class, after(2, 1));
+    assertEquals(List.of("DELETE k= 5"), text(page));
+    assertEquals(List.of(at(3, 5)), page.advance(List.of(at(2, 4))));
+  }
+
+  @Test
+  void aKeyThatIsDeletedDuringTheReadIsToldAsOfThatDeletion() {
+    log.applyAll(put("a", "1"), put("k", "1"), delete("k"), put("k", "2"));
+    engine.afterGet =
+        () -> {
+          engine.afterGet = () -> {};
+          log.apply(delete("k"));
+        };
+    var page = assertInstanceOf(ChangesResult.Page.class, after(1, 2));
+    assertEquals(List.of("PUT a=1 2", "DELETE k= 6"), text(page));
+    assertEquals(List.of(at(4, 6)), page.advance(List.of(at(1, 5))));
+  }
+
   @Test
   void aRequestForTheStateTellsNoChange() {
     log.apply(put("a", ""));

@@ -43,7 +43,8 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   /** The newest level that this node knows. */
   private final int newest;
 
-  private final boolean isFirstStart;
+  /** This is the node's first start, and it has met no older version. */
+  private volatile boolean mayBeNew;
 
   private long nextCheckNanos;
   private boolean isCounting;
@@ -71,7 +72,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
    */
   public FeatureLevelUpgrade(
       NodeContext node, PeerNetwork peers, Tools tools, Duration after, long boot) {
-    isFirstStart = boot == 1;
+    mayBeNew = boot == 1;
     this.node = node;
     this.peers = peers;
     this.tools = tools;
@@ -86,9 +87,12 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       return;
     }
     nextCheckNanos = now + CHECK_NANOS;
-    Optional<ClusterState> state =
-        node.map().state().filter(known -> known.level() < newest && leadsMeta());
-    if (state.isEmpty() || alive(state.get()).anyMatch(this::isOld)) {
+    Optional<ClusterState> state = node.map().state().filter(known -> known.level() < newest);
+    boolean hasOldNode = state.filter(known -> alive(known).anyMatch(this::isOld)).isPresent();
+    if (hasOldNode) {
+      mayBeNew = false;
+    }
+    if (state.isEmpty() || hasOldNode || !leadsMeta()) {
       isCounting = false;
       return;
     }
@@ -109,11 +113,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
    * Any thread.
    */
   public boolean isPendingInNewCluster() {
-    return !node.map().allows(newest)
-        && node.map()
-            .state()
-            .filter(state -> isNew(state) && alive(state).noneMatch(this::isOld))
-            .isPresent();
+    return !node.map().allows(newest) && node.map().state().filter(this::isNew).isPresent();
   }
 
   /** The nodes of a new cluster wait for the level, so the first try doesn't wait for a check. */
@@ -171,7 +171,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
    * alone can't tell: just after all nodes were restarted it still has their former boot counters.
    */
   private boolean isNew(ClusterState state) {
-    return isFirstStart
+    return mayBeNew
         && state.removedNodes().isEmpty()
         && state.nodes().stream().allMatch(member -> member.boot() <= 1);
   }

@@ -41,6 +41,28 @@ class FeatureLevelTest {
     }
   }
 
+  /** The others are in their first start, and the map has boot 1 for the old node, too. */
+  @Test
+  void aClusterThatHadAnOldNodeIsNotNew() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.propose(new MetaCommand.Form(cluster.formed()));
+      SimNode old = cluster.node(2);
+      cluster.kill(old);
+      old.install(FeatureLevel.FIRST);
+      cluster.boot(old);
+      cluster.pass(2_000);
+      cluster
+          .nodes()
+          .forEach(
+              node -> cluster.propose(new NodeBooted(node.id(), 1, node.address().toString(), "")));
+      cluster.kill(old);
+      old.install(FeatureLevel.NEWEST);
+      cluster.boot(old);
+      cluster.pass(5_000);
+      assertEquals(FeatureLevel.FIRST, cluster.map().level());
+    }
+  }
+
   @Test
   void anUpgradeCanBeUndoneUntilItIsFinished() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {

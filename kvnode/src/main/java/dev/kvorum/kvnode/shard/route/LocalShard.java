@@ -161,12 +161,22 @@ public final class LocalShard implements Shard {
    * is cut off reports for ever that nothing changes.
    */
   private ShardChanges confirmed(ChangesRequest request, long deadlineNanos) {
-    return switch (proveLeadership(PendingRead.Proof.ROUND, deadlineNanos)) {
-      case ReadPermission.Granted _ ->
-          // A client that has seen more has seen another cluster.
-          readChanges(request, deadlineNanos)
-              .orElseGet(() -> new ShardChanges.Answered(new ChangesResult.Gone()));
-      case ReadPermission.Refused(Outcome.Refusal why) -> ShardChanges.refused(why);
+    return readChanges(
+            proveLeadership(PendingRead.Proof.ROUND, deadlineNanos), request, deadlineNanos)
+        // The only member has needed no proof, and may still be applying what the client has seen.
+        .or(
+            () ->
+                readChanges(
+                    offerRead(PendingRead.Proof.ROUND, deadlineNanos), request, deadlineNanos))
+        // A client that has seen more has seen another cluster.
+        .orElseGet(() -> new ShardChanges.Answered(new ChangesResult.Gone()));
+  }
+
+  private Optional<ShardChanges> readChanges(
+      ReadPermission permission, ChangesRequest request, long deadlineNanos) {
+    return switch (permission) {
+      case ReadPermission.Granted _ -> readChanges(request, deadlineNanos);
+      case ReadPermission.Refused(Outcome.Refusal why) -> Optional.of(ShardChanges.refused(why));
     };
   }
 

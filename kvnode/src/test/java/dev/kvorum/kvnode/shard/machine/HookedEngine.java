@@ -6,12 +6,13 @@ import dev.kvorum.kvnode.engine.Engine;
 import java.util.Optional;
 
 /**
- * An engine that runs a test's hook in its reads, usually to let time pass, and can report that it
- * has no room.
+ * An engine that runs a test's hook in its reads and writes, usually to let time pass, and can
+ * report that it has no room.
  */
 public final class HookedEngine extends DelegatingEngine {
 
   public Runnable afterGet = () -> {};
+  public Runnable afterApply = () -> {};
   public boolean hasRoom = true;
 
   public HookedEngine(Engine engine) {
@@ -29,6 +30,7 @@ public final class HookedEngine extends DelegatingEngine {
       throw new AssertionError("an apply that would have to wait");
     }
     super.apply(batch);
+    afterApply.run();
   }
 
   @Override

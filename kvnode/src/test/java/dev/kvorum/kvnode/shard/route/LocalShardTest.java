@@ -4,16 +4,25 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardRead;
+import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -26,6 +35,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +100,30 @@ class LocalShardTest {
     member.replica.deliver(new Message.Heartbeat(stranger, 99, 0, 1));
     member.replica.doWork();
     assertFalse(member.replica.isOnlyMemberWithAllApplied());
+  }
+
+  /** A watch may have read a version in the engine before the state machine has published it. */
+  @Test
+  void aGroupOfOneEndsNoWatchWhileItAppliesWhatTheWatchHasSeen() throws Exception {
+    Member member = aloneWithAKey();
+    var history = new ShardCommand.Configure(2, new ShardSettings(0, false, 0, 60_000));
+    member.replica.offer(PendingWrite.of(history, deadline(), _ -> {}));
+    group.passMillis(100);
+    var request =
+        new ChangesRequest(List.of(new WatchPosition(HashRange.ALL, 1, 2)), KeyRange.ALL, 10, 1024);
+    var answer = new FutureTask<>(() -> member.shard().changes(request, deadline()));
+    member.engine.afterApply =
+        () -> {
+          member.engine.afterApply = () -> {};
+          Thread watch = Thread.ofPlatform().daemon().start(answer);
+          while (!answer.isDone() && watch.getState() != Thread.State.WAITING) {
+            Thread.yield();
+          }
+        };
+    group.write(member, put("k", "2"));
+    group.passMillis(100);
+    var answered = (ShardChanges.Answered) answer.get(ENOUGH.toSeconds(), TimeUnit.SECONDS);
+    assertEquals(1, assertInstanceOf(ChangesResult.Page.class, answered.result()).changes().size());
   }
 
   @Test

@@ -30,6 +30,10 @@ public final class CapturedLog extends Handler implements AutoCloseable {
     return lines().stream().filter(line -> line.contains(part)).toList();
   }
 
+  public List<String> startingWith(String beginning) {
+    return lines().stream().filter(line -> line.startsWith(beginning)).toList();
+  }
+
   public List<LogRecord> records() {
     return List.copyOf(records);
   }

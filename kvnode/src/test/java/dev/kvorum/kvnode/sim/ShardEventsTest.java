@@ -27,12 +27,12 @@ class ShardEventsTest {
               .orElseThrow();
       assertEquals(
           List.of("shard split shard=" + parent + " child=" + child),
-          withoutTerm(logged.with("shard split")));
+          withoutTerm(logged.startingWith("shard split")));
       ReshardScenario.reshard(cluster, 1);
       long kept = cluster.shard();
       assertEquals(
           List.of("shard merged shard=" + kept + " absorbed=" + (parent + child - kept)),
-          withoutTerm(logged.with("shard merged")));
+          withoutTerm(logged.startingWith("shard merged")));
     }
   }
 

@@ -71,7 +71,7 @@ class EventLogTest {
     group.until(() -> !leader.replica.leads());
     assertEquals(
         List.of("leader stepped down" + before + " reason=lost-quorum"),
-        logged.with("leader stepped down"));
+        logged.startingWith("leader stepped down"));
   }
 
   @Test
@@ -85,7 +85,7 @@ class EventLogTest {
     group.settle();
     assertEquals(
         List.of("leader stepped down" + before + " reason=newer-term"),
-        logged.with("leader stepped down"));
+        logged.startingWith("leader stepped down"));
   }
 
   @Test
@@ -98,7 +98,7 @@ class EventLogTest {
     group.delivers = _ -> false;
     changeMembers(leader, all.without(id));
     group.passMillis(50);
-    assertEquals(List.of(), logged.with("membership changed"));
+    assertEquals(List.of(), logged.startingWith("membership changed"));
     group.delivers = _ -> true;
     awaitMembershipLine(1);
     changeMembers(leader, all.withLearner(id));
@@ -113,7 +113,7 @@ class EventLogTest {
             start + " removed=" + changed.node + " voters=" + others,
             start + " added=" + changed.node + " voters=" + others,
             start + " promoted=" + changed.node + " voters=" + nodes(all)),
-        logged.with("membership changed"));
+        logged.startingWith("membership changed"));
   }
 
   private static void changeMembers(Member leader, Membership next) {
@@ -121,7 +121,7 @@ class EventLogTest {
   }
 
   private void awaitMembershipLine(int count) {
-    group.until(() -> logged.with("membership changed").size() == count);
+    group.until(() -> logged.startingWith("membership changed").size() == count);
   }
 
   private String nodes(Membership members) {
@@ -138,8 +138,8 @@ class EventLogTest {
     logged.clear();
     leader.replica.changeMembership(now.without(leader.replica.id()).at(now.epoch() + 1));
     group.until(() -> !leader.replica.leads());
-    assertEquals(1, logged.with("membership changed").size(), logged.lines()::toString);
-    assertTrue(logged.with("leader stepped down").getFirst().endsWith(" reason=removed"));
+    assertEquals(1, logged.startingWith("membership changed").size(), logged.lines()::toString);
+    assertTrue(logged.startingWith("leader stepped down").getFirst().endsWith(" reason=removed"));
   }
 
   @Test
@@ -148,13 +148,13 @@ class EventLogTest {
     group.passMillis(100);
     Membership now = leader.replica.status().members();
     leader.replica.changeMembership(now.at(now.epoch() + 1));
-    group.until(() -> !logged.with("membership changed").isEmpty());
+    group.until(() -> !logged.startingWith("membership changed").isEmpty());
     logged.clear();
     group.members.forEach(Member::kill);
     group.members.forEach(Member::open);
     group.write(group.leader(), put("k", "v"));
-    assertEquals(1, logged.with("leader elected").size());
-    assertEquals(List.of(), logged.with("membership changed"));
+    assertEquals(1, logged.startingWith("leader elected").size());
+    assertEquals(List.of(), logged.startingWith("membership changed"));
   }
 
   @Test
@@ -171,8 +171,8 @@ class EventLogTest {
         message -> !(message instanceof Message.SnapshotChunk chunk) || chunk.offset() == 0;
     group.until(() -> group.sent.stream().anyMatch(message -> !group.delivers.test(message)));
     group.delivers = _ -> true; // the next chunk comes when it is sent again
-    group.until(() -> !logged.with("snapshot installed").isEmpty());
-    group.until(() -> !logged.with("snapshot sent").isEmpty());
+    group.until(() -> !logged.startingWith("snapshot installed").isEmpty());
+    group.until(() -> !logged.startingWith("snapshot sent").isEmpty());
     long bytes =
         group.sent.stream()
             .filter(Message.SnapshotChunk.class::isInstance)
@@ -186,7 +186,7 @@ class EventLogTest {
   }
 
   private void assertLine(String beginning) {
-    List<String> found = logged.with(beginning);
+    List<String> found = logged.startingWith(beginning);
     assertEquals(1, found.size(), () -> beginning + " in " + logged.lines());
     long millis = Long.parseLong(found.getFirst().substring(beginning.length()));
     assertTrue(millis >= 500 && millis < 5_000, found::toString);
@@ -216,7 +216,7 @@ class EventLogTest {
     group.passMillis(1_500);
     assertEquals(
         List.of("slow disk shard=" + group.shard.id() + " operation=engine-flush millis=1000"),
-        logged.with("slow disk"));
+        logged.startingWith("slow disk"));
   }
 
   @Test
@@ -230,7 +230,7 @@ class EventLogTest {
     group.passMillis(20);
     leader.holdsLog = false;
     group.passMillis(2_000);
-    assertEquals(List.of(), logged.with("slow disk"));
+    assertEquals(List.of(), logged.startingWith("slow disk"));
   }
 
   @Test
@@ -252,19 +252,20 @@ class EventLogTest {
       log.leaderElected(shard, 7, LeadershipReason.ELECTION_TIMEOUT);
     }
     log.clockJump(-5_000);
-    assertEquals(LogLimit.LINES_MAX, logged.with("leader elected").size());
+    assertEquals(LogLimit.LINES_MAX, logged.startingWith("leader elected").size());
     assertEquals(
         List.of("clock jump millis=-5000"),
-        logged.with("clock jump"),
+        logged.startingWith("clock jump"),
         "each event has its own limit");
     clock.passMillis(LogLimit.PERIOD.toMillis() - 1);
     log.tick(clock.nanos());
-    assertEquals(List.of(), logged.with("lines left out"));
+    assertEquals(List.of(), logged.startingWith("lines left out"));
     clock.passMillis(1);
     log.tick(clock.nanos());
     log.tick(clock.nanos());
     assertEquals(
-        List.of("lines left out count=290 event=leader-elected"), logged.with("lines left out"));
+        List.of("lines left out count=290 event=leader-elected"),
+        logged.startingWith("lines left out"));
     log.leaderElected(5, 8, LeadershipReason.TRANSFER);
     assertEquals("leader elected shard=5 term=8 reason=transfer", logged.lines().getLast());
   }

@@ -305,9 +305,7 @@ final class DirectedCluster implements AutoCloseable {
 
   /** Forms the cluster in meta, and waits until it has the newest feature level. */
   void raiseLevel() {
-    propose(new MetaCommand.Form(formed));
-    nodes.forEach(
-        node -> propose(new NodeCommand.NodeBooted(node.id(), 1, node.address().toString(), "")));
+    registerFirstStarts();
     until(
         "the newest level",
         () ->
@@ -337,11 +335,18 @@ final class DirectedCluster implements AutoCloseable {
 
   /** Registers a node's start in meta, as the node itself would, and waits until all nodes know. */
   void registerStart(SimNode booted) {
-    propose(new MetaCommand.Form(formed));
-    propose(
-        new NodeCommand.NodeBooted(
-            booted.id(), booted.boots(), "node-" + booted.ordinal() + ":7080", ""));
+    proposeStart(booted, booted.boots());
     pass(1_000);
+  }
+
+  /** Registers the first start of each node in meta, also of one that was restarted since. */
+  void registerFirstStarts() {
+    nodes.forEach(node -> proposeStart(node, 1));
+  }
+
+  private void proposeStart(SimNode node, long boot) {
+    propose(new MetaCommand.Form(formed));
+    propose(new NodeCommand.NodeBooted(node.id(), boot, node.address().toString(), ""));
   }
 
   void propose(MetaCommand command) {

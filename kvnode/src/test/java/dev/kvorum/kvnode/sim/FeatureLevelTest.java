@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaCommand;
-import dev.kvorum.kvnode.meta.NodeCommand.NodeBooted;
 import dev.kvorum.kvnode.meta.NodeState;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +16,7 @@ class FeatureLevelTest {
   @Test
   void aNewClusterUsesTheNewestLevelAtOnce() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.propose(new MetaCommand.Form(cluster.formed()));
-      cluster.nodes().forEach(cluster::registerStart);
+      cluster.registerFirstStarts();
       cluster.pass(200);
       assertEquals(FeatureLevel.NEWEST, lowest(cluster));
     }
@@ -30,11 +28,7 @@ class FeatureLevelTest {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.nodes().forEach(cluster::kill);
       cluster.nodes().forEach(cluster::boot);
-      cluster.propose(new MetaCommand.Form(cluster.formed()));
-      cluster
-          .nodes()
-          .forEach(
-              node -> cluster.propose(new NodeBooted(node.id(), 1, node.address().toString(), "")));
+      cluster.registerFirstStarts();
       cluster.pass(5_000);
       assertTrue(cluster.map().nodes().stream().allMatch(node -> node.boot() == 1));
       assertEquals(FeatureLevel.FIRST, cluster.map().level());
@@ -51,10 +45,7 @@ class FeatureLevelTest {
       old.install(FeatureLevel.FIRST);
       cluster.boot(old);
       cluster.pass(2_000);
-      cluster
-          .nodes()
-          .forEach(
-              node -> cluster.propose(new NodeBooted(node.id(), 1, node.address().toString(), "")));
+      cluster.registerFirstStarts();
       cluster.kill(old);
       old.install(FeatureLevel.NEWEST);
       cluster.boot(old);

@@ -411,11 +411,7 @@ final class SimNode {
 
   private long format() {
     try {
-      if (context.scenario().isDirected()) {
-        return NodeIdentityStore.format(disk, random::nextLong);
-      }
-      // This counts as a start: the cluster isn't new, and raises its level as after an upgrade.
-      return NodeIdentityStore.open(disk, disk.machineBoot(), random::nextLong).identity().nodeId();
+      return NodeIdentityStore.format(disk, random::nextLong);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -64,7 +64,7 @@ final class CutClient {
         .after(
             random.nextLong(30 * EventQueue.MILLI),
             () -> {
-              if (!stopped && context.now() < context.scenario().nanos()) {
+              if (!stopped && context.now() < context.scenario().cutsUntilNanos()) {
                 byte[] key = SimClient.bytes(ownKey(random.nextInt(OWN_KEYS)));
                 sender.write(
                     new Command.Put(key, new byte[0], Condition.ALWAYS, Optional.empty()), _ -> {});
@@ -87,7 +87,8 @@ final class CutClient {
         .after(
             random.nextLong(40 * EventQueue.MILLI),
             () -> {
-              if (!stopped && context.now() < context.scenario().nanos() + EventQueue.SECOND) {
+              if (!stopped
+                  && context.now() < context.scenario().cutsUntilNanos() + EventQueue.SECOND) {
                 SimNode node = nodes.get(random.nextInt(nodes.size()));
                 if (node.map().isPresent() && context.now() >= busyUntil) {
                   busyUntil = context.now() + WriteHold.NANOS_MAX;

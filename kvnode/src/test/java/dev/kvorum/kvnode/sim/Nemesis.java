@@ -64,7 +64,9 @@ final class Nemesis {
   void begin() {
     nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
     context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
-    network.onLateHold(this::disturbCut);
+    if (!context.scenario().hasSplitsDuringHolds()) {
+      network.onLateHold(this::disturbCut);
+    }
     keepRunning();
   }
 

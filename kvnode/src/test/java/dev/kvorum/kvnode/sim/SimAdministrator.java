@@ -54,6 +54,20 @@ final class SimAdministrator {
             });
   }
 
+  /** Asks for one more shard at once, or for half as many if there are enough. */
+  void addShard() {
+    if (context.now() < context.scenario().cutsUntilNanos()) {
+      SimNode node = MetaClient.someNode(nodes, random);
+      node.after(
+          node.shortly(),
+          () ->
+              node.map()
+                  .map(map -> map.shardsOf(ClusterState.DEFAULT_KEYSPACE).size())
+                  .map(count -> wantShards(count < SHARDS_MAX ? count + 1 : SHARDS_MAX / 2))
+                  .ifPresent(command -> propose(node, command)));
+    }
+  }
+
   private void ask(SimNode node, ClusterState map) {
     if (map.asFormed()) { // otherwise the coordinator waits until a node registers that
       MetaClient.propose(node, new MetaCommand.Form(formed));
@@ -61,18 +75,14 @@ final class SimAdministrator {
     if (map.shardsOf(keyspace()).isEmpty()) {
       return; // a drained node would take none of its replicas
     }
-    nextCommand(map)
-        .ifPresent(
-            command -> {
-              context
-                  .trace()
-                  .note(
-                      "operator",
-                      node.ordinal(),
-                      command.toString().hashCode(),
-                      () -> "wants " + command);
-              MetaClient.propose(node, command);
-            });
+    nextCommand(map).ifPresent(command -> propose(node, command));
+  }
+
+  private void propose(SimNode node, MetaCommand command) {
+    context
+        .trace()
+        .note("operator", node.ordinal(), command.toString().hashCode(), () -> "wants " + command);
+    MetaClient.propose(node, command);
   }
 
   private String keyspace() {
@@ -98,13 +108,12 @@ final class SimAdministrator {
   }
 
   private Optional<MetaCommand> shards() {
-    return Optional.of(
-        new OperationCommand.WantShards(
-            ClusterState.DEFAULT_KEYSPACE,
-            random.nextInt(1, SHARDS_MAX + 1),
-            "asked",
-            OperationImpact.NONE,
-            context.now() / MILLI));
+    return Optional.of(wantShards(random.nextInt(1, SHARDS_MAX + 1)));
+  }
+
+  private MetaCommand wantShards(int count) {
+    return new OperationCommand.WantShards(
+        ClusterState.DEFAULT_KEYSPACE, count, "asked", OperationImpact.NONE, context.now() / MILLI);
   }
 
   /**

@@ -79,7 +79,11 @@ final class Simulation {
     }
     new MetaClient(context, nodes, formed, random.split()).begin();
     if (scenario.hasAdministrator()) {
-      new SimAdministrator(context, nodes, formed, random.split()).begin();
+      var administrator = new SimAdministrator(context, nodes, formed, random.split());
+      administrator.begin();
+      if (scenario.hasSplitsDuringHolds()) {
+        network.onLateHold(administrator::addShard);
+      }
     }
     if (scenario.hasKeyspaces()) {
       keyspaceClient = Optional.of(new KeyspaceClient(context, nodes, random.split()));

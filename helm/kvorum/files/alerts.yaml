@@ -6,10 +6,18 @@ groups:
 - name: kvorum
   rules:
   - alert: KvorumClusterDown
-    # A job counts as Kvorum's if it had nodes within a day.
+    # A job counts as Kvorum's if it had nodes within a day. Pods without an address are no targets and have no "up": then
+    # kube-state-metrics tells a cluster that is down from one that was deleted or hibernates.
     expr: |
-      max by (cluster, namespace, job) (up) == 0
-        and on (cluster, namespace, job) last_over_time(kvorum_node_info[1d])
+      (
+        max by (cluster, namespace, job) (up) == 0
+          and on (cluster, namespace, job) last_over_time(kvorum_node_info[1d])
+      ) or (
+        max by (cluster, namespace, job) (
+          label_replace(last_over_time(kvorum_node_info[1d]), "statefulset", "$1", "pod", "(.+)-[0-9]+")
+            and on (cluster, namespace, statefulset) kube_statefulset_replicas > 0
+        ) unless on (cluster, namespace, job) up
+      )
     for: 1m
     labels:
       severity: critical
@@ -19,10 +27,11 @@ groups:
       runbook: docs/operations.md#alerts
 
   - alert: KvorumShardWithoutLeader
-    # A node that is cut off knows no leader either, so the others are asked, too.
+    # A node that is cut off knows no leader either, so the others are asked, too. Nodes of 0.1.0 only tell whether they lead.
     expr: |
       count by (cluster, namespace, job) (
         max by (cluster, namespace, job, shard) (kvorum_raft_leader_known) == 0
+          unless on (cluster, namespace, job, shard) kvorum_raft_leader == 1
       )
     for: 1m
     labels:
@@ -84,12 +93,13 @@ groups:
       runbook: docs/operations.md#alerts
 
   - alert: KvorumReplicaLags
-    # In time and not in entries, whose size is anything from a few bytes to a megabyte.
+    # In time and not in entries, whose size is anything from a few bytes to a megabyte. Each replica of a leaderless shard has a log of its own.
     expr: |
       count by (cluster, namespace, job, pod, instance) (
         kvorum_raft_applied_index
           < on (cluster, namespace, job, shard) group_left ()
             max by (cluster, namespace, job, shard) (kvorum_raft_commit_index offset 2m)
+          unless on (cluster, namespace, job, shard) kvorum_leaderless_tombstones
       )
     for: 10m
     labels:
@@ -191,8 +201,15 @@ groups:
   rules:
   - alert: KvorumOperatorDown
     expr: |
-      max by (cluster, namespace, job) (up) == 0
-        and on (cluster, namespace, job) last_over_time(kvorum_operator_reconcile_duration_seconds_count[1d])
+      (
+        max by (cluster, namespace, job) (up) == 0
+          and on (cluster, namespace, job) last_over_time(kvorum_operator_reconcile_duration_seconds_count[1d])
+      ) or (
+        max by (cluster, namespace, job) (
+          label_replace(last_over_time(kvorum_operator_reconcile_duration_seconds_count[1d]), "deployment", "$1", "pod", "(.+)-[^-]+-[^-]+")
+            and on (cluster, namespace, deployment) kube_deployment_spec_replicas > 0
+        ) unless on (cluster, namespace, job) up
+      )
     for: 5m
     labels:
       severity: warning

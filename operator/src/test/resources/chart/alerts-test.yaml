@@ -24,6 +24,22 @@ tests:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 7m
 
+- name: the only upgraded node has no replica of a shard that a node of 0.1.0 leads, until that one steps down
+  interval: 1m
+  input_series:
+  - series: kvorum_raft_leader_known{job="orders", instance="10.0.0.5:9080", shard="3"}
+    values: 0x19
+  - series: kvorum_raft_leader{job="orders", instance="10.0.0.1:9080", shard="3"}
+    values: 1x9 0x9
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 9m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 12m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumShardWithoutLeader", alertstate="firing", job="orders", severity="critical"}
+      value: 1
+
 - name: a voter is lost, and made anew on another node
   interval: 1m
   input_series:
@@ -136,6 +152,59 @@ tests:
     exp_samples:
     - labels: ALERTS{alertname="KvorumClusterDown", alertstate="firing", job="orders", severity="critical"}
       value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 20m
+
+- name: the pods of a cluster and of the operator are pending, another cluster hibernates, and a third is deleted
+  interval: 1m
+  input_series:
+  - series: up{namespace="shop", job="shop/orders", pod="orders-0"}
+    values: 1x4 stale _x13 1x9
+  - series: kvorum_node_info{namespace="shop", job="shop/orders", pod="orders-0"}
+    values: 1x4 stale _x13 1x9
+  - series: kube_statefulset_replicas{namespace="shop", job="kube-state-metrics", statefulset="orders"}
+    values: 3x29
+  - series: up{namespace="shop", job="shop/carts", pod="carts-0"}
+    values: 1x4 stale
+  - series: kvorum_node_info{namespace="shop", job="shop/carts", pod="carts-0"}
+    values: 1x4 stale
+  - series: kube_statefulset_replicas{namespace="shop", job="kube-state-metrics", statefulset="carts"}
+    values: 3x3 0x25
+  - series: up{namespace="shop", job="shop/users", pod="users-0"}
+    values: 1x4 stale
+  - series: kvorum_node_info{namespace="shop", job="shop/users", pod="users-0"}
+    values: 1x4 stale
+  - series: kube_statefulset_replicas{namespace="shop", job="kube-state-metrics", statefulset="users"}
+    values: 3x4 stale
+  - series: up{namespace="kvorum-system", job="operator", pod="kvorum-operator-7d9f8-x2k4p"}
+    values: 1x4 stale _x13 1x9
+  - series: kvorum_operator_reconcile_duration_seconds_count{namespace="kvorum-system", job="operator", pod="kvorum-operator-7d9f8-x2k4p"}
+    values: 1x4 stale _x13 1x9
+  - series: kube_deployment_spec_replicas{namespace="kvorum-system", job="kube-state-metrics", deployment="kvorum-operator"}
+    values: 2x29
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 4m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 12m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumClusterDown", alertstate="firing", namespace="shop", job="shop/orders", severity="critical"}
+      value: 1
+    - labels: ALERTS{alertname="KvorumOperatorDown", alertstate="firing", namespace="kvorum-system", job="operator", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 22m
+
+- name: a new replica of a leaderless shard has a shorter log than the others
+  interval: 1m
+  input_series:
+  - series: kvorum_raft_commit_index{job="carts", instance="10.0.0.1:9080", shard="5"}
+    values: 10000x29
+  - series: kvorum_raft_applied_index{job="carts", instance="10.0.0.2:9080", shard="5"}
+    values: 7x29
+  - series: kvorum_leaderless_tombstones{job="carts", instance="10.0.0.2:9080", shard="5"}
+    values: 0x29
+  promql_expr_test:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 20m
 

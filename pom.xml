@@ -54,6 +54,7 @@
          metrics are doubles;
          SortedSet, TreeMap and Map for an IdentityHashMap are the types that say what is needed;
          every JVM since 18 has UTF-8 as its default, and split is used knowing that it drops empty ends;
+         main methods print an exception themselves, to choose their exit code;
          format strings would need a library of annotations;
          the others ask for another style, or for speed where there is no need. -->
     <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:MutablePublicArray:OFF -Xep:ReferenceEquality:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:LongDoubleConversion:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:IdentityHashMapUsage:OFF -Xep:DefaultCharset:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:BoxingComparator:OFF -Xep:InlineFormatString:OFF -Xep:CatchAndPrintStackTrace:OFF</error-prone.off>
@@ -62,7 +63,7 @@
     <!-- Tests also connect to literal addresses, keep lambdas in constants, call each other, take the next two of something, and print the local time. -->
     <error-prone.tests.off>-Xep:DistinctVarargsChecker:OFF -Xep:AddressSelection:OFF -Xep:UnnecessaryLambda:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ByteBufferBackingArray:OFF -Xep:StringConcatToTextBlock:OFF -Xep:LongFloatConversion:OFF -Xep:BadImport:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:TypeParameterUnusedInFormals:OFF</error-prone.tests.off>
     <!-- Picocli sets its fields by reflection. Any field of the CRD may be missing, as in the classes of the Kubernetes client.
-         Only WalQueue has an AtomicReference that may be empty, and compares what it gets with null. -->
+         The few users of an AtomicReference that may be empty check for null themselves. -->
     <nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvorum -XepOpt:NullAway:UnannotatedSubPackages=dev.kvorum.operator.api -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec -XepOpt:NullAway:IgnoreLibraryModelsFor=java.util.concurrent.atomic.AtomicReference.get</nullaway>
     <!-- Tests tagged "gate", "slow", "soak" or "e2e" run in the profile of that name only. -->
     <test.groups/>

@@ -37,7 +37,7 @@ may_take_time() {
 }
 
 # Made again for each build, other options, and a runtime that was replaced in its place; tried once for each, as it is only for
-# speed. It is ctime that counts: what comes out of an archive or a package has the other time of whoever packed it.
+# speed. It is ctime that counts: a file from an archive or a package keeps its old mtime.
 is_due() {
   [ ! -f "$tried" ] || [ -n "$(find "$jar" "$jvm_options" "$java/lib/modules" -cnewer "$tried" 2>/dev/null)" ]
 }

@@ -21,10 +21,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class ClusterPoller {
 
   /** Between rounds while nothing is to be done. */
-  private static final long CALM_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long SLOW_POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** While something is under way: a step begins as soon as the last one was seen to be done. */
-  private static final long HURRIED_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long FAST_POLL_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -91,7 +91,7 @@ final class ClusterPoller {
       return true;
     }
     if (now - nextRound >= 0) {
-      nextRound = now + (fastPolling ? HURRIED_NANOS : CALM_NANOS);
+      nextRound = now + (fastPolling ? FAST_POLL_NANOS : SLOW_POLL_NANOS);
       ask(state.nodes(), now);
     }
     return false;

@@ -219,7 +219,7 @@ final class AcceptedLane {
     if (connection.sendQueue().offer(answer) == SendQueue.Offered.FULL) {
       connection.sendQueue().offer(ifFull);
     }
-    if (inFlightRequests.leave()) {
+    if (inFlightRequests.finish()) {
       goodbye();
     }
   }

@@ -15,7 +15,7 @@ final class InFlightRequests {
   }
 
   /** Call this after the reply is queued. Returns whether it was the last one after a close. */
-  synchronized boolean leave() {
+  synchronized boolean finish() {
     count--;
     return closed && count == 0;
   }

@@ -57,7 +57,7 @@ public final class FakeCluster {
   /** If set, the outcome of the next commands, which then change nothing. */
   volatile Optional<Outcome.OfWrite> forcedOutcome = Optional.empty();
 
-  /** What others change before this node learns of a command. */
+  /** The changes that others make before this node learns of a command. */
   volatile UnaryOperator<ClusterState> afterCommit = state -> state;
 
   /** The delay until this node learns of a committed command. */

@@ -14,16 +14,16 @@ class InFlightRequestsTest {
   void lastOneThatLeavesAClosedLaneIsToldSo() {
     assertEquals(1, inFlightRequests.take());
     assertEquals(2, inFlightRequests.take());
-    assertFalse(inFlightRequests.leave());
+    assertFalse(inFlightRequests.finish());
     assertFalse(inFlightRequests.close(), "one has no answer yet");
     assertEquals(0, inFlightRequests.take(), "none is taken any more");
-    assertTrue(inFlightRequests.leave());
+    assertTrue(inFlightRequests.finish());
   }
 
   @Test
   void emptyLaneIsDoneWhenItIsClosedAndOnlyOnce() {
     assertEquals(1, inFlightRequests.take());
-    assertFalse(inFlightRequests.leave());
+    assertFalse(inFlightRequests.finish());
     assertTrue(inFlightRequests.close());
     assertFalse(inFlightRequests.close());
   }

@@ -64,7 +64,7 @@ final class Nemesis {
   void begin() {
     nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
     context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
-    if (!context.scenario().hasSplitsDuringHolds()) {
+    if (!context.scenario().hasReshardsDuringHolds()) {
       network.onLateHold(this::disturbCut);
     }
     keepRunning();

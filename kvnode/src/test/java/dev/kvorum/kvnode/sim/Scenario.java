@@ -198,14 +198,16 @@ record Scenario(
     return hasBackups() && seed % 2 == 0;
   }
 
-  /** Whether a shard is split while a cut waits for a late view. Otherwise leaders change then. */
-  boolean hasSplitsDuringHolds() {
+  /** Whether shards split or merge while a cut waits for a late view. Otherwise leaders change. */
+  boolean hasReshardsDuringHolds() {
     return hasLateHolds() && seed % 4 == 0;
   }
 
   /** Hardly a cut outlasts a split as well as the faults, so such cuts go on after the faults. */
   long cutsUntilNanos() {
-    return hasSplitsDuringHolds() ? nanos + 4 * SECOND : nanos;
+    return hasReshardsDuringHolds()
+        ? nanos + Simulation.REQUESTS_AFTER_FAULTS_NANOS - SECOND
+        : nanos;
   }
 
   /** Whether clients use keys with a TTL, and one node begins with a version that knows none. */

@@ -54,8 +54,8 @@ final class SimAdministrator {
             });
   }
 
-  /** Asks for one more shard at once, or for half as many if there are enough. */
-  void addShard() {
+  /** Asks at once for one more shard, or for half as many when the most are reached. */
+  void reshard() {
     if (context.now() < context.scenario().cutsUntilNanos()) {
       SimNode node = MetaClient.someNode(nodes, random);
       node.after(

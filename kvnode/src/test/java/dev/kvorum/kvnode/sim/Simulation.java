@@ -81,8 +81,8 @@ final class Simulation {
     if (scenario.hasAdministrator()) {
       var administrator = new SimAdministrator(context, nodes, formed, random.split());
       administrator.begin();
-      if (scenario.hasSplitsDuringHolds()) {
-        network.onLateHold(administrator::addShard);
+      if (scenario.hasReshardsDuringHolds()) {
+        network.onLateHold(administrator::reshard);
       }
     }
     if (scenario.hasKeyspaces()) {

@@ -45,7 +45,7 @@ public record SecurityRollout(
   }
 
   /** The settings for Services and policies, which serve old and new pods alike. */
-  public NodeSecurity surroundings() {
+  public NodeSecurity forServices() {
     NodeSecurity next = next();
     List<NodeSecurity> all = Stream.concat(Stream.of(next), present.stream()).toList();
     return all.stream()

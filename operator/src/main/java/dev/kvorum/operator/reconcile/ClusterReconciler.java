@@ -140,7 +140,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     SecurityRollout rollout = SecurityRolloutReader.of(cluster, observation);
     CertificateState certificate =
         rollout
-            .surroundings()
+            .forServices()
             .secret()
             .filter(_ -> conflict.isEmpty())
             .map(secret -> certificates.reconcile(cluster, secret, Instant.now()))
@@ -215,7 +215,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       return stepOutcome.withUnmet(unmet);
     }
     if (!desiredState.pause()) {
-      unmet.addAll(optionalObjects.reconcile(stage.forSurroundings()));
+      unmet.addAll(optionalObjects.reconcile(stage.forServices()));
       leaderZones.reconcile(cluster, observation).ifPresent(unmet::add);
     }
     return stepExecutor.execute(step, cluster, observation).withUnmet(unmet);
@@ -223,7 +223,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
 
   /** Applies the objects without which pods can't run. If one is refused, no step is taken. */
   private Optional<Step.Refuse> needed(StepSecurity stage, Step step, Observation observation) {
-    KVCluster cluster = stage.forSurroundings();
+    KVCluster cluster = stage.forServices();
     return SupportingObjects.needed(cluster).stream()
         .flatMap(each -> serverSideApply.applyUnlessRecent(cluster, each).stream())
         .findFirst()

@@ -18,8 +18,8 @@ record StepSecurity(KVCluster cluster, SecurityRollout rollout, CertificateState
   }
 
   /** The cluster as its Services, policy and routes are made for it now. */
-  KVCluster forSurroundings() {
-    return rollout.surroundings().appliedTo(cluster);
+  KVCluster forServices() {
+    return rollout.forServices().appliedTo(cluster);
   }
 
   /** No step is taken while a new pod couldn't start, unless all pods are to stop. */

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What tcpdump has seen between a cluster's nodes.
+ * The packets that tcpdump has seen between a cluster's nodes.
  *
  * @param bytes of TCP payload
  * @param plainBytes those that are not part of a TLS record

@@ -51,7 +51,7 @@ final class LabelledPod {
     return Integer.parseInt(run(request("kv-0.kv-peers", port, methodAndPath)).split(" ")[1]);
   }
 
-  /** What {@code kv} prints over TLS, after a line with its exit code. */
+  /** The output of {@code kv} over TLS, after a line with its exit code. */
   String kv(String words) {
     return run("said=$(kv " + words + " 2>&1); echo \"exit $?\"; echo \"$said\"");
   }

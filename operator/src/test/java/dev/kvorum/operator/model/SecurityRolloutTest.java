@@ -86,9 +86,9 @@ class SecurityRolloutTest {
 
   @Test
   void servicesKeepWhatTheLastOldPodNeeds() {
-    assertEquals(PREFERRED, rollout(PLAIN, PLAIN, List.of(PLAIN, PREFERRED)).surroundings());
+    assertEquals(PREFERRED, rollout(PLAIN, PLAIN, List.of(PLAIN, PREFERRED)).forServices());
     assertEquals(
-        TLS_CLIENTS, rollout(PREFERRED, PREFERRED, List.of(PREFERRED, TLS_CLIENTS)).surroundings());
+        TLS_CLIENTS, rollout(PREFERRED, PREFERRED, List.of(PREFERRED, TLS_CLIENTS)).forServices());
   }
 
   @Test

@@ -36,7 +36,7 @@ final class TokensCreate implements Callable<Integer> {
       description = "How long it works, as 12h or 90d. Default: until it is revoked.")
   private Optional<Duration> expires = Optional.empty();
 
-  @Option(names = "--note", paramLabel = "TEXT", description = "What it is for.")
+  @Option(names = "--note", paramLabel = "TEXT", description = "The purpose of the token.")
   private String note = "";
 
   @Mixin private AdminTarget target;

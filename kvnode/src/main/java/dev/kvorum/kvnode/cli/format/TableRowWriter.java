@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 
 /**
  * Writes a table with the columns {@code key,value,key64,value64}. Each key and each value is in
- * one of its two columns: what isn't text, or has control characters that editors would lose, is
- * base64url in the second.
+ * one of its two columns: data that isn't text, or has control characters that editors would lose,
+ * is base64url in the second.
  */
 final class TableRowWriter implements RowWriter {
 

@@ -18,9 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * Reads {@code GET /admin/status}; what a field may be is pinned by a golden file of the HTTP side.
- */
+/** Reads {@code GET /admin/status}. A golden file of the HTTP side pins its fields. */
 public final class StatusParser {
 
   private StatusParser() {}

@@ -32,10 +32,10 @@ public final class ChangeWaiters implements ChangeListener {
   /**
    * How a wait has ended.
    *
-   * @param quietUpTo none of the keys has changed up to this version since the wait was begun
-   * @param isOver whether none has changed at all until the time had passed
+   * @param unchangedUpTo none of the keys has changed up to this version since the wait was begun
+   * @param timedOut whether none has changed at all until the time had passed
    */
-  public record Quiet(long quietUpTo, boolean isOver) {}
+  public record WaitResult(long unchangedUpTo, boolean timedOut) {}
 
   @Override
   public void changed(List<byte[]> keys, long version) {
@@ -74,7 +74,7 @@ public final class ChangeWaiters implements ChangeListener {
     private final Thread thread = Thread.currentThread();
     private final KeyRange keys;
     private final long id;
-    private volatile @Nullable Quiet quiet;
+    private volatile @Nullable WaitResult result;
 
     private Waiter(KeyRange keys, long id) {
       this.keys = keys;
@@ -90,23 +90,23 @@ public final class ChangeWaiters implements ChangeListener {
       return false;
     }
 
-    private void wake(long quietUpTo) {
-      if (quiet == null) {
-        quiet = new Quiet(quietUpTo, false);
+    private void wake(long unchangedUpTo) {
+      if (result == null) {
+        result = new WaitResult(unchangedUpTo, false);
         LockSupport.unpark(thread);
       }
     }
 
     /** Waits until one of the keys may have changed, or the time has passed. */
-    public Quiet await(long untilNanos) {
+    public WaitResult await(long untilNanos) {
       for (long left = untilNanos - clock.nanos();
-          left > 0 && quiet == null && !closed && !thread.isInterrupted();
+          left > 0 && result == null && !closed && !thread.isInterrupted();
           left = untilNanos - clock.nanos()) {
         clock.parkNanos(this, left);
       }
       long last = told; // before the look at the result: this was told of all up to here
-      Quiet found = quiet;
-      return found == null ? new Quiet(last, true) : found;
+      WaitResult found = result;
+      return found == null ? new WaitResult(last, true) : found;
     }
 
     @Override

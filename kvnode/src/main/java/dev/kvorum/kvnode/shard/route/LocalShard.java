@@ -146,9 +146,9 @@ public final class LocalShard implements Shard {
         }
         rest = rest.after(page);
         if (page.rest() == ShardScan.Rest.NOTHING) {
-          ChangeWaiters.Quiet quiet = waiter.await(quietUntil);
-          rest = rest.after(page.upTo(quiet.quietUpTo()));
-          if (quiet.isOver()) {
+          ChangeWaiters.WaitResult result = waiter.await(quietUntil);
+          rest = rest.after(page.upTo(result.unchangedUpTo()));
+          if (result.timedOut()) {
             return confirmed(rest, deadlineNanos);
           }
         }

@@ -14,7 +14,7 @@ final class MemoryTarget implements BackupTarget {
   /** Writes and deletions that succeed; after them the target is gone. */
   int changesLeft = Integer.MAX_VALUE;
 
-  /** What is stored in place of a file, by its path. */
+  /** The content that is stored in place of a file, by its path. */
   BiFunction<String, byte[], byte[]> stores = (_, content) -> content;
 
   @Override

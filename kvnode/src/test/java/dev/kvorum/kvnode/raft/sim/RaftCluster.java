@@ -26,7 +26,7 @@ final class RaftCluster {
   final SplittableRandom random;
   final RaftOptions options;
 
-  /** What replicas take for the round trip when they start, whatever the network does. */
+  /** The round trip that replicas assume when they start, whatever the network does. */
   long assumedRoundTrip;
 
   final RaftNetwork network = new RaftNetwork(this);

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.replica.ChangeWaiters.Quiet;
+import dev.kvorum.kvnode.shard.replica.ChangeWaiters.WaitResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ class ChangeWaitersTest {
       changed("b", 6);
       changed("a2", 7);
       changed("a3", 8);
-      assertEquals(new Quiet(6, false), waiter.await(in(Duration.ofMinutes(1))));
+      assertEquals(new WaitResult(6, false), waiter.await(in(Duration.ofMinutes(1))));
     }
   }
 
@@ -42,7 +42,7 @@ class ChangeWaitersTest {
   void aChangeOfAnotherKeyOnlyMovesTheVersion() {
     try (var waiter = waiters.begin(KeyRange.prefix(bytes("a")))) {
       changed("b", 6);
-      assertEquals(new Quiet(6, true), waiter.await(in(Duration.ofMillis(20))));
+      assertEquals(new WaitResult(6, true), waiter.await(in(Duration.ofMillis(20))));
     }
   }
 
@@ -60,6 +60,6 @@ class ChangeWaitersTest {
             });
     begun.get();
     waiters.reset(5);
-    assertEquals(new Quiet(5, false), woken.get());
+    assertEquals(new WaitResult(5, false), woken.get());
   }
 }

@@ -15,6 +15,9 @@ import java.util.Map;
 /**
  * Lets the leaderless replicas here enter the epochs of the map: each step that meta takes begins
  * one. Every replica does that by its own log, as it has no leader.
+ *
+ * <p>A replica that was removed from the map enters no more epochs (safety rule L6). Requests name
+ * only the shard, so until it is deleted it would answer for the next replica on this node.
  */
 final class EpochFollower {
 
@@ -38,7 +41,7 @@ final class EpochFollower {
     for (RaftReplica replica : local.leaderlessReplicas()) {
       long epoch = replica.machine().shardState().map(ShardState::epoch).orElse(0L);
       map.shard(replica.shard())
-          .filter(shard -> shard.epoch() > epoch)
+          .filter(shard -> shard.epoch() > epoch && shard.place(replica.id()).isPresent())
           .ifPresent(shard -> enter(replica, shard, now));
     }
   }

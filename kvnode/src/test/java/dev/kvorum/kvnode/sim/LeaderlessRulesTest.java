@@ -14,7 +14,9 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
+import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -324,6 +326,32 @@ class LeaderlessRulesTest {
     cluster.rejoin(away);
     cluster.until("it has the deletion", () -> readHere(away, "k").equals("-"));
     cluster.nodes().forEach(node -> assertEquals("-", read(node, "k")));
+  }
+
+  /** Otherwise it answers for the next replica on its node, with the values from before it left. */
+  @Test
+  void ruleL6_aRemovedReplicaThatIsNotDeletedYetEntersNoEpoch() {
+    SimNode another = joinAnother();
+    SimNode slow = cluster.node(2);
+    write(cluster.node(0), put("k", "v"));
+    cluster.until("all have it", () -> readHere(slow, "k").equals("v"));
+    slow.disk().faults().slowBackground(1_000 * HOUR_MILLIS * MILLI);
+    beginMove(slow, another);
+    cluster.until("the replica is removed", () -> shard().placeOn(slow.id()).isEmpty());
+    awaitForgotten(write(cluster.node(0), delete("k")));
+
+    beginMove(another, slow);
+    cluster.until("the node has a new replica", () -> shard().placeOn(slow.id()).isPresent());
+    awaitRegularSweep();
+
+    assertEquals("-", read(cluster.node(0), "k"));
+  }
+
+  private void beginMove(SimNode from, SimNode to) {
+    cluster.until("no step is under way", () -> shard().isSettled());
+    cluster.propose(
+        new MemberCommand.BeginMove(
+            shard().id(), shard().epoch(), from.id(), to.id(), OperationCause.ASKED, "asked", 0));
   }
 
   @Test

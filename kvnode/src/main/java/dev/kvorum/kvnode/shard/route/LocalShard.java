@@ -136,7 +136,9 @@ public final class LocalShard implements Shard {
     while (true) {
       try (var waiter = replica.changeWaiters().begin(rest.keys())) {
         Optional<ShardChanges> found = readChanges(rest, deadlineNanos);
-        if (found.isEmpty()) {
+        // A replica that is behind may not know yet that the history was turned on.
+        if (found.isEmpty()
+            || found.get() instanceof ShardChanges.Answered(ChangesResult.HistoryOff _)) {
           return confirmed(rest, deadlineNanos);
         }
         if (!(found.get() instanceof ShardChanges.Answered(ChangesResult.Page page))

@@ -126,6 +126,26 @@ class LocalShardTest {
     assertEquals(1, assertInstanceOf(ChangesResult.Page.class, answered.result()).changes().size());
   }
 
+  /** Otherwise a watch that another replica has accepted ends here for want of a history. */
+  @Test
+  void aFollowerCatchesUpBeforeItSaysThatThereIsNoHistory() {
+    Member leader = leaderOfThreeWithAKey();
+    Member behind = group.members.stream().filter(each -> each != leader).findFirst().orElseThrow();
+    group.delivers = message -> message.route().to() != behind.replica.id();
+    var history = new ShardCommand.Configure(2, new ShardSettings(0, false, 0, 60_000));
+    leader.replica.offer(PendingWrite.of(history, deadline(), _ -> {}));
+    group.passMillis(20);
+    group.write(leader, put("k", "2"));
+    group.delivers = _ -> true;
+    var request =
+        new ChangesRequest(List.of(new WatchPosition(HashRange.ALL, 1, 1)), KeyRange.ALL, 10, 1024);
+
+    var answered =
+        (ShardChanges.Answered) blocking(() -> behind.shard().changes(request, deadline()));
+
+    assertEquals(1, assertInstanceOf(ChangesResult.Page.class, answered.result()).changes().size());
+  }
+
   @Test
   void aClosedReplicaServesNoReads() {
     Member member = aloneWithAKey();

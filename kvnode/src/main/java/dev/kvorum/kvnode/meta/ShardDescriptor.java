@@ -59,6 +59,11 @@ public record ShardDescriptor(
         DeletionBounds.NONE);
   }
 
+  /** Stands for a shard that was merged into another, and that the map no longer has. */
+  public static ShardDescriptor retired(long id, String keyspace) {
+    return first(id, keyspace, HashRange.ALL, List.of(), ShardPhase.ABSORBED);
+  }
+
   public OptionalLong replicaOn(long node) {
     return placeOn(node).stream().mapToLong(Placement::replica).findFirst();
   }

@@ -205,6 +205,44 @@ class LineageTest {
     }
   }
 
+  /** As above, but the parent's shard is merged into its neighbour while the node is away. */
+  @ParameterizedTest
+  @EnumSource
+  void aChildIsOpenedWithAParentWhoseShardIsGone(EngineKind engine) {
+    try (var cluster = of(new Scenario.Shape(4, 3, 3, engine), DirectedCluster.TIGHT)) {
+      write(cluster, "first");
+      long parent = cluster.map().shardsOf(ClusterState.DEFAULT_KEYSPACE).get(1).id();
+      long child = cluster.map().next().shard();
+      SimNode away = follower(cluster, parent);
+      SimNode spare =
+          cluster.nodes().stream()
+              .filter(node -> !hasPlace(cluster.map(), parent, node))
+              .findFirst()
+              .orElseThrow();
+      cluster.network().blockShard(spare, child); // the child's replica can't be replaced
+      away.disk().faults().slowBackground(SECOND);
+      cluster.reshard(2);
+      cluster.until("a child", () -> away.replica(child).isPresent());
+      cluster.pass(50);
+      assertTrue(away.replica(child).orElseThrow().beginsInParent());
+      cluster.losePower(away);
+      cluster.until("the parent is gone", () -> cluster.map().shard(parent).isEmpty());
+      cluster.boot(away);
+      cluster.until("it has written that down", () -> written(away).shard(parent).isEmpty());
+      cluster.until("the child is there", () -> away.replica(child).isPresent());
+      assertTrue(hasPlace(cluster.map(), child, away));
+      assertTrue(away.replica(child).orElseThrow().beginsInParent());
+      cluster.losePower(away);
+      away.disk().faults().slowBackground(0);
+      cluster.boot(away);
+      cluster.until("the child is opened again", () -> away.replica(child).isPresent());
+      cluster.network().endRestriction(spare);
+      settled(cluster, 2);
+      cluster.until("each replica is open", () -> allOpen(cluster));
+      checkThatAllAreThere(cluster);
+    }
+  }
+
   /**
    * Otherwise: a shard has absorbed its neighbour, and gets a replica on a node that still has one
    * of the neighbour. The new replica waits for the neighbour's, which might be its parent, and

@@ -87,6 +87,7 @@ final class SimNetwork {
   private Runnable lateHoldListener = () -> {};
   private Conditions conditions = Conditions.CALM;
   private final Map<Integer, Long> onlyShard = new HashMap<>();
+  private final Map<Integer, Long> blockedShard = new HashMap<>();
   private final Map<Integer, PeerRefusal> impostors = new HashMap<>();
 
   /**
@@ -124,8 +125,14 @@ final class SimNetwork {
     onlyShard.put(node.ordinal(), shard);
   }
 
+  /** Drops the Raft messages of one shard from and to a node. */
+  void blockShard(SimNode node, long shard) {
+    blockedShard.put(node.ordinal(), shard);
+  }
+
   void endRestriction(SimNode node) {
     onlyShard.remove(node.ordinal());
+    blockedShard.remove(node.ordinal());
   }
 
   /**
@@ -388,8 +395,12 @@ final class SimNetwork {
   }
 
   private boolean isRestricted(Link link, long shard) {
-    return onlyShard.getOrDefault(link.from(), shard) != shard
-        || onlyShard.getOrDefault(link.to(), shard) != shard;
+    return isRestricted(link.from(), shard) || isRestricted(link.to(), shard);
+  }
+
+  private boolean isRestricted(int node, long shard) {
+    return onlyShard.getOrDefault(node, shard) != shard
+        || blockedShard.getOrDefault(node, -1L) == shard;
   }
 
   private void carryPulse(SimNode from, SimNode to) {

@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -298,6 +299,16 @@ final class LocalLineage implements ShardLineage {
   boolean dependsOnAnother(LocalReplica localReplica) {
     return parents.containsKey(localReplica.replica())
         || localReplica.engine().sourceReplica().isPresent();
+  }
+
+  /** A replica here that takes over keys from this one. */
+  Optional<LocalReplica> dependentOf(long replica) {
+    return byReplica.values().stream()
+        .filter(
+            other ->
+                Objects.equals(parents.get(other.replica()), replica)
+                    || other.engine().sourceReplica().equals(Optional.of(replica)))
+        .findFirst();
   }
 
   /** Stops waiting for a child that will never be opened here. */

@@ -233,7 +233,16 @@ public final class LocalReplicas {
             each ->
                 state
                     .shard(each.getValue())
+                    .or(() -> retiredShard(state, each.getValue(), each.getKey()))
                     .ifPresent(shard -> reconcile(state, shard, each.getKey())));
+  }
+
+  /** Empty until a replica that depends on this one has been prepared. */
+  private Optional<ShardDescriptor> retiredShard(ClusterState state, long shard, long replica) {
+    return lineage
+        .dependentOf(replica)
+        .flatMap(dependent -> state.keyspace(dependent.keyspace()))
+        .map(keyspace -> ShardDescriptor.retired(shard, keyspace.name()));
   }
 
   /** Replicas that have an engine here, or were in the log at the start, and are not opened. */

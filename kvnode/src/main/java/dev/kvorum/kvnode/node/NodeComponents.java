@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
+import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.leaderless.CoordinatorContext;
@@ -28,6 +29,7 @@ import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
 import dev.kvorum.kvnode.shard.leaderless.Sweeper;
 import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.ForwardHandler;
@@ -219,6 +221,14 @@ public final class NodeComponents {
               peers.join(state.clusterId());
               openReplicas(state);
             });
+  }
+
+  /** Whether each Raft replica here knows its leader, and each leaderless one has its whole log. */
+  public boolean knowsAllLeaders() {
+    return local.replicas().stream()
+            .filter(replica -> map.nodeOf(replica.id()).isPresent()) // a removed one hears none
+            .noneMatch(replica -> replica.leader() == HardState.NOBODY)
+        && local.leaderlessReplicas().stream().allMatch(RaftReplica::isOnlyMemberWithAllApplied);
   }
 
   /** The cluster has raised its feature level while this node was away. */

@@ -4,8 +4,6 @@ import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerLanes;
-import dev.kvorum.kvnode.raft.HardState;
-import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;
 import java.util.Optional;
@@ -52,17 +50,10 @@ final class NodeReadiness {
     if (lanes.isSuspended()) {
       return Phase.STARTING;
     }
-    if (!wasReady && knowsAllLeaders() && !waitsForFeatureLevel()) {
+    if (!wasReady && core.knowsAllLeaders() && !waitsForFeatureLevel()) {
       wasReady = true;
     }
     return wasReady ? Phase.READY : Phase.STARTING;
-  }
-
-  private boolean knowsAllLeaders() {
-    return core.context().local().replicas().stream()
-            .noneMatch(replica -> replica.leader() == HardState.NOBODY)
-        && core.context().local().leaderlessReplicas().stream()
-            .allMatch(RaftReplica::isOnlyMemberWithAllApplied);
   }
 
   /** A new cluster would refuse requests for the newest features until it has raised its level. */
@@ -91,7 +82,7 @@ final class NodeReadiness {
   }
 
   private String missing() {
-    return knowsAllLeaders() && core.levels().isPendingInNewCluster()
+    return core.knowsAllLeaders() && core.levels().isPendingInNewCluster()
         ? "waiting for the other nodes of the new cluster"
         : missingLeaders();
   }

@@ -12,9 +12,11 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCommand;
+import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -347,6 +349,15 @@ final class DirectedCluster implements AutoCloseable {
   private void proposeStart(SimNode node, long boot) {
     propose(new MetaCommand.Form(formed));
     propose(new NodeCommand.NodeBooted(node.id(), boot, node.address().toString(), ""));
+  }
+
+  /** Begins to move a replica as soon as its shard has no step under way. */
+  void beginMove(long shard, SimNode from, SimNode to) {
+    until("no step is under way", () -> map().shard(shard).orElseThrow().isSettled());
+    long epoch = map().shard(shard).orElseThrow().epoch();
+    propose(
+        new MemberCommand.BeginMove(
+            shard, epoch, from.id(), to.id(), OperationCause.ASKED, "asked", 0));
   }
 
   void propose(MetaCommand command) {

@@ -14,9 +14,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
-import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -336,22 +334,15 @@ class LeaderlessRulesTest {
     write(cluster.node(0), put("k", "v"));
     cluster.until("all have it", () -> readHere(slow, "k").equals("v"));
     slow.disk().faults().slowBackground(1_000 * HOUR_MILLIS * MILLI);
-    beginMove(slow, another);
+    cluster.beginMove(shard().id(), slow, another);
     cluster.until("the replica is removed", () -> shard().placeOn(slow.id()).isEmpty());
     awaitForgotten(write(cluster.node(0), delete("k")));
 
-    beginMove(another, slow);
+    cluster.beginMove(shard().id(), another, slow);
     cluster.until("the node has a new replica", () -> shard().placeOn(slow.id()).isPresent());
     awaitRegularSweep();
 
     assertEquals("-", read(cluster.node(0), "k"));
-  }
-
-  private void beginMove(SimNode from, SimNode to) {
-    cluster.until("no step is under way", () -> shard().isSettled());
-    cluster.propose(
-        new MemberCommand.BeginMove(
-            shard().id(), shard().epoch(), from.id(), to.id(), OperationCause.ASKED, "asked", 0));
   }
 
   @Test

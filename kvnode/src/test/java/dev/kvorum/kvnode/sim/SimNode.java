@@ -191,6 +191,10 @@ final class SimNode {
   }
 
   /** Whether the node accepts more than deletions. */
+  boolean knowsAllLeaders() {
+    return process.orElseThrow().knowsAllLeaders();
+  }
+
   boolean hasRoom() {
     return process.map(SimProcess::hasRoom).orElse(true);
   }

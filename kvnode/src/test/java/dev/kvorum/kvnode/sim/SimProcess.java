@@ -189,6 +189,10 @@ final class SimProcess implements SimPlatform.Host {
     return core.context().local().leaderlessReplica(shard);
   }
 
+  boolean knowsAllLeaders() {
+    return core.knowsAllLeaders();
+  }
+
   Optional<ClusterState> map() {
     return core.context().map().state();
   }

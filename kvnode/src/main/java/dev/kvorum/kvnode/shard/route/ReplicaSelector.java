@@ -56,7 +56,7 @@ final class ReplicaSelector {
    * have been removed from its group, or be cut off.
    */
   Optional<Shard> selectLeader(ShardDescriptor shard, int attempt) {
-    Optional<LocalShard> here = node.local().shard(shard.id());
+    Optional<LocalShard> here = placedHere(shard);
     if (here.isEmpty()) {
       List<Long> nodes = shard.nodes();
       return Optional.of(
@@ -87,7 +87,7 @@ final class ReplicaSelector {
   Shard selectAny(ShardDescriptor shard, int attempt) {
     List<Long> others = othersOf(shard);
     Optional<LocalShard> here =
-        node.local().shard(shard.id()).filter(replica -> others.isEmpty() || replica.hasState());
+        placedHere(shard).filter(replica -> others.isEmpty() || replica.hasState());
     if (here.isPresent()
         && (others.isEmpty() || attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self()))) {
       return here.get();
@@ -125,7 +125,7 @@ final class ReplicaSelector {
   boolean learn(ShardDescriptor shard, OptionalLong leader) {
     boolean another = leader.isPresent() && leader.getAsLong() != node.self();
     setLeaderHint(shard.id(), another ? leader : OptionalLong.empty());
-    return another && node.local().shard(shard.id()).isEmpty();
+    return another && placedHere(shard).isEmpty();
   }
 
   /** Forgets the leader of a shard, as that node doesn't answer for it. */
@@ -139,6 +139,13 @@ final class ReplicaSelector {
     } else {
       leaderHints.remove(shard);
     }
+  }
+
+  /** A replica that the map no longer has may stay open for long, and hears no leader any more. */
+  private Optional<LocalShard> placedHere(ShardDescriptor shard) {
+    return node.local()
+        .shard(shard.id())
+        .filter(here -> shard.place(here.replica().id()).isPresent());
   }
 
   private List<Long> othersOf(ShardDescriptor shard) {

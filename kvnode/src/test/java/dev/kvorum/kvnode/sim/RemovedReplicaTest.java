@@ -1,0 +1,109 @@
+package dev.kvorum.kvnode.sim;
+
+import static dev.kvorum.kvnode.meta.ClusterState.DEFAULT_KEYSPACE;
+import static dev.kvorum.kvnode.sim.Commands.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.OperationCommand;
+import dev.kvorum.kvnode.meta.OperationImpact;
+import dev.kvorum.kvnode.raft.HardState;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A replica that was removed from the map stays open until its node's background deletes it. */
+class RemovedReplicaTest {
+
+  private static final long STUCK_NANOS = Duration.ofDays(100).toNanos();
+
+  private DirectedCluster cluster;
+  private long shard;
+
+  @BeforeEach
+  void begin() {
+    cluster =
+        ReshardScenario.of(new Scenario.Shape(4, 1, 3, EngineKind.MEMORY), DirectedCluster.ROOMY);
+    shard = cluster.shard();
+    cluster.write(put("k", "v"));
+    cluster.pass(5_000); // leaders go where they are wanted
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** A learner never campaigns, so it would name its last leader for ever. */
+  @Test
+  void writesDoNotFollowTheLeaderThatARemovedLearnerRemembers() {
+    SimNode spare = spare();
+    cluster.beginMove(shard, follower(), spare);
+    cluster.until(
+        "the learner knows its leader",
+        () -> spare.replica(shard).filter(its -> its.leader() != HardState.NOBODY).isPresent());
+    spare.disk().faults().slowBackground(STUCK_NANOS);
+    long move = cluster.map().moves().findFirst().orElseThrow().id();
+    cluster.propose(new OperationCommand.Abort(move, "asked", OperationImpact.NONE, 0));
+    awaitRemovalFrom(spare);
+    cluster.transferLeadership(follower());
+
+    assertInstanceOf(
+        Outcome.Replaced.class,
+        cluster.ask(spare, (store, until) -> store.write(DEFAULT_KEYSPACE, put("k", "w"), until)));
+  }
+
+  @Test
+  void readsDoNotWaitForARemovedVoter() {
+    SimNode removed = follower();
+    removed.disk().faults().slowBackground(STUCK_NANOS);
+    cluster.beginMove(shard, removed, spare());
+    awaitRemovalFrom(removed);
+    long begun = cluster.now();
+
+    Outcome.OfRead read =
+        cluster.ask(
+            removed,
+            (store, until) ->
+                store.read(
+                    DEFAULT_KEYSPACE, SimClient.bytes("k"), Consistency.LINEARIZABLE, until));
+
+    assertInstanceOf(Outcome.Found.class, read);
+    assertTrue(cluster.now() - begun < 100 * EventQueue.MILLI, cluster.now() - begun + " ns");
+  }
+
+  @Test
+  void aRemovedVoterDoesNotKeepItsNodeUnready() {
+    SimNode removed = follower();
+    removed.disk().faults().slowBackground(STUCK_NANOS);
+    cluster.beginMove(shard, removed, spare());
+    awaitRemovalFrom(removed);
+
+    assertEquals(HardState.NOBODY, removed.replica(shard).orElseThrow().leader());
+    assertTrue(removed.knowsAllLeaders());
+  }
+
+  private void awaitRemovalFrom(SimNode node) {
+    cluster.until("it is removed", () -> !hasPlace(node));
+    cluster.pass(2_000);
+    assertTrue(!hasPlace(node) && node.replica(shard).isPresent());
+  }
+
+  private boolean hasPlace(SimNode node) {
+    return cluster.map().shard(shard).orElseThrow().placeOn(node.id()).isPresent();
+  }
+
+  private SimNode spare() {
+    return cluster.nodes().stream().filter(node -> !hasPlace(node)).findFirst().orElseThrow();
+  }
+
+  private SimNode follower() {
+    SimNode leader = cluster.leaderOf(shard);
+    return cluster.others(leader).stream().filter(this::hasPlace).findFirst().orElseThrow();
+  }
+}

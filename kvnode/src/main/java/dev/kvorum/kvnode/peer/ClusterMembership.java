@@ -140,11 +140,21 @@ final class ClusterMembership {
    * operator must decide.
    */
   private boolean provesEnd(int refusals, Set<Long> refusingPlaces) {
-    int majority = admissionVoters.voters().size() / 2 + 1;
+    int majority = majorityOfSettledVoters();
     int needed = admissionVoters.holders().contains(self) ? Math.max(2, majority) : majority;
     List<Long> others = admissionVoters.otherVoters(self);
     boolean allRefuse = refusals >= 2 && refusingPlaces.containsAll(others);
     return !others.isEmpty() && (refusals >= needed || allRefuse);
+  }
+
+  /**
+   * Meta keeps an odd number of voters. Four or six are a step in a change that begins or ends with
+   * one less, and the map of a removed node may stay at that step for ever.
+   */
+  private int majorityOfSettledVoters() {
+    int voters = admissionVoters.voters().size();
+    int settled = voters > 2 && voters % 2 == 0 ? voters - 1 : voters;
+    return settled / 2 + 1;
   }
 
   /** Whether a majority of meta's voters lets this node in, or all others if fewer are left. */

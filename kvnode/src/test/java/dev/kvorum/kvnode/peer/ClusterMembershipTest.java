@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterMembershipTest {
 
@@ -49,7 +52,7 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void whoWasOverruledIsNotHeardAgainUntilItHasLetTheNodeIn() {
+  void anOverruledNodeIsIgnoredUntilItHasAdmittedThisOne() {
     electorate(1, 2, 3, 4, 5);
     clusterMembership.refused(2, OLD);
     List<AdmissionAnswer> others = List.of(letsIn(3), letsIn(4), letsIn(5));
@@ -62,18 +65,33 @@ class ClusterMembershipTest {
     assertTrue(clusterMembership.refused(2, OLD));
   }
 
-  /** The new node 9 is at the addresses of the voters 3 and 4, which have left. */
+  /** The new node 9 is at the addresses of the voters 3, 4 and 5, which have left. */
   @Test
   void aRemovedNodeEndsThoughFewerNodesAreLeftThanAMajorityOfItsMap() {
-    electorate(1, 2, 3, 4);
+    electorate(1, 2, 3, 4, 5);
     clusterMembership.refused(2, REMOVED);
     var atThree = new AdmissionAnswer(3, 9, Optional.of(REMOVED));
     var atFour = new AdmissionAnswer(4, 9, Optional.of(REMOVED));
-    assertOpen(refuses(2, REMOVED), atThree);
-    assertOpen(atThree, atFour);
+    var atFive = new AdmissionAnswer(5, 9, Optional.of(REMOVED));
+    assertOpen(refuses(2, REMOVED), atThree, atFour);
+    assertOpen(atThree, atFour, atFive);
     assertEquals(
         new ClusterMembership.Verdict.Ended(REMOVED),
-        verdict(refuses(2, REMOVED), atThree, atFour));
+        verdict(refuses(2, REMOVED), atThree, atFour, atFive));
+  }
+
+  /** The voters are the nodes from {@code first} on; this node is one of them if that is 1. */
+  @ParameterizedTest
+  @CsvSource({"1,3,2", "1,4,2", "1,5,3", "1,6,3", "2,2,2", "2,3,2", "2,4,2", "2,5,3", "2,6,3"})
+  void aMapFromTheMiddleOfAChangeOfVotersNeedsNoMoreRefusals(long first, int voters, int needed) {
+    electorate(LongStream.range(first, first + voters).toArray());
+    clusterMembership.refused(2, REMOVED);
+    AdmissionAnswer[] refusals =
+        LongStream.range(2, 2 + needed)
+            .mapToObj(node -> refuses(node, REMOVED))
+            .toArray(AdmissionAnswer[]::new);
+    assertOpen(Arrays.copyOf(refusals, needed - 1));
+    assertEquals(new ClusterMembership.Verdict.Ended(REMOVED), verdict(refusals));
   }
 
   /** Otherwise anybody who controls the other address could end it, and its data would be lost. */
@@ -101,7 +119,7 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void whoHasComeInThePlaceOfAVoterSpeaksForIt() {
+  void aNewNodeAtTheAddressOfAVoterAnswersForIt() {
     electorate(1, 2, 3);
     clusterMembership.refused(2, OLD);
     assertMember(letsIn(2), new AdmissionAnswer(3, 9, Optional.empty()));
@@ -110,7 +128,7 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void whomVotersLetInAndOthersRefuseWaits() {
+  void aNodeWaitsIfVotersAdmitItAndOthersRefuseIt() {
     clusterMembership.setAdmissionVoters(
         new PeerAdmissionVoters(List.of(1L, 2L, 3L), List.of(1L, 2L, 3L, 4L, 5L), List.of(1L)));
     clusterMembership.refused(4, OLD);
@@ -119,7 +137,7 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void whoKnowsNobodyToAskWaits() {
+  void aNodeWithoutAMapWaits() {
     clusterMembership.refused(2, REMOVED);
     assertOpen(refuses(2, REMOVED));
   }

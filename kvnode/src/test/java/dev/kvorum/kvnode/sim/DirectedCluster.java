@@ -351,6 +351,16 @@ final class DirectedCluster implements AutoCloseable {
     propose(new NodeCommand.NodeBooted(node.id(), boot, node.address().toString(), ""));
   }
 
+  /** Whether the map has a replica of the shard on this node. */
+  boolean isPlaced(long shard, SimNode node) {
+    return map().shard(shard).orElseThrow().placeOn(node.id()).isPresent();
+  }
+
+  /** A node on which the map has no replica of the shard. */
+  SimNode spareFor(long shard) {
+    return nodes.stream().filter(node -> !isPlaced(shard, node)).findFirst().orElseThrow();
+  }
+
   /** Begins to move a replica as soon as its shard has no step under way. */
   void beginMove(long shard, SimNode from, SimNode to) {
     until("no step is under way", () -> map().shard(shard).orElseThrow().isSettled());

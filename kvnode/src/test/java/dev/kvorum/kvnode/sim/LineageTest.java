@@ -188,13 +188,15 @@ class LineageTest {
           .filter(node -> !on.contains(node))
           .forEach(
               node -> node.disk().faults().slowBackground(3 * SECOND)); // the child's move lasts
-      cluster.until("the parent is elsewhere", () -> !hasPlace(cluster.map(), parent, away));
+      cluster.until("the parent is elsewhere", () -> !cluster.isPlaced(parent, away));
       cluster.boot(away);
-      cluster.until("it knows", () -> !hasPlace(away.map().orElseThrow(), parent, away));
+      cluster.until(
+          "it knows",
+          () -> away.map().orElseThrow().shard(parent).orElseThrow().placeOn(away.id()).isEmpty());
       long version = away.map().orElseThrow().version();
       cluster.until("and has written it down", () -> written(away).version() >= version);
       cluster.until("the child is there", () -> away.replica(child).isPresent());
-      assertTrue(hasPlace(cluster.map(), child, away));
+      assertTrue(cluster.isPlaced(child, away));
       assertTrue(away.replica(child).orElseThrow().beginsInParent());
       cluster.losePower(away);
       cluster.nodes().forEach(node -> node.disk().faults().slowBackground(0));
@@ -214,11 +216,7 @@ class LineageTest {
       long parent = cluster.map().shardsOf(ClusterState.DEFAULT_KEYSPACE).get(1).id();
       long child = cluster.map().next().shard();
       SimNode away = follower(cluster, parent);
-      SimNode spare =
-          cluster.nodes().stream()
-              .filter(node -> !hasPlace(cluster.map(), parent, node))
-              .findFirst()
-              .orElseThrow();
+      SimNode spare = cluster.spareFor(parent);
       cluster.network().blockShard(spare, child); // the child's replica can't be replaced
       away.disk().faults().slowBackground(SECOND);
       cluster.reshard(2);
@@ -230,7 +228,7 @@ class LineageTest {
       cluster.boot(away);
       cluster.until("it has written that down", () -> written(away).shard(parent).isEmpty());
       cluster.until("the child is there", () -> away.replica(child).isPresent());
-      assertTrue(hasPlace(cluster.map(), child, away));
+      assertTrue(cluster.isPlaced(child, away));
       assertTrue(away.replica(child).orElseThrow().beginsInParent());
       cluster.losePower(away);
       away.disk().faults().slowBackground(0);
@@ -260,14 +258,14 @@ class LineageTest {
       SimNode slow = there.stream().filter(node -> node != first).findFirst().orElseThrow();
       slow.disk().faults().slowBackground(40 * SECOND); // so long it takes to copy the donor's data
       cluster.losePower(first);
-      cluster.until("it is replaced", () -> !hasPlace(cluster.map(), receiver.id(), first));
+      cluster.until("it is replaced", () -> !cluster.isPlaced(receiver.id(), first));
       cluster.until("by another", () -> cluster.map().moves().findAny().isEmpty());
       cluster.boot(first);
       cluster.until(
           "it is back", () -> cluster.map().node(first.id()).orElseThrow().state().isUsable());
       cluster.pass(1_000);
       cluster.losePower(other); // for good
-      cluster.until("a newcomer", () -> hasPlace(cluster.map(), receiver.id(), first));
+      cluster.until("a newcomer", () -> cluster.isPlaced(receiver.id(), first));
       slow.disk().faults().slowBackground(0);
       cluster.pass(50_000);
       settled(cluster, 1);
@@ -321,7 +319,7 @@ class LineageTest {
       slow.disk().faults().slowBackground(30 * SECOND);
       for (SimNode lost : List.of(dead, next)) {
         cluster.losePower(lost);
-        cluster.until("it is replaced", () -> !hasPlace(cluster.map(), receiver.id(), lost));
+        cluster.until("it is replaced", () -> !cluster.isPlaced(receiver.id(), lost));
         cluster.until("by another", () -> cluster.map().moves().findAny().isEmpty());
       }
       cluster.losePower(slow);
@@ -363,10 +361,6 @@ class LineageTest {
 
   private static List<SimNode> on(DirectedCluster cluster, ShardDescriptor shard) {
     return cluster.nodes().stream().filter(node -> shard.placeOn(node.id()).isPresent()).toList();
-  }
-
-  private static boolean hasPlace(ClusterState map, long shard, SimNode node) {
-    return map.shard(shard).orElseThrow().placeOn(node.id()).isPresent();
   }
 
   private static boolean allOpen(DirectedCluster cluster) {

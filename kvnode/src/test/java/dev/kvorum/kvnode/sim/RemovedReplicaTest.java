@@ -42,7 +42,7 @@ class RemovedReplicaTest {
   /** A learner never campaigns, so it would name its last leader for ever. */
   @Test
   void writesDoNotFollowTheLeaderThatARemovedLearnerRemembers() {
-    SimNode spare = spare();
+    SimNode spare = cluster.spareFor(shard);
     cluster.beginMove(shard, follower(), spare);
     cluster.until(
         "the learner knows its leader",
@@ -60,10 +60,7 @@ class RemovedReplicaTest {
 
   @Test
   void readsDoNotWaitForARemovedVoter() {
-    SimNode removed = follower();
-    removed.disk().faults().slowBackground(STUCK_NANOS);
-    cluster.beginMove(shard, removed, spare());
-    awaitRemovalFrom(removed);
+    SimNode removed = removeVoter();
     long begun = cluster.now();
 
     Outcome.OfRead read =
@@ -79,31 +76,31 @@ class RemovedReplicaTest {
 
   @Test
   void aRemovedVoterDoesNotKeepItsNodeUnready() {
-    SimNode removed = follower();
-    removed.disk().faults().slowBackground(STUCK_NANOS);
-    cluster.beginMove(shard, removed, spare());
-    awaitRemovalFrom(removed);
+    SimNode removed = removeVoter();
 
     assertEquals(HardState.NOBODY, removed.replica(shard).orElseThrow().leader());
     assertTrue(removed.knowsAllLeaders());
   }
 
+  /** Moves a follower's replica away, and returns the node on which it stays open. */
+  private SimNode removeVoter() {
+    SimNode removed = follower();
+    removed.disk().faults().slowBackground(STUCK_NANOS);
+    cluster.beginMove(shard, removed, cluster.spareFor(shard));
+    awaitRemovalFrom(removed);
+    return removed;
+  }
+
   private void awaitRemovalFrom(SimNode node) {
-    cluster.until("it is removed", () -> !hasPlace(node));
+    cluster.until("it is removed", () -> !cluster.isPlaced(shard, node));
     cluster.pass(2_000);
-    assertTrue(!hasPlace(node) && node.replica(shard).isPresent());
-  }
-
-  private boolean hasPlace(SimNode node) {
-    return cluster.map().shard(shard).orElseThrow().placeOn(node.id()).isPresent();
-  }
-
-  private SimNode spare() {
-    return cluster.nodes().stream().filter(node -> !hasPlace(node)).findFirst().orElseThrow();
+    assertTrue(!cluster.isPlaced(shard, node) && node.replica(shard).isPresent());
   }
 
   private SimNode follower() {
-    SimNode leader = cluster.leaderOf(shard);
-    return cluster.others(leader).stream().filter(this::hasPlace).findFirst().orElseThrow();
+    return cluster.others(cluster.leaderOf(shard)).stream()
+        .filter(node -> cluster.isPlaced(shard, node))
+        .findFirst()
+        .orElseThrow();
   }
 }

@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.MemberCommand.BeginMove;
-import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import org.junit.jupiter.api.Test;
@@ -71,9 +69,7 @@ class ReshardTest {
       SimNode to = cluster.others(from).getFirst();
       to.disk().faults().slowBackground(20 * SECOND);
       ShardDescriptor shard = cluster.shards().getFirst();
-      cluster.propose(
-          new BeginMove(
-              shard.id(), shard.epoch(), from.id(), to.id(), OperationCause.ASKED, "asked", 0));
+      cluster.beginMove(shard.id(), from, to);
       cluster.until(
           "the snapshot is there",
           () -> to.replica(shard.id()).filter(replica -> !replica.isEngineFree()).isPresent());

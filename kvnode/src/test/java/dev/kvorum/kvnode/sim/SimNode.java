@@ -190,11 +190,11 @@ final class SimNode {
     return process.map(SimProcess::replicas).orElse(List.of());
   }
 
-  /** Whether the node accepts more than deletions. */
   boolean knowsAllLeaders() {
     return process.orElseThrow().knowsAllLeaders();
   }
 
+  /** Whether the node accepts more than deletions. */
   boolean hasRoom() {
     return process.map(SimProcess::hasRoom).orElse(true);
   }

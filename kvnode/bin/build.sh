@@ -33,7 +33,7 @@ build() {
   fi
   if [ -f "$jar" ]; then printf 'kv: sources have changed, building ...' >&2
   else printf 'kv: building on first use; Maven fetches what it needs, which can take some minutes ...' >&2; fi
-  touch "$stamp.begun" # what is edited while Maven runs is newer than this
+  touch "$stamp.begun" # a file that is edited while Maven runs is newer than this
   if ! compile >"$log" 2>&1 9>&-; then
     printf ' failed\n' >&2
     grep -m 20 'ERROR' "$log" >&2 || tail -n 20 "$log" >&2

@@ -44,7 +44,7 @@ bench() {
   kv bench "$@" --json >"$report" 2>"$dir/bench.log" || load_failed "$report"
 }
 
-# Where some requests failed there is a report all the same, and what took hours to measure is not thrown away for them.
+# Where some requests failed there is a report all the same, and measurements that took hours are not thrown away for them.
 load_failed() {
   tail -n 2 "$dir/bench.log" >&2
   [ -s "$1" ] || fail 'the load failed'

@@ -228,7 +228,7 @@ static void keep_range(struct file *file, int fd, uint64_t from, uint64_t to) {
     static uint8_t old[256 * PAGE];
     ssize_t had = syscall(SYS_pread64, fd, old, length, from);
     if (had < 0) fail("the overwritten data", "can't be read");
-    while (had > 0 && !old[had - 1]) had--; /* what is not kept comes back as zeros */
+    while (had > 0 && !old[had - 1]) had--; /* bytes that are not kept come back as zeros */
     append((struct record){RANGE, {had, 0, 0}, file->inode, from, length, 0}, old, "", "");
     from += length;
   }

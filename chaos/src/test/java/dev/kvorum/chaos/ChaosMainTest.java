@@ -78,7 +78,7 @@ class ChaosMainTest {
   }
 
   @Test
-  void aLeaderlessKeyspaceIsJudgedByWhatItTells() throws IOException {
+  void aLeaderlessKeyspaceIsCheckedWithoutCreatedOrReplacedOutcomes() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.NONE, true)) {
       assertEquals(0, run(store, "--keyspace=carts"), this::out);
     }

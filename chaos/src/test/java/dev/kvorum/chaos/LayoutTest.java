@@ -80,7 +80,7 @@ class LayoutTest {
   }
 
   @Test
-  void whatDecidesHasNoClockThreadFileOrRandomness() throws IOException {
+  void purePackagesUseNoClockThreadFileOrRandomness() throws IOException {
     for (String pure : PURE) {
       for (Path source : sources(pure)) {
         String code =

@@ -75,7 +75,7 @@ class PackagedIT {
   }
 
   @Test
-  void theArchiveIsTheSameWhoeverBuildsItAndMayBeReadByAll() throws Exception {
+  void theArchiveHasFixedOwnersAndTimesAndIsWorldReadable() throws Exception {
     List<String> odd = new ArrayList<>();
     for (String line : tar("--utc", "-tvzf").lines().toList()) {
       String mode =

@@ -188,7 +188,7 @@ class TidyTest {
   }
 
   @Test
-  void everyPackageSaysWhatItIs() {
+  void everyPackageHasAPackageInfo() {
     for (String module :
         List.of("kvnode/src/main/java", "chaos/src/main/java", "operator/src/main/java")) {
       for (Source source : sources(module)) {

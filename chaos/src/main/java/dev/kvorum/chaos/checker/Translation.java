@@ -13,7 +13,7 @@ import java.util.Set;
 /** Turns the operations of one key into the calls of a {@link Problem}. */
 final class Translation {
 
-  /** Took effect, and what they answered counts. */
+  /** Took effect, and their answers count. */
   private final List<Operation> answered = new ArrayList<>();
 
   /** Took effect or not. */

@@ -31,7 +31,7 @@ class ClusterResponseTest {
   }
 
   @Test
-  void whatIsUnderWayIsNamedAsTheApiNamesIt() throws JsonProcessingException {
+  void activitiesKeepTheirApiNames() throws JsonProcessingException {
     assertEquals(
         Set.of("dead", "draining", "frozen", "absorb", "reshard", "splitting"),
         of(BUSY).activities());

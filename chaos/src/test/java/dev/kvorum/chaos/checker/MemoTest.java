@@ -14,7 +14,7 @@ class MemoTest {
   private final Memo memo = new Memo();
 
   @Test
-  void knowsWhatItHasSeen() {
+  void aRepeatedStateIsNotNew() {
     assertTrue(memo.isNew(set(0, 1), LOW, set(3)));
     assertFalse(memo.isNew(set(0, 1), LOW, set(3)));
   }

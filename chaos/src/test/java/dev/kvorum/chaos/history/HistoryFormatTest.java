@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryFormatTest {
 
   @Test
-  void whatIsPrintedIsReadBackTheSame() {
+  void aPrintedHistoryParsesToAnEqualHistory() {
     var history =
         new History(
             List.of(

@@ -71,7 +71,7 @@ class ConclusionTest {
   }
 
   @Test
-  void whatTheCheckerGivesUpIsUndecided() {
+  void aRunIsUndecidedWhenTheCheckerGivesUp() {
     assertEquals(
         new Conclusion(Exit.UNDECIDED, "key k: too long"),
         Conclusion.of(Runs.of(GOOD, CAME_BACK, KILLED), UNDECIDED, 1));

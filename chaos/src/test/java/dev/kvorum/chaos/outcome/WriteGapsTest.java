@@ -42,7 +42,7 @@ class WriteGapsTest {
   }
 
   @Test
-  void whatFailedOrIsUnknownIsPartOfTheGap() {
+  void failedAndUnknownWritesDoNotEndAGap() {
     assertEquals(
         new Gap("k", 100, 410, true),
         longest(
@@ -55,7 +55,7 @@ class WriteGapsTest {
   }
 
   @Test
-  void whatIsAnsweredAfterTheClientsWereToldToEndMakesNoGapBeyondThat() {
+  void aReplyAfterTheEndOfTheRunDoesNotExtendAGap() {
     assertEquals(
         new Gap("k", 988, 1_000, false),
         longest(

@@ -61,7 +61,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aProxyIsToldForWhomTheRequestIs() throws IOException {
+  void aRequestNamesItsHostForProxies() throws IOException {
     connected(
         (connection, peer) -> {
           answers(peer, "HTTP/1.1 204 No Content\n\n");

@@ -28,7 +28,7 @@ class HttpOutcomesTest {
   private static final Map<String, String> TAG = Map.of("etag", "\"18446744073709551615\"");
 
   @Test
-  void whatANodeDidIsTakenAsItSays() {
+  void definiteResponsesMapToTheirOutputs() {
     assertEquals(Output.created(-1), put(201, TAG, ""));
     assertEquals(Output.replaced(-1), put(200, TAG, ""));
     assertEquals(

@@ -98,7 +98,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whatIsNoKindAndNoGraceIsRefusedWithThoseThereAre() {
+  void invalidKillKindsAndGracePeriodsAreRejected() {
     for (String wrong : List.of("", "leader:", "leader:x", "both")) {
       var refused = assertThrows(IllegalArgumentException.class, () -> KillKind.parse(wrong));
       assertTrue(refused.getMessage().contains("leader:SHARD"), refused.getMessage());
@@ -125,7 +125,7 @@ class ScheduleTest {
   }
 
   @Test
-  void aDrawChoosesAmongThoseWhoAreSeen() {
+  void aDrawChoosesAmongObservedPods() {
     assertEquals(List.of("kv-0"), hit("random", 0));
     assertEquals(List.of("kv-1"), hit("random", 334));
     assertEquals(List.of("kv-2"), hit("random", 999));
@@ -136,7 +136,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whoIsNotSeenIsNotHit() {
+  void anUnobservedPodIsNotTargeted() {
     var nobody = new ClusterSnapshot(List.of(), new TreeMap<>(), Set.of());
     for (String aim : List.of("random", "leader", "leader:3", "all")) {
       assertInstanceOf(Targeting.NotNow.class, find(aim, 0, nobody, Set.of()));

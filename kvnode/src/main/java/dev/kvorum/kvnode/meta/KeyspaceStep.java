@@ -99,8 +99,8 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
     }
 
     /**
-     * Otherwise a node with an old map still writes to the old shards, and what it has acknowledged
-     * is nowhere (safety rule A2).
+     * Otherwise a node with an old map still writes to the old shards, and the writes that it has
+     * acknowledged are lost (safety rule A2).
      */
     public static boolean isPossible(ClusterState state, Keyspace keyspace) {
       return keyspace.settings().closed()

@@ -72,7 +72,7 @@ class KvProcessTest {
   }
 
   @Test
-  void aReaderWhoHasSeenEnoughIsNoMistake() throws Exception {
+  void aClosedOutputPipeIsNotAnError() throws Exception {
     store.values.put("a".getBytes(StandardCharsets.UTF_8), new byte[1 << 20]);
     ProcessBuilder kv = kv(List.of(), "get", "a");
     // The shell exits with kv's code, and head closes the pipe long before the end of the output.

@@ -50,7 +50,7 @@ class ServeTest {
   }
 
   @Test
-  void whatIsNoFlagIsRefused() {
+  void malformedAndRepeatedFlagsAreRejected() {
     for (String word : new String[] {"data", "--data", "-d=x", "--=x"}) {
       Typed typed = new Typed().program(program);
       assertEquals(2, typed.run("serve", word), word);

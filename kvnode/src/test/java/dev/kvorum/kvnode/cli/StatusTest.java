@@ -47,7 +47,7 @@ class StatusTest {
   }
 
   @Test
-  void watchedItIsShownAgainWhoeverIsAway() throws IOException {
+  void watchKeepsRefreshingWhileNodesAreDown() throws IOException {
     try (FakeKvServer node = new FakeKvServer()) {
       node.alwaysAnswer(200, document());
       var shown = new ByteArrayOutputStream();

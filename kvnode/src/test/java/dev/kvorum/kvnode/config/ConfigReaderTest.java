@@ -95,7 +95,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void inKubernetesANodeIsToldWhatItsClusterIsCalledAndNothingElse() {
+  void kubernetesDiscoveryNeedsAClusterNameAndRejectsStaticSettings() {
     Map<String, String> pod =
         Map.of(
             "KVORUM_DISCOVERY", "kubernetes",
@@ -148,7 +148,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void whatTheLauncherReadsIsNotRefused() {
+  void theLaunchersEnvironmentVariableIsAccepted() {
     assertEquals(
         8080, ConfigReader.read(Map.of(), Map.of("KVORUM_JAVA_OPTS", "-Xmx1g")).clientPort());
   }

@@ -18,7 +18,7 @@ class CachedEngineTest {
   private final CountingEngine behind = new CountingEngine(new MemoryStore().open(1));
 
   @Test
-  void whatWasWrittenLastIsReadWithoutTheEngine() {
+  void recentWritesAreReadFromTheCache() {
     var engine = new CachedEngine(behind, 10_000);
     engine.apply(new Batch(1).put(bytes("a"), bytes("1")).put(bytes("b"), bytes("2")));
     engine.apply(new Batch(2).put(bytes("a"), bytes("3")).delete(bytes("b")));

@@ -50,7 +50,7 @@ class EngineConcurrencyTest {
 
   @ParameterizedTest
   @MethodSource("dev.kvorum.kvnode.engine.EngineSubjects#busy")
-  void whatWasSeenDurableSurvives(EngineSubject kind) throws Exception {
+  void batchesReportedDurableSurviveACrash(EngineSubject kind) throws Exception {
     EngineStore store = kind.open(directory);
     Engine engine = store.open(REPLICA);
     AtomicBoolean done = new AtomicBoolean();

@@ -37,7 +37,7 @@ class EngineDamageTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ROCKSDB", "LEVELDB"})
-  void whatIsReadIsWhatWasWrittenOrARefusal(EngineUnderTest kind) throws IOException {
+  void aDamagedEngineReturnsCorrectDataOrFails(EngineUnderTest kind) throws IOException {
     damage(kind, 30);
   }
 

@@ -128,7 +128,7 @@ class EngineModelTest {
     long durable = engine.durableIndex();
     engine.close();
     engine = store.open(REPLICA);
-    goBackToWhatIsThere(durable);
+    resetModelToRecoveredState(durable);
   }
 
   private void crash() {
@@ -138,10 +138,10 @@ class EngineModelTest {
     store = kind.open(directory);
     engine = store.open(REPLICA);
     assertEquals(engine.appliedIndex(), engine.durableIndex());
-    goBackToWhatIsThere(durable);
+    resetModelToRecoveredState(durable);
   }
 
-  private void goBackToWhatIsThere(long durable) {
+  private void resetModelToRecoveredState(long durable) {
     assertTrue(
         engine.appliedIndex() >= durable,
         engine.appliedIndex() + " is below the durable " + durable);

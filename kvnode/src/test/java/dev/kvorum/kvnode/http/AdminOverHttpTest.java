@@ -127,7 +127,7 @@ class AdminOverHttpTest {
     "GET /metrics/x, 404",
     "GET /health, 404"
   })
-  void whatIsNotServedIsAnsweredWithAProblem(String request, int status) throws IOException {
+  void unsupportedRequestsGetAProblemResponse(String request, int status) throws IOException {
     Response response = servers.admin(request);
     assertEquals(status, response.status(), response::text);
     assertEquals("application/problem+json", response.header("content-type"));

@@ -121,7 +121,8 @@ class BadInputTest {
         "/kv/default/a HTTP/1.1   | Content-Encoding: gzip    | without Content-Encoding",
         "/kv/default/a HTTP/1.1   | X: LONG                   | may have 16384 bytes"
       })
-  void whatHelidonRefusesIsExplained(String target, String header, String said) throws IOException {
+  void requestsThatHelidonRejectsGetAnExplanation(String target, String header, String said)
+      throws IOException {
     try (var connection = SERVERS.connect()) {
       connection.send(
           RawConnection.latin1(
@@ -160,7 +161,7 @@ class BadInputTest {
 
   /** A service that doesn't need the body responds before it has arrived. */
   @Test
-  void whatFollowsABrokenBodyIsNeverReadAsARequest() throws IOException {
+  void bytesAfterAMalformedBodyAreNeverReadAsARequest() throws IOException {
     String smuggled = "PUT /kv/default/smuggled HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\ns";
     for (String broken : new String[] {"x\r\n", "1\r\nabc\r\n", "5\r\na\r\n0\r\n\r\n", "0\r\n\n"}) {
       for (String method : new String[] {"GET", "DELETE", "PUT", "POST"}) {

@@ -153,7 +153,7 @@ class BatchFlowTest {
   }
 
   @Test
-  void whatHasNotBegunInTimeIsNotDone() throws Exception {
+  void linesNotStartedBeforeTheDeadlineAreNotExecuted() throws Exception {
     Future<Response> answer =
         threads.submit(
             () ->

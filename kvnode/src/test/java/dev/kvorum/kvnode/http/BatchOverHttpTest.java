@@ -270,7 +270,7 @@ class BatchOverHttpTest {
   }
 
   @Test
-  void whatABatchDoesNotKeepIsRefused() throws IOException {
+  void unsupportedBatchParametersAndHeadersAreRejected() throws IOException {
     assertProblem(501, "not-available", "POST /kv/default?explain");
     assertProblem(400, "bad-parameter", "POST /kv/default?atomic=yes");
     assertProblem(400, "bad-parameter", "POST /kv/default?atomc=true");

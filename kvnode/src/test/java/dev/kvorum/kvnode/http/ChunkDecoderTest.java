@@ -141,7 +141,7 @@ class ChunkDecoderTest {
   }
 
   @Test
-  void whatIsNoDataIsBounded() {
+  void chunkExtensionsAndTrailersHaveASizeLimit() {
     String most = "a".repeat(ChunkDecoder.EXTRA_BYTES_MAX - 1);
     String tooLong = "a".repeat(ChunkDecoder.EXTRA_BYTES_MAX);
     assertTrue(decode(RawConnection.latin1("0;" + most + "\r\n\r\n")).isPresent());

@@ -138,7 +138,7 @@ class ClusterOverHttpTest {
   }
 
   @Test
-  void whatANodeHearsLateIsAnsweredAllTheSame() throws IOException {
+  void aNodeWaitsForALateMapUpdateUntilTheDeadline() throws IOException {
     cluster.clockSpeed = 0;
     cluster.learnDelay = Duration.ofMillis(50);
     assertEquals(
@@ -227,7 +227,7 @@ class ClusterOverHttpTest {
     "GET /admin/cluster?x=1,              '',                400, x",
     "POST /admin/cluster,                 '',                405, GET"
   })
-  void badInputIsToldWhatWouldDo(String request, String body, int status, String says)
+  void badInputIsRejectedWithAHint(String request, String body, int status, String says)
       throws IOException {
     long before = cluster.state().version();
     problem(status, says, servers.admin(request, body));
@@ -317,7 +317,7 @@ class ClusterOverHttpTest {
   }
 
   @Test
-  void whatMetaDoesNotTakeIsNoSuccess() throws IOException {
+  void aChangeThatMetaDoesNotConfirmReturnsAnError() throws IOException {
     cluster.forcedOutcome = Optional.of(new Outcome.NoLeader());
     problem(503, "the cluster's map", servers.admin("POST /admin/nodes/3/drain"));
     problem(409, "could not be committed", servers.admin("POST /admin/safe-to-stop"));

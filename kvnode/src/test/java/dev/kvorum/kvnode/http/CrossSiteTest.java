@@ -213,7 +213,7 @@ class CrossSiteTest {
   }
 
   @Test
-  void aPageLearnsWhatHasFailed() throws IOException {
+  void internalErrorsCarryCorsHeaders() throws IOException {
     start(List.of(), List.of(APP));
     IllegalStateException fault = new IllegalStateException("a fault");
     store.writes =
@@ -236,7 +236,7 @@ class CrossSiteTest {
   }
 
   @Test
-  void aPageLearnsWhatHelidonRefuses() throws IOException {
+  void helidonRejectionsCarryCorsHeaders() throws IOException {
     start(List.of(), List.of(APP));
     Response answer =
         client(

@@ -202,7 +202,7 @@ class DrainTest {
   }
 
   @Test
-  void theDeadlineCutsOffWhatIsStillUnderWay() throws Exception {
+  void theDeadlineCutsOffRequestsInFlight() throws Exception {
     var entered = new CountDownLatch(1);
     var never = new CountDownLatch(1);
     try (var servers = new TestServers();

@@ -115,7 +115,7 @@ class KeysOverHttpTest {
         "/kv/default/\u0001",
         "/kv/default/a\u007f"
       })
-  void whatIsNotAKeyIsRefused(String path) throws IOException {
+  void malformedKeysAreRejected(String path) throws IOException {
     for (String method : new String[] {"GET", "PUT", "DELETE"}) {
       Response response = SERVERS.client(method + " " + path, method.equals("PUT") ? "v" : "");
       assertEquals(400, response.status(), path);

@@ -115,7 +115,7 @@ class KeyspacesOverHttpTest {
         "POST /admin/keyspaces/default/undrop |                         | 409 | isn't dropped",
         "GET /admin/keyspaces?x=1           |                           | 400 | x"
       })
-  void badInputIsToldWhatWouldDo(String request, String body, int status, String says)
+  void badInputIsRejectedWithAHint(String request, String body, int status, String says)
       throws IOException {
     long before = servers.cluster.state().version();
     problem(status, says, servers.admin(request, body == null ? "" : body));

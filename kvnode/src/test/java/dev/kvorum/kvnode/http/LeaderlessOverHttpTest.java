@@ -73,7 +73,7 @@ class LeaderlessOverHttpTest {
   }
 
   @Test
-  void whatNeedsAnOrderOfWritesNamesTheWayOut() throws IOException {
+  void aWriteThatNeedsRaftIsRejectedWithAHint() throws IOException {
     servers.store.isLeaderless = true;
     servers.store.writes = Optional.of(() -> new Outcome.NeedsRaft("carts"));
     Response refused = servers.client("PUT /kv/default/a", "v");

@@ -337,7 +337,7 @@ class PointRequestsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"abc", "-5s", "5", "", "0s", "500ms", "3651d", "999999999h", "1e3s", "30%20s"})
-  void aWrongTtlIsRefusedWithWhatIsAllowed(String ttl) throws IOException {
+  void anInvalidTtlIsRejectedWithTheAllowedRange(String ttl) throws IOException {
     for (String method : List.of("PUT", "PATCH")) {
       Response refused = SERVERS.client(method + " /kv/default/wrong-ttl?ttl=" + ttl);
       assertProblem(400, "bad-parameter", refused);
@@ -353,7 +353,7 @@ class PointRequestsTest {
   }
 
   @Test
-  void whatIsNotThereYetSaysSo() throws IOException {
+  void anUnimplementedParameterReturns501() throws IOException {
     assertProblem(501, "not-available", SERVERS.client("GET /kv/default/a?explain"));
   }
 

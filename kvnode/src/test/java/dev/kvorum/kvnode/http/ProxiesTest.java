@@ -80,7 +80,7 @@ class ProxiesTest {
 
   /** {@code OPTIONS / HTTP/1.0}, without a Host. */
   @Test
-  void haproxyFindsNodesHealthyWithoutBeingToldWhatToAsk() throws Exception {
+  void haproxyFindsNodesHealthyWithItsHttp10Check() throws Exception {
     try (var servers = new TestServers();
         var proxy =
             ProxyProcess.start(

@@ -210,7 +210,8 @@ class ScanOverHttpTest {
         "''                                   | start=&end=&prefix64=",
         "reverse=true                         | reverse=true"
       })
-  void aCursorMayStandBesideWhatItCameWith(String first, String again) throws IOException {
+  void aCursorMayBeCombinedWithItsOriginalParameters(String first, String again)
+      throws IOException {
     Response page = SERVERS.client("GET /kv/default?limit=1&" + first);
     Response rest =
         SERVERS.client("GET /kv/default?" + again + "&cursor=" + cursor(page).orElseThrow());

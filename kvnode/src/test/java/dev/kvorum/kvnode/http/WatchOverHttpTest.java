@@ -74,7 +74,7 @@ class WatchOverHttpTest {
     "/watch/default?form=start, 400, bad-parameter",
     "/watch/default?prefix=a&prefix64=YQ, 400, bad-parameter"
   })
-  void whatCannotBeWatchedIsRefused(String target, int status, String type) throws IOException {
+  void invalidWatchRequestsAreRejected(String target, int status, String type) throws IOException {
     Response response = get(target);
     assertEquals(status, response.status(), response::text);
     assertTrue(response.text().contains("urn:kvorum:problem:" + type + "\""), response::text);

@@ -42,7 +42,7 @@ class ClusterMapCacheTest {
   }
 
   @Test
-  void whatWasWrittenIsRead() throws IOException {
+  void aCachedMapIsReadBack() throws IOException {
     assertEquals(Optional.of(STATE), new ClusterMapCache(disk).read());
   }
 

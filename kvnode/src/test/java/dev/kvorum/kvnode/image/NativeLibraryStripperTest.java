@@ -45,7 +45,7 @@ class NativeLibraryStripperTest {
   }
 
   @Test
-  void whatIsNoLibraryIsLeftAlone() throws IOException {
+  void aFileThatIsNotALibraryIsRejectedAndLeftAlone() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "x".repeat(100));
     assertThrows(
         IllegalArgumentException.class,

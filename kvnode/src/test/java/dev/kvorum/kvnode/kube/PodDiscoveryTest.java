@@ -147,7 +147,7 @@ class PodDiscoveryTest {
   }
 
   @Test
-  void whatWasKnownStaysWhenTheApiDies() {
+  void knownPeersAndTheRecordSurviveAnApiServerOutage() {
     var kubernetes = new FakeKubernetes();
     try (var podDiscovery = discovery(kubernetes)) {
       kubernetes.pod("demo-1", "10.0.0.2");

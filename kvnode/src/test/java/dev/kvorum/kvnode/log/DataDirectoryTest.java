@@ -59,7 +59,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatCannotBeUsedSaysWhatToDo() throws IOException {
+  void anUnusableDirectoryIsRejectedWithAHint() throws IOException {
     refused(parent.resolve("no/data"), "create it");
     Files.writeString(parent.resolve("file"), "");
     refused(parent.resolve("file"), "is a file");

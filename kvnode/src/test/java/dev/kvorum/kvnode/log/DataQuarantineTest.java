@@ -15,7 +15,7 @@ class DataQuarantineTest {
   @TempDir private Path folder;
 
   @Test
-  void whatWasThereIsKeptAndTheNodeIsAnother() throws IOException {
+  void quarantineKeepsTheOldFilesAndGivesTheNodeANewId() throws IOException {
     try (DataDirectory directory = filled()) {
       long before = directory.home().identity().nodeId();
       DataDirectory after = directory.quarantine("removed-1");

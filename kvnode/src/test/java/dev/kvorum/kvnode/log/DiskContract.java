@@ -18,7 +18,7 @@ abstract class DiskContract {
   abstract Disk disk();
 
   @Test
-  void whatIsWrittenIsRead() throws IOException {
+  void writtenBytesAreReadBack() throws IOException {
     try (DiskFile file = disk().create("a/b")) {
       file.write(buffers("hello ", "world"), 0);
       file.write(buffers("W"), 6);
@@ -90,7 +90,7 @@ abstract class DiskContract {
   }
 
   @Test
-  void deletingWhatIsNotThereIsNoError() throws IOException {
+  void deletingAMissingFileIsNotAnError() throws IOException {
     write("a", "");
     assertTrue(disk().exists("a"));
     disk().delete("a");

@@ -85,7 +85,7 @@ class NodeIdentityStoreTest {
   }
 
   @Test
-  void whatCannotBeUnderstoodIsRefused() throws IOException {
+  void anUnknownFormatOrATruncatedFileIsRejected() throws IOException {
     enter(MACHINE);
     String text = new String(disk.bytes("node.json"), java.nio.charset.StandardCharsets.UTF_8);
     int format = text.indexOf("2");

@@ -24,7 +24,7 @@ class SimDiskTest extends DiskContract {
   }
 
   @Test
-  void whatWasForcedSurvivesACrashAndTheRestMayBeAnything() throws IOException {
+  void forcedBytesSurviveACrashAndUnforcedBytesMayBeTorn() throws IOException {
     Set<String> seen = new HashSet<>();
     for (int seed = 0; seed < 200; seed++) {
       var crashing = new SimDisk(seed);
@@ -55,7 +55,7 @@ class SimDiskTest extends DiskContract {
   }
 
   @Test
-  void aFailedForceLeavesWhatOnlyTheCacheKnows() throws IOException {
+  void aFailedForceLeavesTheDataOnlyInThePageCache() throws IOException {
     DiskFile file = create(disk, "a", 4);
     file.write(filled(2, 4), 0);
     disk.faults().failForceAfter(0);

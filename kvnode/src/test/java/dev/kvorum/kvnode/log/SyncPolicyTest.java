@@ -51,7 +51,7 @@ class SyncPolicyTest {
   }
 
   @Test
-  void whatRaftPromisesIsForcedWhateverThePolicy() throws IOException {
+  void votesMembershipAndShardRecordsAreForcedEvenWithSyncNever() throws IOException {
     var change = new Entry(1, 1, EntryKind.MEMBERSHIP, new byte[0]);
     var split = new Entry(1, 1, EntryKind.SHARD, new byte[0]);
     List<WalAppend> promises =

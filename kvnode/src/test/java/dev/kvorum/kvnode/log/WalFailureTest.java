@@ -38,7 +38,7 @@ class WalFailureTest {
   }
 
   @Test
-  void aStartDoesNotRelyOnWhatOnlyTheCacheHas() throws IOException {
+  void recoveryMakesEntriesInThePageCacheDurable() throws IOException {
     Wal wal = begun(WalListener.NONE);
     disk.faults().failForceAfter(0);
     wal.append(entries(1, commands(1, 1, 1, 1), NEVER));

@@ -104,7 +104,7 @@ class WalTest {
   }
 
   @Test
-  void entriesReplaceWhatWasThereFromTheFirstOn() throws IOException {
+  void newEntriesReplaceTheLogFromTheirFirstIndexOn() throws IOException {
     wal.append(begin(1, NOTHING));
     wal.append(entries(1, commands(1, 10, 1, 5), NOTHING));
     wal.append(entries(1, commands(6, 2, 2, 5), NOTHING));
@@ -115,7 +115,7 @@ class WalTest {
   }
 
   @Test
-  void aBaseInsideTheLogKeepsWhatFollows() throws IOException {
+  void aBaseInsideTheLogKeepsLaterEntries() throws IOException {
     wal.append(begin(1, NOTHING));
     wal.append(entries(1, commands(1, 10, 1, 5), NOTHING));
     wal.append(rebase(1, base(8, 1), NOTHING));

@@ -92,7 +92,7 @@ class WalTurnoverTest {
   }
 
   @Test
-  void copiesDoNotCutWhatFollowsThem() throws IOException {
+  void copiedEntriesDoNotTruncateLaterEntries() throws IOException {
     wal.append(begin(IDLE, NOTHING));
     wal.append(entries(IDLE, commands(1, 2, 1, 20), NOTHING));
     write(40);
@@ -154,7 +154,7 @@ class WalTurnoverTest {
   }
 
   @Test
-  void whatIsRetainedIsCounted() {
+  void retainedBytesGrowWithWritesAndShrinkWithCompaction() {
     long empty = wal.retainedBytes();
     write(10);
     assertEquals(wal.retainedBytes(BUSY), wal.retainedBytes());

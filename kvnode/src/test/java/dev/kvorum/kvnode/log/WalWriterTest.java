@@ -85,7 +85,7 @@ class WalWriterTest {
   }
 
   @Test
-  void stoppingWritesWhatWaits() throws Exception {
+  void stoppingWritesPendingAppends() throws Exception {
     var done = new CountDownLatch(2);
     wal.append(begin(1, done::countDown));
     wal.append(entries(1, commands(1, 1, 1, 10), done::countDown));

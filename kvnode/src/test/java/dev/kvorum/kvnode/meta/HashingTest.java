@@ -53,7 +53,7 @@ class HashingTest {
   }
 
   @Test
-  void keysOfOnePartitionShareWhatStandsInTheFirstBraces() {
+  void aKeyIsHashedByTheTextInItsFirstBraces() {
     assertEquals(murmur("user1"), hash("{user1}/name"));
     assertEquals(murmur("user1"), hash("a{user1}b{user2}"));
     assertEquals(murmur("{user1"), hash("{{user1}"));

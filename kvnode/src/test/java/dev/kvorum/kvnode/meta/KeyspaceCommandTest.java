@@ -60,7 +60,7 @@ class KeyspaceCommandTest {
   }
 
   @Test
-  void whatCannotBeMadeIsIgnored() {
+  void invalidCreateCommandsAreIgnored() {
     created("orders");
     cluster
         .ignores(create("orders", 1))
@@ -157,7 +157,7 @@ class KeyspaceCommandTest {
   }
 
   @Test
-  void droppingEndsWhatIsUnderWay() {
+  void droppingAKeyspaceEndsItsOperations() {
     created("orders");
     cluster.does(new WantShards("orders", 4, "asked", OperationImpact.NONE, AT));
     cluster.does(new Drop(1, 2, AT));

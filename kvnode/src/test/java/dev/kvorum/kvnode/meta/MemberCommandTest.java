@@ -107,7 +107,7 @@ class MemberCommandTest {
   }
 
   @Test
-  void anAbortedMoveLeavesWhatItHasMade() {
+  void anAbortedMoveKeepsItsLearner() {
     cluster.does(move(A, D)).does(new AddLearner(SHARD, cluster.epoch(SHARD), D, AT));
     assertTrue(!((Move) cluster.onlyOperation()).isPastCommit());
     cluster.does(new Abort(1, "asked", OperationImpact.NONE, AT + 9));

@@ -128,7 +128,7 @@ class RangeCommandTest {
   }
 
   @Test
-  void anAbortedReshardingWantsWhatThereIs() {
+  void anAbortedReshardingSetsTheTargetToTheCurrentShardCount() {
     ScriptedCluster cluster = wanting(ScriptedCluster.formed(3, 3, 1), 4);
     cluster.does(new BeginSplit(RESHARD, 1, 1, MIDDLE)).reaches(1);
     cluster.does(new Abort(RESHARD, "asked", OperationImpact.NONE, AT));

@@ -36,7 +36,7 @@ class RequestValidationTest {
   }
 
   @Test
-  void unknownThingsAreNamedWithWhatThereIs() {
+  void errorsForUnknownIdsListTheKnownOnes() {
     refused(
         Kind.UNKNOWN,
         "there are 18446744073709551615 (node 0)",

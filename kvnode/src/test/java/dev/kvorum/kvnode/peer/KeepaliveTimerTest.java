@@ -16,7 +16,7 @@ class KeepaliveTimerTest {
   }
 
   @Test
-  void whoSpeaksAndHearsNothingIsAloneAfterTheSilence() {
+  void aSilentPeerIsMissingAfterTheTimeout() {
     sign.messageSent();
     assertTrue(sign.isDue(10, 10));
     assertFalse(sign.isMissing(29, 20));
@@ -33,7 +33,7 @@ class KeepaliveTimerTest {
   }
 
   @Test
-  void whatCameBeforeTheQuestionIsNone() {
+  void aFrameReceivedBeforeThePingDoesNotCountAsAReply() {
     sign.frameReceived();
     assertFalse(sign.isMissing(5, 20));
     sign.messageSent();

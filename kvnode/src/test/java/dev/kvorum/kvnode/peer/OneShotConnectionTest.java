@@ -55,7 +55,7 @@ class OneShotConnectionTest extends OverBothChannels {
   }
 
   @Test
-  void whoAsksItselfOrAnotherClusterOrNobodyIsToldSo() {
+  void aRequestToTheWrongPeerFailsWithTheReason() {
     var foreign = new PeerIdentity(3, Optional.of(new UUID(9, 9)), 1);
     try (var one = TestPeer.start(1);
         var stranger = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO);
@@ -70,7 +70,7 @@ class OneShotConnectionTest extends OverBothChannels {
   }
 
   @Test
-  void whoHasLeftForGoodIsRefusedAndToldSo() {
+  void aRemovedNodeIsRefusedAndLearnsOfItsRemoval() {
     try (var one = TestPeer.start(1);
         var removed = TestPeer.start(2).emptyUnder(1)) {
       one.lanes().setRemovedNodes(List.of(2L));
@@ -83,7 +83,7 @@ class OneShotConnectionTest extends OverBothChannels {
 
   /** Its disk has no data, and it knows no other node to ask. */
   @Test
-  void whoBelongsToNoClusterBelievesThatItWasRemoved() {
+  void aNodeWithoutAClusterAcceptsItsRemovalFromOnePeer() {
     try (var one = TestPeer.start(1);
         var removed = TestPeer.start(STRANGER, TestPeer.LIMITS, TestPeer.ECHO)) {
       one.lanes().setRemovedNodes(List.of(2L));

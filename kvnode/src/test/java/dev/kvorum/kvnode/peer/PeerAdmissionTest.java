@@ -24,7 +24,7 @@ class PeerAdmissionTest {
   }
 
   @Test
-  void whoLooksForAnotherNodeIsToldSo() {
+  void aHelloForAnotherNodeIsRefusedAsWrongNode() {
     assertEquals(Optional.of(Reason.WRONG_NODE), judged(SELF, new PeerIdentity(2, OURS, 3), 9));
   }
 

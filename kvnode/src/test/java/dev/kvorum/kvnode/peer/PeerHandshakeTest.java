@@ -72,7 +72,7 @@ class PeerHandshakeTest {
   }
 
   @Test
-  void whoBelongsToNoClusterIsIdentifiedAndNotMore() throws IOException {
+  void aNodeWithoutAClusterIsIdentifiedButGetsNoLanes() throws IOException {
     var stranger = new PeerIdentity(2, Optional.empty(), 1);
     try (var one = TestPeer.start(1);
         var two = TestPeer.start(stranger, TestPeer.LIMITS, TestPeer.ECHO)) {

@@ -125,7 +125,7 @@ class PeerLanesTest extends OverBothChannels {
   }
 
   @Test
-  void whoStaysSilentWhenAskedIsLeft() throws Exception {
+  void aLaneIsClosedAndRedialedWhenThePeerIgnoresPings() throws Exception {
     try (var one = TestPeer.start(TestPeer.member(1, 1), TestPeer.IMPATIENT, TestPeer.ECHO);
         var two = new ScriptedPeer(2)) {
       one.lanes().setAddress(2, two.address());
@@ -138,7 +138,7 @@ class PeerLanesTest extends OverBothChannels {
   }
 
   @Test
-  void whoAnswersPingsIsKept() {
+  void aLaneStaysOpenWhileThePeerAnswersPings() {
     try (var one = TestPeer.start(TestPeer.member(1, 1), TestPeer.IMPATIENT, TestPeer.ECHO);
         var two = TestPeer.start(2)) {
       one.reaches(two);

@@ -238,7 +238,7 @@ class PeerRequestsTest extends OverBothChannels {
   }
 
   @Test
-  void whatANodeThatSaidGoodbyeHasNotAnsweredItNeverSaw() throws Exception {
+  void aRequestUnansweredAtGoodbyeIsReportedAsNotTaken() throws Exception {
     try (var one = TestPeer.start(1);
         var two = new ScriptedPeer(2)) {
       PeerChannel lane = requested(one, two);
@@ -248,7 +248,7 @@ class PeerRequestsTest extends OverBothChannels {
   }
 
   @Test
-  void whatANodeTookAndNeverAnsweredIsLostThoughItEndsInOrder() throws Exception {
+  void anAcceptedButUnansweredRequestIsReportedLostOnGracefulShutdown() throws Exception {
     Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     try (var one = TestPeer.start(1)) {
       var two = TestPeer.start(2, (_, _, reply) -> replies.add(reply));

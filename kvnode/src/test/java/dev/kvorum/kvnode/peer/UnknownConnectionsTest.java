@@ -32,7 +32,7 @@ class UnknownConnectionsTest {
 
   /** Otherwise any client could end a node for good. */
   @Test
-  void aRefusalByWhoeverHasDialedDoesNothing() throws IOException {
+  void aRefusalOnAnInboundConnectionIsIgnored() throws IOException {
     try (var one = TestPeer.start(1).among(1L, 2L);
         var two = TestPeer.start(2)) {
       for (var reason : List.of(PeerRefusal.Reason.REMOVED, PeerRefusal.Reason.OLD_BOOT)) {
@@ -51,7 +51,7 @@ class UnknownConnectionsTest {
 
   /** Otherwise the real node would be refused as an old copy from then on. */
   @Test
-  void aBootThatWhoeverHasDialedShowsIsNotRemembered() throws IOException {
+  void aBootCounterFromAnInboundConnectionIsNotRemembered() throws IOException {
     try (var one = TestPeer.start(1);
         var two = TestPeer.start(2)) {
       dial(one, hello(2, HUGE_BOOT, Optional.empty())).close();
@@ -63,7 +63,7 @@ class UnknownConnectionsTest {
 
   /** Otherwise an unknown client could redirect the connections to a node. */
   @Test
-  void whoeverHasDialedMovesNoAddressUnlessTheNodeIsThere() throws IOException {
+  void anInboundConnectionChangesAnAddressOnlyAfterASuccessfulProbe() throws IOException {
     try (var one = TestPeer.start(1);
         var two = TestPeer.start(2);
         var elsewhere = new ServerSocket(0)) {
@@ -161,7 +161,7 @@ class UnknownConnectionsTest {
 
   /** Pods return with other addresses, and the voters that a node knew may have left meanwhile. */
   @Test
-  void aNodeThatWasAwayBelievesWhoeverHasComeSince() {
+  void aReturningNodeAcceptsItsRemovalFromNodesThatJoinedMeanwhile() {
     try (var one = TestPeer.start(1);
         var four = TestPeer.start(4);
         var away = TestPeer.start(3).among(1L, 2L, 3L)) {
@@ -225,7 +225,7 @@ class UnknownConnectionsTest {
 
   /** Otherwise a node that dials too early would refuse it as an old copy from then on. */
   @Test
-  void whoDialsANodeThatBeginsIsAnsweredWhenItKnowsItsMark() throws IOException {
+  void aStartingNodeAnswersProbesOnlyAfterLoadingItsSuspensionMark() throws IOException {
     var probe = new Hello(TestPeer.member(1, 1), Hello.Purpose.PROBE, 0, 1, Optional.empty());
     try (var again = TestPeer.begin(TestPeer.member(3, 12), TestPeer.LIMITS, TestPeer.ECHO);
         var early = connect(again)) {

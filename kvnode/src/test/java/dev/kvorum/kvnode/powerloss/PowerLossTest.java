@@ -32,7 +32,7 @@ class PowerLossTest {
   }
 
   @Test
-  void whatWasSyncedIsKeptAndNothingElse() throws Exception {
+  void onlySyncedDataSurvivesAFullLoss() throws Exception {
     PowerLoss.Losses losses = run(Syncs.HONEST, PowerLoss.Extent.EVERYTHING);
     assertTrue(losses.sectors() > 0 && losses.names() > 0, losses.toString());
     assertEquals(
@@ -62,7 +62,7 @@ class PowerLossTest {
   }
 
   @Test
-  void whatIsLostByChanceIsOneOfBothContentsOrTheirLength() throws Exception {
+  void aPartialLossLeavesEachFileInAnOldNewOrZeroPaddedState() throws Exception {
     run(Syncs.HONEST, PowerLoss.Extent.SOMETHING);
     assertEquals("the old content of kept/forced", read("kept/forced"));
     String old = "the old content of cut";

@@ -171,7 +171,7 @@ class DistantMembersTest {
   }
 
   @Test
-  void aReadIndexCommitsWhatTheFollowerHasFromThisLeader() {
+  void aReadIndexReplyCommitsOnlyEntriesFromTheCurrentLeader() {
     CoreDriver follower = CoreDriver.withLog(1, 1, 1, 1);
     follower.receive(new Message.ReadIndexReply(follower.from(2), 2, 7, 3));
     assertEquals(0, follower.core.commit(), "its entries may be of another leader");

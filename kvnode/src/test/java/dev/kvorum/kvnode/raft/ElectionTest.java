@@ -75,7 +75,7 @@ class ElectionTest {
     }
 
     @Test
-    void whoHasFollowedNobodyVotesAtOnceAndWhoHasATermWaits() { // safety rule 4
+    void aFreshReplicaVotesAtOnceAndARestartedReplicaWaits() { // safety rule 4
       var fresh =
           new CoreDriver(1, RaftOptions.DEFAULT, InitialStates.founder(CoreDriver.ONE_TWO_THREE));
       fresh.receive(new PreVote(fresh.from(2), 1, LogPosition.FOUNDING));
@@ -91,7 +91,7 @@ class ElectionTest {
     }
 
     @Test
-    void whoHasHeardItsFirstLeaderWaitsAsEverybody() {
+    void aFreshReplicaRefusesPreVotesOnceItHasHeardALeader() {
       var fresh =
           new CoreDriver(1, RaftOptions.DEFAULT, InitialStates.founder(CoreDriver.ONE_TWO_THREE));
       fresh.receive(new Message.Heartbeat(fresh.from(2), 1, 0, 1));
@@ -120,7 +120,7 @@ class ElectionTest {
     }
 
     @Test
-    void whoDoesNotAnswerIsAskedAgainEveryHeartbeat() {
+    void aCandidateRepeatsUnansweredVoteRequestsEveryHeartbeat() {
       var coreDriver = CoreDriver.withLog(1, 1);
       coreDriver.passUntilSent(PreVote.class);
       coreDriver.forgetSent();

@@ -167,7 +167,7 @@ class FollowerTest {
   }
 
   @Test
-  void whatWasOnItsWayToDiskBeforeASnapshotDoesNotCountAfterIt() {
+  void aWriteInFlightBeforeASnapshotDoesNotAdvanceThePersistedIndex() {
     var coreDriver = CoreDriver.withLog(5, 1);
     coreDriver.holdDisk();
     coreDriver.append(5, new LogPosition(1, 1), 0, 5, 5);
@@ -179,7 +179,7 @@ class FollowerTest {
   }
 
   @Test
-  void aSnapshotIntoTheLogKeepsWhatFollowsAndItsMembers() {
+  void aSnapshotInsideTheLogKeepsLaterEntriesAndTheirMembership() {
     var coreDriver = CoreDriver.withLog(5, 1, 1, 1);
     coreDriver.receive(
         new Message.Append(
@@ -223,7 +223,7 @@ class FollowerTest {
 
   /** Otherwise the node would halt when its log is to begin with that snapshot. */
   @Test
-  void aSnapshotIsOnTheDiskThoughWhatWasWrittenBehindItIsReplaced() {
+  void aSnapshotCountsAsPersistedThoughLaterEntriesAreReplaced() {
     CoreDriver coreDriver = CoreDriver.withLog(5, 1, 1);
     coreDriver.holdDisk();
     coreDriver.append(5, new LogPosition(2, 1), 2, 5); // under way: the snapshot has to wait

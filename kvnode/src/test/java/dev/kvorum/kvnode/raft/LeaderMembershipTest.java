@@ -82,7 +82,7 @@ class LeaderMembershipTest {
   }
 
   @Test
-  void whoFallsBehindAGrowingLogIsNotCaughtUpThoughItAnswers() { // thesis §4.2.1
+  void aLaggingLearnerIsNotCaughtUpThoughItAnswersHeartbeats() { // thesis §4.2.1
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
     coreDriver.change(ONE_TWO_THREE.withLearner(4));
@@ -102,7 +102,7 @@ class LeaderMembershipTest {
   }
 
   @Test
-  void aGroupAtRestIsWokenToFindOutWhoIsThere() {
+  void keepAwakeWakesAQuiescentGroup() {
     var coreDriver = CoreDriver.leading(Membership.of(1L, 2L), RaftOptions.DEFAULT);
     coreDriver.acknowledge(2);
     coreDriver.pass(60);
@@ -127,7 +127,7 @@ class LeaderMembershipTest {
   /** Otherwise two replicas campaign in the same term, and both may lose. */
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
-  void aRemovedLeaderLetsNobodyElseCampaignThanWhomItHasTold(long transferee) {
+  void aRemovedLeaderSendsTimeoutNowOnlyToItsTransferee(long transferee) {
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
     coreDriver.acknowledge(3);
@@ -158,7 +158,7 @@ class LeaderMembershipTest {
   }
 
   @Test
-  void whoAppendedItsOwnRemovalCampaignsWhileThatMayBeLost() { // thesis §4.2.2
+  void aReplicaCampaignsWhileItsOwnRemovalIsUncommitted() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
     coreDriver.acknowledge(3);

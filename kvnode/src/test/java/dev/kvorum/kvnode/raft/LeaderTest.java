@@ -69,7 +69,7 @@ class LeaderTest {
   }
 
   @Test
-  void aPeerIsToldNoCommitIndexBeyondWhatItIsKnownToHold() {
+  void aHeartbeatsCommitIndexIsCappedAtThePeersMatchIndex() {
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);
     coreDriver.forgetSent();
@@ -120,7 +120,7 @@ class LeaderTest {
     }
 
     @Test
-    void aRefusalOfWhatIsKnownToMatchTakesNothingBack() {
+    void aStaleRejectionDoesNotRewindBelowTheMatchIndex() {
       var coreDriver = CoreDriver.leading();
       coreDriver.acknowledge(2);
       coreDriver.propose(1);
@@ -258,7 +258,7 @@ class LeaderTest {
     }
 
     @Test
-    void whatAPeerLacksStaysInMemoryUntilItHasItToo() {
+    void anEntryStaysCachedUntilEveryPeerHasIt() {
       CoreDriver roomy = CoreDriver.leading();
       roomy.acknowledge(2);
       var first = new Effects.IndexRange(1, 1);
@@ -295,7 +295,7 @@ class LeaderTest {
     }
 
     @Test
-    void whatWasReadForAnEarlierLeadershipIsNotSent() {
+    void fetchedEntriesWithAStaleTermAreDroppedAndFetchedAgain() {
       lagBehind();
       coreDriver.forgetSent();
       coreDriver.core.fetched(coreDriver.fetches.getFirst(), List.of(CoreDriver.command(2, 0)));
@@ -305,7 +305,7 @@ class LeaderTest {
     }
 
     @Test
-    void whatTheDiskStillHasOtherwiseThanTheLogIsLeftOut() {
+    void fetchedEntriesAreSentOnlyUpToTheFirstTermMismatch() {
       lagBehind();
       coreDriver.forgetSent();
       coreDriver.core.fetched(
@@ -356,7 +356,7 @@ class LeaderTest {
     }
 
     @Test
-    void whoAsksAgainWhileATransferIsUnderWaySetsNoOtherReplicaOnIt() {
+    void aRepeatedTransferRequestDoesNotChangeTheTransferee() {
       var coreDriver = CoreDriver.leading();
       coreDriver.acknowledge(2);
       coreDriver.core.transferLeadership();

@@ -90,7 +90,7 @@ class MembershipTest {
   }
 
   @Test
-  void historyIsWhatAMapSearchedWouldSay() {
+  void historyMatchesASortedMapModel() {
     for (int run = 0; run < 300; run++) {
       Membership base = any();
       var history = new MembershipHistory(0, base, List.of());

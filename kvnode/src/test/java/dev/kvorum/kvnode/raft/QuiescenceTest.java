@@ -85,7 +85,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void isWokenByWhateverSomebodyWants() {
+    void wakesOnWakeReadIndexAndPreVoteMessages() {
       List<Message> wants =
           List.of(
               new Wake(new Message.Route(CoreDriver.SHARD, 2, 1), 1),

@@ -16,7 +16,7 @@ class QuorumTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
   @Test
-  void whatAMajorityHasReachedIsTheBestThatSomeMajorityHasAllOf() {
+  void theMajorityValueMatchesABruteForceSearch() {
     for (int run = 0; run < 5_000; run++) {
       int size = 1 + random.nextInt(7);
       long[] values = random.longs(size, 0, 10).toArray();
@@ -50,7 +50,7 @@ class QuorumTest {
   }
 
   @Test
-  void anElectionIsWonLostOrOpenAsThoseWhoAreSilentMayStillDecide() {
+  void anElectionStaysOpenWhileMissingVotesCanDecideIt() {
     for (int run = 0; run < 5_000; run++) {
       Membership members = Membership.NONE.withLearner(99);
       Set<Long> granted =

@@ -60,7 +60,7 @@ class RaftLogTest {
   }
 
   @Test
-  void isWhatAListThatHoldsEverythingWouldSay() {
+  void theLogMatchesAListModel() {
     for (int run = 0; run < 400; run++) {
       var log = new RaftLog(InitialStates.newcomer(), CACHE_BYTES);
       var twin = new Twin();
@@ -210,7 +210,7 @@ class RaftLogTest {
   }
 
   @Test
-  void whatABaseCoversIsNeitherTruncatedNorFollowedWithAGap() {
+  void theLogRejectsTruncationIntoItsBaseAndAppendsWithAGap() {
     var log = new RaftLog(InitialStates.newcomer(), CACHE_BYTES);
     log.append(CoreDriver.command(1, 1));
     log.persistedTo(new LogPosition(1, 1));

@@ -24,7 +24,7 @@ class ReadTest {
   class Section8_ReadIndex {
 
     @Test
-    void aNewLeaderKnowsNotYetWhatIsCommitted() {
+    void aNewLeaderServesReadsOnlyAfterCommittingAnEntryOfItsTerm() {
       var coreDriver = CoreDriver.leading();
       read(coreDriver, 5);
       coreDriver.pass(20);
@@ -109,7 +109,7 @@ class ReadTest {
     }
 
     @Test
-    void whoWasRemovedIsToldSoAndNotLeftWaiting() {
+    void aReadIndexRequestFromANonMemberIsRefused() {
       var coreDriver = CoreDriver.leading();
       coreDriver.acknowledge(2);
       coreDriver.receive(new ReadIndex(coreDriver.from(4), 1, 8));

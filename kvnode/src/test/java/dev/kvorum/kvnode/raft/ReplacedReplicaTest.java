@@ -40,7 +40,7 @@ class ReplacedReplicaTest {
 
   /** The same in the other direction: the new replica ignores messages to the old one. */
   @Test
-  void rule2_whatWasSentToTheReplicaBeforeIsNotTakenByTheOneInItsPlace() {
+  void rule2_aNewReplicaIgnoresMessagesToTheReplicaItReplaced() {
     var empty =
         new CoreDriver(4, RaftOptions.DEFAULT, CoreDriver.nothing(Membership.of(1L, 2L, 4L)));
     empty.setClock(300);

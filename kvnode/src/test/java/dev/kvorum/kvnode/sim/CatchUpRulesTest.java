@@ -21,7 +21,7 @@ class CatchUpRulesTest {
    * entries.
    */
   @Test
-  void rule14_aFollowerThatLagsIsSentWhatOnlyTheLogOnDiskStillHas() {
+  void rule14_aLaggingFollowerCatchesUpFromTheLogOnDisk() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode follower = cluster.others(cluster.leader()).getFirst();
       cluster.isolate(follower);

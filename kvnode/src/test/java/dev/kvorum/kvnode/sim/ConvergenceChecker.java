@@ -182,7 +182,7 @@ final class ConvergenceChecker {
     for (RaftReplica replica : replicas) {
       long applied = replica.machine().engine().appliedIndex();
       SimFailure.check(
-          applied >= committed, "what was committed is there", shard, applied, committed);
+          applied >= committed, "committed entries are applied", shard, applied, committed);
       SimFailure.check(
           content(replica) == content(replicas.getFirst()),
           "all replicas hold the same",

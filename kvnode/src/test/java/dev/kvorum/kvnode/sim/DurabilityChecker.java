@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks that what a node's replicas have promised to others is on their disk after any crash. */
+/**
+ * Checks that the state that a node's replicas have promised to others is on their disk after any
+ * crash.
+ */
 final class DurabilityChecker {
 
   private static final class Promises {
@@ -85,7 +88,7 @@ final class DurabilityChecker {
     long term = found.hardState().term();
     SimFailure.check(
         found.lastIndex() >= promises.applied,
-        "what was applied is on disk",
+        "applied entries are on disk",
         replica,
         found.lastIndex(),
         promises.applied);
@@ -94,7 +97,7 @@ final class DurabilityChecker {
             .matchTerm) { // a leader of a later term may have truncated what was acknowledged
       SimFailure.check(
           found.lastIndex() >= promises.match,
-          "what was acknowledged is on disk",
+          "acknowledged entries are on disk",
           replica,
           found.lastIndex(),
           promises.match);

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The faults that the simulation injects. */
 enum Fault {
-  /** The power of a node fails: what was not forced is lost or torn. */
+  /** The power of a node fails: data that was not forced is lost or torn. */
   POWER_LOSS,
   /** The power fails in the middle of writing: between any two operations of the disk. */
   TORN_WRITE,
@@ -44,7 +44,7 @@ enum Fault {
   SLOW_BACKGROUND,
   /** Other data fills the disk, nearly or fully, and is deleted after a while. */
   FULL_DISK,
-  /** A force fails, which ends the process; what was to be forced is gone. */
+  /** A force fails, which ends the process; the data that was to be forced is gone. */
   FAILED_FORCE,
   /**
    * A bit in the synced part of the log flips while the node is down, and is restored after a

@@ -109,7 +109,7 @@ final class KeyChanges {
   /** 0 if the key had no value. */
   private long versionAt(String key, long moment) {
     List<Dated> ofKey = dated(key);
-    for (int i = ofKey.size() - 1; i >= 0; i--) { // from the end: what is read is mostly new
+    for (int i = ofKey.size() - 1; i >= 0; i--) { // from the end: most reads are of recent versions
       if (ofKey.get(i).moment() <= moment) {
         Change change = ofKey.get(i).change();
         return change.present() ? change.version() : 0;

@@ -167,7 +167,7 @@ class KeyspaceRulesTest {
   }
 
   @Test
-  void ruleA5_versionsRiseWhateverTheNameLeadsTo() {
+  void ruleA5_versionsRiseAcrossDropRecreateAndUndrop() {
     created();
     long first = version(put(cluster.node(0), "a"));
     long id = id();

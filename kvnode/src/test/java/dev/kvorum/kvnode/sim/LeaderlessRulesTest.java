@@ -149,7 +149,7 @@ class LeaderlessRulesTest {
    * before it. The moment at which the writing node is cut off is tried out.
    */
   @Test
-  void ruleL3_whatOneClientHasReadTheNextOneReadsToo() {
+  void ruleL3_aValueThatOneClientReadIsVisibleToTheNext() {
     SimNode writer = cluster.node(0);
     int halfWritten = 0;
     for (int moment = 0; moment < 80; moment++) {
@@ -256,7 +256,7 @@ class LeaderlessRulesTest {
 
   /** Otherwise a write that was taken by a node alone goes with its replica. */
   @Test
-  void ruleL8_whatAReplacedReplicaHasTakenAloneIsKept() {
+  void ruleL8_aWriteHeldOnlyByAReplacedReplicaIsKept() {
     SimNode another = joinAnother();
     SimNode alone = cluster.node(2);
     cluster.isolate(alone);
@@ -429,7 +429,7 @@ class LeaderlessRulesTest {
   }
 
   @Test
-  void aReplicaWhoseDiskWasFullGetsWhatItHasRefused() {
+  void aReplicaReceivesMissedWritesOnceItsDiskHasRoomAgain() {
     SimNode full = cluster.node(2);
     full.disk()
         .faults()

@@ -47,7 +47,7 @@ class LineageTest {
    */
   @ParameterizedTest
   @EnumSource
-  void aChildIsNotMadeOfWhatItsParentHasOnlyByASnapshot(EngineKind engine) {
+  void aChildIsNotBuiltFromAParentThatSkippedTheSplitWithASnapshot(EngineKind engine) {
     try (var cluster = of(engine)) {
       write(cluster, "first");
       long parent = cluster.shard();

@@ -247,7 +247,7 @@ final class SimProcess implements SimPlatform.Host {
 
     @Override
     public void suspended() {
-      rounds++; // what was answered before says nothing of this refusal
+      rounds++; // earlier answers say nothing of this refusal
       node.becameSuspended();
       background.execute(SimProcess.this::askWhetherMember);
     }

@@ -81,7 +81,7 @@ class VoteAndLeaseRulesTest {
 
   /** Otherwise a follower that was paused reads an old heartbeat, and reports old data as new. */
   @Test
-  void rule7_aFollowerThatStoodStillTellsTheAgeOfWhatItHas() {
+  void rule7_aPausedFollowerReportsTheAgeOfItsData() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.write(put("k", "old"));
       cluster.untilConverged();

@@ -23,7 +23,7 @@ class WatchCursorTest {
   }
 
   @Test
-  void whatWasWrittenIsRead() {
+  void aCursorSurvivesFormattingAndParsing() {
     WatchCursor cursor = cursor(1L << 51, 0);
     assertEquals(Optional.of(cursor), WatchCursor.parse(cursor.text()));
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class CrdTest {
 
   @Test
-  void committedCrdsAreWhatTheClassesSay() throws IOException {
+  void committedCrdsMatchTheClasses() throws IOException {
     check("crd.yaml", crd());
     check("keyspace-crd.yaml", crd(KVKeyspace.class, KVKeyspaceSpec.class, KVKeyspaceStatus.class));
     check("user-crd.yaml", crd(KVUser.class, KVUserSpec.class, KVUserStatus.class));
@@ -52,7 +52,7 @@ class CrdTest {
 
   /** During an upgrade the previous operator reads resources of the new CRD. */
   @Test
-  void whatALaterVersionAddsIsNoObstacle() {
+  void unknownFieldsFromALaterVersionAreIgnored() {
     KVCluster cluster =
         Serialization.unmarshal(
             """

@@ -21,7 +21,7 @@ class SpecsTest {
   private static final String ZONE = "topology.kubernetes.io/zone";
 
   @Test
-  void whatCanNeverBeIsRefusedAtApply(TestCluster cluster) {
+  void anInvalidSpecIsRejectedAtApply(TestCluster cluster) {
     refused(
         cluster,
         "even replicationFactor",
@@ -43,10 +43,10 @@ class SpecsTest {
     cluster.figure("unknown image: %s", message(cluster, "Degraded"));
     cluster.change("{'image': '" + good + "'}");
     cluster.awaitSettled();
-    whatCanNotBeChangedIsRefusedAndNothingMoves(cluster);
+    forbiddenChangesAreRejectedAndNoPodRestarts(cluster);
   }
 
-  private static void whatCanNotBeChangedIsRefusedAndNothingMoves(TestCluster cluster) {
+  private static void forbiddenChangesAreRejectedAndNoPodRestarts(TestCluster cluster) {
     List<String> before = cluster.identities();
     refused(
         cluster,

@@ -52,7 +52,7 @@ class DesiredKeyspaceTest {
   }
 
   @Test
-  void onlyWhatDiffersIsAskedFor() {
+  void onlyADifferenceFromTheSpecNeedsARequest() {
     assertTrue(isMet(""));
     assertTrue(isMet("shards: 4, defaultTtl: 30m, quota: 10Gi, engine: rocksdb"));
     assertTrue(isMet("defaultTtl: 1800s"));

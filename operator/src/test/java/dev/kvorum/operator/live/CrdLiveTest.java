@@ -169,7 +169,7 @@ class CrdLiveTest {
   }
 
   @Test
-  void whatIsLeftOutIsFilledIn(K3s.Server server) {
+  void omittedFieldsGetTheirDefaults(K3s.Server server) {
     String namespace = server.namespace();
     create(server.client(), namespace, SIZE + ", ingress: {host: kv.example.com}");
     JsonNode spec = spec(get(server.client(), namespace));
@@ -232,7 +232,7 @@ class CrdLiveTest {
 
   /** Kubernetes aggregates the rules into its own roles with a short delay. */
   @Test
-  void whoeverMayEditANamespaceMayHaveClustersThereAndWhoeverMayViewItSeesThem(K3s.Server server) {
+  void theEditRoleManagesClustersAndTheViewRoleOnlyReadsThem(K3s.Server server) {
     String namespace = server.namespace();
     try (KubernetesClient editor = server.as("edit", namespace);
         KubernetesClient viewer = server.as("view", namespace)) {

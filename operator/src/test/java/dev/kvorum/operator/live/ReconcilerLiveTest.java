@@ -415,7 +415,8 @@ class ReconcilerLiveTest {
   }
 
   @Test
-  void lookThatFailsIsToldAndWhatWasSeenStands(LiveCluster liveCluster) throws Exception {
+  void aFailedObservationSetsDegradedUntilItsCauseIsRemoved(LiveCluster liveCluster)
+      throws Exception {
     liveCluster
         .client()
         .resource(
@@ -438,8 +439,7 @@ class ReconcilerLiveTest {
   }
 
   @Test
-  void whatPodsCanDoWithoutHoldsNothingUpWhereItIsRefused(LiveCluster liveCluster)
-      throws Exception {
+  void aRejectedIngressDoesNotBlockReadinessOrScaling(LiveCluster liveCluster) throws Exception {
     liveCluster.create(
         3, "storage: {size: 1Gi}", "ingress: {enabled: true, annotations: {no key: refused}}");
     try (LiveOperator operator = liveCluster.startOperator()) {

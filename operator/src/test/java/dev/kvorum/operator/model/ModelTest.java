@@ -50,7 +50,7 @@ class ModelTest {
 
   /** The API server has written the default image of that release into each resource. */
   @Test
-  void whatASpecWantsOfAPodIsNamedAsEver() throws IOException {
+  void podTemplateNamesAreStableAcrossReleases() throws IOException {
     assertEquals("0aeddef7ec7b", name(released("plain")), "or all pods roll");
     assertEquals("efea317b06fa", name(released("chown")), "or all pods roll");
     assertEquals("4f994f8536c9", PodTemplateName.of(cluster("full").getSpec()), "or all pods roll");
@@ -97,7 +97,7 @@ class ModelTest {
   }
 
   @Test
-  void whatDoesNotConcernPodsDoesNotOutdateThem() throws IOException {
+  void onlyPodSettingsChangeThePodTemplateName() throws IOException {
     String plain = Files.readString(RESOURCES.resolve("plain.yaml"));
     String name = name(plain);
     assertEquals(name, name(plain + "  replicas: 5\n"));
@@ -123,7 +123,7 @@ class ModelTest {
   }
 
   @Test
-  void recordIsWhatNodesRead() throws IOException {
+  void theBootstrapRecordHasTheFormatThatNodesRead() throws IOException {
     var founders = new TreeMap<Integer, BootstrapRecordObject.Founder>();
     founders.put(0, new BootstrapRecordObject.Founder("17446744073709551615", "10.0.0.1:7080"));
     founders.put(1, new BootstrapRecordObject.Founder("7", "10.0.0.2:7080"));

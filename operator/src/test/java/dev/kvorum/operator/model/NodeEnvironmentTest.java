@@ -26,7 +26,7 @@ class NodeEnvironmentTest {
   }
 
   @Test
-  void whatTheSpecSetsOfMemoryIsSet() throws Exception {
+  void aMemorySettingInTheSpecOverridesTheDerivedValue() throws Exception {
     Said said = start(1024, "config: {block-cache: 300Mi}");
     assertTrue(said.text().contains("cache=300Mi buffers=134Mi"), said.text());
   }

@@ -103,7 +103,7 @@ class SecurityRolloutTest {
   }
 
   @Test
-  void podsTellWhatTheyWereMadeFor() {
+  void securitySettingsAreReadBackFromThePodSpec() {
     for (NodeSecurity each : SPECS) {
       assertEquals(
           each, PodSecuritySettings.of(NodePod.of(each.appliedTo(Samples.cluster(""))).getSpec()));

@@ -41,7 +41,7 @@ class ClusterResponseTest {
   }
 
   @Test
-  void whatMovesIsToldByThePodsThatItMovesBetween() throws IOException {
+  void aMoveIsDescribedWithItsSourceAndTargetPods() throws IOException {
     JsonNode json =
         JSON.readTree(
             """

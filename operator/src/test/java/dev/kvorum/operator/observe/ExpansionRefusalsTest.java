@@ -22,7 +22,7 @@ class ExpansionRefusalsTest {
   }
 
   @Test
-  void whatIsRefusedAgainIsAskedLessOften() {
+  void repeatedRefusalsBackOffExponentially() {
     for (Duration lasts = ExpansionRefusals.FIRST;
         lasts.compareTo(ExpansionRefusals.LONGEST) <= 0;
         lasts = lasts.multipliedBy(2)) {

@@ -18,7 +18,7 @@ class PodCreationFailuresTest {
           + " team";
 
   @Test
-  void refusalIsToldInTheWordsOfWhoRefused() {
+  void aRefusalIsReportedWithTheMessageOfItsEvent() {
     assertEquals(
         Map.of(2, "pods \"kv-2\" is forbidden: exceeded quota: team"),
         refused(

@@ -39,7 +39,7 @@ class PodStateTest {
   }
 
   @Test
-  void podWithoutAPlaceSaysWhatTheSchedulerSays() {
+  void anUnschedulablePodReportsTheSchedulersMessage() {
     ObservedState.Pod pod =
         state(
             """

@@ -28,7 +28,7 @@ class VolumeExpansionTest {
   }
 
   @Test
-  void smallerVolumeIsToldWithWhatTheStorageSays() {
+  void anUndersizedVolumeIsReportedWithItsResizeConditions() {
     assertEquals(
         Optional.of(
             new Shortfall(
@@ -46,7 +46,7 @@ class VolumeExpansionTest {
 
   /** New nodes start with 2Gi, like the first ones. */
   @Test
-  void sizeMayGoBackToWhatTheSmallestVolumeHasAndNewOnesBeginWith() {
+  void sizeMayGoBackToTheSmallestVolumeButNotBelowTheClaimTemplate() {
     assertEquals("10Gi", least("10Gi", "100Gi", "10Gi"));
     assertEquals("100Gi", least("100Gi", "100Gi", "100Gi"));
     assertEquals("2Gi", least("1Gi", "4Gi", "4Gi"));

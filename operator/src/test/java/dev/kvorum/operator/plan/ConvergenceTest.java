@@ -34,7 +34,7 @@ class ConvergenceTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void worldBecomesWhatIsWantedAndNothingForbiddenHappensOnTheWay(long seed) {
+  void theClusterConvergesToItsSpecWithoutViolatingInvariants(long seed) {
     OperatorSimulation operatorSimulation =
         new OperatorSimulation(seed, OperatorSimulation.desired(3, 4, "a"));
     for (int tick = 0; tick < TROUBLED_TICKS; tick++) {

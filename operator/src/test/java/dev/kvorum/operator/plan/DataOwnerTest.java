@@ -33,7 +33,7 @@ class DataOwnerTest {
   }
 
   @Test
-  void nothingChangesWhileNobodySaysWhatTheClusterIs() {
+  void theOwnerIsUnknownWhileTheCoordinatorIsNotHeard() {
     PlannerFixture plannerFixture = PlannerFixture.well(3);
     plannerFixture.coordinatorHeard = false;
     assertEquals(DataOwner.UNKNOWN, DataOwner.of(DELETES, plannerFixture.observed()));

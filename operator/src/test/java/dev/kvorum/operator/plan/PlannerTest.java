@@ -293,7 +293,7 @@ class PlannerTest {
     }
 
     @Test
-    void permitIsAskedForWhereTheCopiesAreThreeWhateverTheSpecAllows() {
+    void aRestartWithThreeCopiesNeedsAPermitEvenIfInterruptionIsAllowed() {
       PlannerFixture plannerFixture = well(3);
       DesiredState asks =
           new DesiredState("kv", 3, 4, 3, "rocksdb", 1L << 40, false, false, false, true, "b");

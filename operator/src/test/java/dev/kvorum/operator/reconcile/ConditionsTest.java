@@ -64,7 +64,7 @@ class ConditionsTest {
   }
 
   @Test
-  void whatStaysUndoneIsNamedWhileTheRestGoesOn() {
+  void unmetStepsAppearInAcceptedWhileProgressContinues() {
     StepOutcome restarts =
         StepOutcome.waiting(Reason.NO_PERMIT, "kv-2")
             .withUnmet(
@@ -88,7 +88,7 @@ class ConditionsTest {
   }
 
   @Test
-  void whatKeepsPodsFromBeingEvictedIsNamed() {
+  void disruptionAllowedNamesTheReasonThatBlocksEviction() {
     ObservedState formed = formed(seen(3, true));
     assertEquals(
         "False Joining kv-0 has not joined the cluster yet",
@@ -108,7 +108,7 @@ class ConditionsTest {
   }
 
   @Test
-  void lookThatFailedIsToldBesideWhatWasSeenBefore() {
+  void aFailedObservationSetsDegradedAndKeepsEarlierConditions() {
     List<Condition> before = conditions(seen(3, true), IDLE, List.of(), NOON);
     List<Condition> blind =
         Conditions.ofFailedObservation(

@@ -34,7 +34,7 @@ class DataRetentionTest {
   }
 
   @Test
-  void volumesAreLetGoAlthoughTheApiServerRefusesWhatPodsNeed() throws Exception {
+  void volumesAreReleasedThoughTheApiServerRejectsTheServiceAccount() throws Exception {
     api.expect()
         .patch()
         .withPath(ACCOUNT)

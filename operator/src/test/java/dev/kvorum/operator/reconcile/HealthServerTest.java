@@ -26,7 +26,7 @@ class HealthServerTest {
   }
 
   @Test
-  void metricsCountWhatBecameOfLooks() throws Exception {
+  void metricsCountReconciliationsByOutcome() throws Exception {
     OperatorMetrics metrics = new OperatorMetrics();
     metrics.reconciled(new StepOutcome(StepOutcome.Phase.DONE, "Scale", "more"), 1_000_000);
     try (HealthServer server = HealthServer.start(0, () -> true, () -> true, metrics)) {

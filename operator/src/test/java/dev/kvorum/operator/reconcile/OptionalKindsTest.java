@@ -42,7 +42,7 @@ class OptionalKindsTest {
   }
 
   @Test
-  void whatThisKubernetesDoesNotHaveIsNotApplied() throws Exception {
+  void aKindThatTheApiServerLacksIsNotApplied() throws Exception {
     Optional<Step.Refuse> unmet = see(cluster());
     assertEquals(Optional.of(Reason.NO_ROUTE_KIND), unmet.map(Step.Refuse::reason));
     assertEquals(List.of(), changes());
@@ -63,7 +63,7 @@ class OptionalKindsTest {
   }
 
   @Test
-  void whatIsSwitchedOffIsTakenAway() throws Exception {
+  void disabledResourcesAreDeleted() throws Exception {
     exists();
     there("0f6f5c2e-0000-4000-8000-000000000002");
     see(off());
@@ -71,7 +71,7 @@ class OptionalKindsTest {
   }
 
   @Test
-  void whatSomebodyElseMadeStays() throws Exception {
+  void resourcesOfAnotherOwnerAreKept() throws Exception {
     exists();
     there("somebody-else");
     see(off());

@@ -24,7 +24,7 @@ class RetainedDataTest {
   private static final String FORMER = "former";
 
   @Test
-  void nothingBeginsOnWhatTheGarbageCollectorTakes() {
+  void aClusterWaitsWhileAFormerClustersObjectsAwaitGarbageCollection() {
     assertEquals("VolumesTerminating", waits(Optional.empty(), record(FORMER), claim("")));
     assertEquals("VolumesTerminating", waits(Optional.empty(), record(""), claim(FORMER)));
     assertEquals("", waits(Optional.empty(), record(NOW), claim(NOW)));

@@ -88,7 +88,7 @@ record LocalCertificates(Path directory) {
               .formatted(NAME, Ports.LOOPBACK));
       export(store, password.toCharArray());
     } catch (GeneralSecurityException e) {
-      throw new IOException("what keytool has made can't be read: " + e.getMessage(), e);
+      throw new IOException("the keystore that keytool made can't be read: " + e.getMessage(), e);
     } finally {
       Files.deleteIfExists(store);
     }

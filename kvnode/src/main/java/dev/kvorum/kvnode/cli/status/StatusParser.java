@@ -85,7 +85,7 @@ public final class StatusParser {
         json.path("engineBytes").asLong(),
         json.path("queued").asInt(),
         json.path("quiet").asBoolean(),
-        0, // what expires is in the metrics only
+        0, // expiry figures are in the metrics only
         0,
         Optional.ofNullable(json.get("sweep")).map(StatusParser::sweep));
   }

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Reads one key of a leaderless shard at one replica, which may have an old value. If this node has
- * a replica, no other one answers: so what clients of this node see of a key never gets older.
+ * a replica, no other one answers: so clients of this node never see a key go back to an older
+ * value.
  */
 record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refusal> withoutShard)
     implements Request<ShardDescriptor, Outcome.OfRead> {

@@ -172,7 +172,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void whatIsGivenUpIsNoSuccess() throws InterruptedException {
+  void anAbortedMoveExitsWithAnError() throws InterruptedException {
     Thread other = whenMoving(move -> run(0, "operations", "1", "--abort"));
     Typed move = run(3, "shards", "move", "1", "--from", "7", "--to", "102");
     other.join();
@@ -260,7 +260,7 @@ class ClusterVerbsTest {
   }
 
   @Test
-  void mistakesAreToldWithWhatThereIs() {
+  void usageErrorsNameTheValidChoices() {
     String unknown = run(2, "nodes", "drain", "kv-9").err();
     assertTrue(unknown.contains("there is no node 'kv-9'"), unknown);
     assertTrue(unknown.contains("kv-0  ordinal 0  id 7"), unknown);

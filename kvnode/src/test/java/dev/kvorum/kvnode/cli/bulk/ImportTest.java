@@ -37,7 +37,7 @@ class ImportTest {
   }
 
   @Test
-  void rejectsKeepWhatTheRowHas() throws IOException {
+  void rejectedRowsKeepTheirColumnsAndCanBeImportedAgain() throws IOException {
     String file = file("u.csv", "key,value\na,1\nb,2,3\n");
     Path rejects = folder.resolve("left.ndjson");
     try (var store = new BatchServer(WRITES_ALL)) {
@@ -53,7 +53,7 @@ class ImportTest {
   }
 
   @Test
-  void lastLineOfEachKeyWinsWhateverFails() throws IOException {
+  void theLastLineOfEachKeyWinsDespiteFailedRequests() throws IOException {
     StringBuilder text = new StringBuilder("key,value\n");
     Map<String, String> expected = new HashMap<>();
     for (int i = 0; i < 30_000; i++) {
@@ -161,7 +161,7 @@ class ImportTest {
   }
 
   @Test
-  void whatRefusesEveryLineEndsTheImportAtOnce() throws IOException {
+  void aKeyspaceLevelErrorEndsTheImportAtOnce() throws IOException {
     String file = file("some.csv", "key,value\na,1\nb,2\n");
     Path rejects = folder.resolve("rejects.ndjson");
     try (BatchServer store = new BatchServer(WRITES_ALL)) {

@@ -51,7 +51,7 @@ class NodeStarterTest {
   }
 
   @Test
-  void whatIsShownCanBePasted() throws Exception {
+  void printedCommandsAreQuotedForTheShell() throws Exception {
     CommandEnvironment commandEnvironment = terminal(Map.of("KV_COMMAND", "/a place/it's/kv"));
     String shown =
         PasteableCommands.local(

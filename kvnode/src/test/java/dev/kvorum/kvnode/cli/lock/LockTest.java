@@ -140,7 +140,7 @@ class LockTest {
   }
 
   @Test
-  void whatCannotBeRunLeavesNoLock() {
+  void aCommandThatCannotStartLeavesNoLock() {
     Typed typed = typed();
     assertEquals(2, typed.run("lock", "job", "--", "/no/such/program"));
     assertTrue(typed.err().contains("/no/such/program"), typed.err());

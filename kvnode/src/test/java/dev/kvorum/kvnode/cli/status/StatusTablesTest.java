@@ -75,7 +75,7 @@ class StatusTablesTest {
   }
 
   @Test
-  void whatIsNoStatusIsRefused() throws IOException {
+  void jsonThatIsNotANodeStatusIsRejected() throws IOException {
     JsonNode other = new ObjectMapper().readTree("{\"status\":\"UP\"}");
     assertThrows(IllegalArgumentException.class, () -> StatusParser.read(other));
   }

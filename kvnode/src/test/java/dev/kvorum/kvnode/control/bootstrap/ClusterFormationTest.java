@@ -246,7 +246,7 @@ class ClusterFormationTest {
   }
 
   @Test
-  void whateverHappensThereIsOneClusterAtMostAndInTheEndAllAreInIt() throws IOException {
+  void atMostOneClusterFormsUnderFaultsAndAllNodesJoinIt() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
       new Story(seed).tell();
     }

@@ -90,7 +90,7 @@ class WriteBufferLimitTest {
   }
 
   @Test
-  void aDropDuringACommitGivesBackOnceWhatWasHeld() throws Exception {
+  void aDropDuringACommitReleasesItsBufferOnce() throws Exception {
     fill(engine);
     tables.begun.acquire();
     engine.close();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaNameTest {
 
   @Test
-  void isWhatItSays() {
+  void aNameSurvivesFormattingAndParsing() {
     assertEquals("r7", new ReplicaName(7, 0).toString());
     assertEquals("r7.1", new ReplicaName(7, 0).next().toString());
     for (ReplicaName name :

@@ -18,7 +18,7 @@ class LevelDbTablesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void aFewTakeWhatLevelDbTakesByItself(int tables) {
+  void aFewTablesKeepTheDefaultSize(int tables) {
     assertEquals(16 * MIB, LevelDbTables.within(128 * MIB, () -> tables).tableBytesMax());
   }
 }

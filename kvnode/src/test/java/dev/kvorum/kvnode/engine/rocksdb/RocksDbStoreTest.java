@@ -168,7 +168,7 @@ class RocksDbStoreTest {
   }
 
   @Test
-  void saysWhatItHolds() {
+  void reportsMemtableAndDiskSizes() {
     try (RocksDbStore store = RocksDbUnderTest.open(directory)) {
       Engine engine = store.open(1);
       engine.apply(new Batch(1).put(KEY, new byte[100_000]));

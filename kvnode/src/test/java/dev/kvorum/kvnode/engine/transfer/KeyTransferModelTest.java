@@ -269,7 +269,7 @@ class KeyTransferModelTest {
     long durable = engine.durableIndex();
     engine.close();
     openOwn();
-    goBackToWhatIsThere(durable);
+    resetModelToRecoveredState(durable);
   }
 
   private void crash() {
@@ -282,10 +282,10 @@ class KeyTransferModelTest {
     openStores();
     openSource();
     openOwn();
-    goBackToWhatIsThere(durable);
+    resetModelToRecoveredState(durable);
   }
 
-  private void goBackToWhatIsThere(long durable) {
+  private void resetModelToRecoveredState(long durable) {
     assertTrue(engine.appliedIndex() >= durable);
     State there = history.get(engine.appliedIndex());
     state = new State(there.twin().copy(), there.hasAdopted());

@@ -59,7 +59,7 @@ class OrphanedKeySweeperTest {
   }
 
   @Test
-  void removesWhatIsForeignSliceBySlice() {
+  void removesForeignKeysSliceBySlice() {
     assertFalse(engine.sweeper().isDue());
     assertEquals(Optional.empty(), next());
     engine.applyAndSweep(new Batch(2));
@@ -110,7 +110,7 @@ class OrphanedKeySweeperTest {
 
   /** Otherwise a restarted sweep could miss the pairs that it was restarted for. */
   @Test
-  void whatIsForeignIsAskedForWhenItIsKnownWhichWalkGoesOn() {
+  void theSweeperPicksItsWalkBeforeItAsksWhichKeysAreForeign() {
     engine.applyAndSweep(new Batch(2));
     Optional<TransferSlice> slice =
         engine
@@ -127,7 +127,7 @@ class OrphanedKeySweeperTest {
   }
 
   @Test
-  void keepsWhatWasPutMeanwhile() {
+  void keepsKeysWrittenDuringTheSweep() {
     engine.applyAndSweep(new Batch(2));
     TransferSlice transferSlice =
         engine.sweeper().next(() -> Optional.of(IS_ODD), 1 << 20).orElseThrow();
@@ -148,7 +148,7 @@ class OrphanedKeySweeperTest {
   }
 
   @Test
-  void keepsWhatBecameForeignSinceItWasSweptOrRestoredAlsoAfterACrash() {
+  void tracksOrphanedKeysSinceTheLastSweepOrRestoreAcrossACrash() {
     assertFalse(engine.sweeper().hasOrphanedPairsOf(2));
     engine.restore(List.of(new KeyValue(key(5), key(5))).iterator(), 9);
     engine.applyAndSweep(new Batch(10));

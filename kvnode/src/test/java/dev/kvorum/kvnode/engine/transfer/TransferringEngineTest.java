@@ -49,7 +49,7 @@ class TransferringEngineTest {
   }
 
   @Test
-  void showsWhatItAdoptsFromTheBatchOn() {
+  void adoptedKeysAreVisibleFromTheAdoptingBatchOn() {
     engine.apply(new Batch(1).put(bytes("b"), bytes("own")));
     try (View before = engine.view()) {
       begin(2);
@@ -71,7 +71,7 @@ class TransferringEngineTest {
   }
 
   @Test
-  void whatWasDeletedStaysSoWhenAllIsCopied() {
+  void keysDeletedDuringATransferStayDeletedAfterIt() {
     begin(1);
     engine.apply(new Batch(2).delete(bytes("a")));
     engine.apply(new Batch(3).put(bytes("b"), bytes("2")).delete(bytes("b")));

@@ -61,7 +61,7 @@ class BalancerTest {
     cluster.assertNoStep();
   }
 
-  /** The last of four nodes has died, and what shard 2 had there is to go to the first. */
+  /** The last of four nodes has died, and its replica of shard 2 is to go to the first. */
   private static BalancerFixture lostNode() {
     BalancerFixture cluster = new BalancerFixture(4, 3, 2);
     cluster.silent.add(D);

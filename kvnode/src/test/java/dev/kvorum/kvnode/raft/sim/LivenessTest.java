@@ -119,7 +119,7 @@ class LivenessTest {
   }
 
   @Test
-  void whoAppendedItsOwnRemovalAloneIsNotMissedForEver() {
+  void aGroupElectsALeaderAfterTheOldOneCrashesWithItsRemovalUnreplicated() {
     var cluster = RaftCluster.of(2, 9, RaftOptions.DEFAULT);
     RaftNode leader = cluster.awaitLeader();
     cluster.runFor(100 * MILLI);
@@ -232,7 +232,7 @@ class LivenessTest {
    * pre-votes for ever without winning, and the other, which could win, would wait for it.
    */
   @Test
-  void whoReachesAMajorityLeadsThoughTheOthersDontReachEachOther() {
+  void aReplicaThatReachesAMajorityLeadsDespiteAPartialPartition() {
     for (int seed = 1; seed <= 10; seed++) {
       var cluster = RaftCluster.of(5, seed, RaftOptions.DEFAULT);
       RaftNode leader = cluster.awaitLeader();

@@ -124,7 +124,7 @@ class QuietGroupTest {
   }
 
   @Test
-  void whoLosesItsWayToARestingLeaderDoesNotDeposeIt() {
+  void aFollowerCutOffFromAQuiescentLeaderDoesNotDeposeIt() {
     for (int seed = 0; seed < SEEDS; seed++) {
       var cluster = quietGroup(seed);
       RaftNode leader = cluster.awaitLeader();

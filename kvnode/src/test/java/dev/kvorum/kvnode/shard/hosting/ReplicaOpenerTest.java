@@ -113,7 +113,7 @@ class ReplicaOpenerTest {
   }
 
   @Test
-  void whatACrashLeftOfASnapshotIsCleanedAway() throws java.io.IOException {
+  void partialSnapshotFilesAreDeletedAfterACrash() throws java.io.IOException {
     Member alone = alone(EngineUnderTest.MEMORY);
     fillUntilCompacted(alone);
     String kept = alone.snapshots().getFirst();

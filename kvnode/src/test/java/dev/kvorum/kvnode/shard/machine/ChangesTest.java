@@ -144,7 +144,7 @@ class ChangesTest {
   }
 
   @Test
-  void whatWasRemovedIsNoLongerToldInPart() {
+  void aWatchFromBeforeTheTrimmedHistoryGetsGone() {
     log.apply(put("old", ""));
     log.passMillis(HISTORY).apply(put("new", ""));
     assertEquals(List.of("PUT old= 2", "PUT new= 3"), text(page(1)));

@@ -69,14 +69,14 @@ class EngineReaderTest {
   }
 
   @Test
-  void whatIsReadBeforeASplitAndToldAfterItIsNotTold() {
+  void aReadReportsMovedWhenASplitFollowsTheEngineLookup() {
     engine.afterGet = once(() -> scriptedLog.apply(split(2)));
     assertEquals(MOVED, find(HIGH));
   }
 
   /** The key may have another value in the child by now, so this one must not be returned. */
   @Test
-  void norIsWhatIsReadAfterASplitThatNobodyKnewOfBefore() {
+  void aReadReportsMovedWhenASplitPrecedesTheEngineLookup() {
     engine.beforeGet = once(() -> scriptedLog.apply(split(2)));
     assertEquals(MOVED, find(HIGH));
   }
@@ -86,7 +86,7 @@ class EngineReaderTest {
    * writes meanwhile.
    */
   @Test
-  void norIsWhatIsReadBetweenASplitAndTheMergeThatUndoesIt() {
+  void aReadReportsMovedWhenItsLookupFallsBetweenASplitAndAMerge() {
     engine.beforeGet = once(() -> scriptedLog.apply(split(2)));
     engine.afterGet =
         once(
@@ -147,7 +147,7 @@ class EngineReaderTest {
   }
 
   @Test
-  void aScanShowsWhatTheShardOwnsAndSaysWhichHashesThatAre() {
+  void aScanReturnsOnlyOwnedKeysAndTheirHashRange() {
     for (int i = 1; i < 20; i++) {
       scriptedLog.applyAll(
           put(SplitAndMergeTest.keyIn(LOWER, i), ""), put(SplitAndMergeTest.keyIn(UPPER, i), ""));

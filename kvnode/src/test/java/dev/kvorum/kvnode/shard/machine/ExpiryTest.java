@@ -99,7 +99,7 @@ class ExpiryTest {
   }
 
   @Test
-  void whatWasOverwrittenOrDeletedLeavesNothingBehind() {
+  void overwrittenAndDeletedKeysLeaveNoExpiryRows() {
     log.applyAll(put("a", "", 1_000), put("b", "", 1_000), put("c", "", 1_000));
     log.applyAll(put("a", "for ever"), delete("b"), put("c", "", 500));
     log.passMillis(2_000).expire(500);

@@ -162,7 +162,7 @@ class RegisterMachineTest {
   }
 
   @Test
-  void aReplicaKnowsAfterARestartWhatItHasCompared() {
+  void comparisonStateSurvivesARestart() {
     replica.apply(new RegisterCommand.Compared(1, true, 4));
     replica.enter(2, new DeletionBounds(10, 5));
     replica.apply(new RegisterCommand.Compared(2, false, 3));

@@ -50,7 +50,7 @@ public class SplitAndMergeTest {
   }
 
   @Test
-  void whatIsMovedLeavesNoTrace() {
+  void aWriteToAMovedKeyChangesNothing() {
     scriptedLog.apply(put(LOW, "v"));
     scriptedLog.apply(split(2));
     List<String> before = lineageModel.content(PARENT);
@@ -89,7 +89,7 @@ public class SplitAndMergeTest {
   }
 
   @Test
-  void aStepTurnsDownWhatWasPlannedBeforeIt() {
+  void aStepWithAnOlderEpochIsRejected() {
     scriptedLog.apply(new ShardCommand.Unfreeze(3)); // though nothing was frozen
     scriptedLog.apply(split(2));
     assertEquals(HashRange.ALL, range(parent));
@@ -192,7 +192,7 @@ public class SplitAndMergeTest {
   }
 
   @Test
-  void anAbsorbWaitsUntilWhatWasSplitOffIsGone() {
+  void anAbsorbWaitsUntilSplitOffKeysAreSwept() {
     scriptedLog.applyAll(put(HIGH, "deleted since"), named("n", put(HIGH, "w")));
     scriptedLog.apply(split(2));
     ScriptedLog ofChild = new ScriptedLog(lineageModel.of(CHILD));

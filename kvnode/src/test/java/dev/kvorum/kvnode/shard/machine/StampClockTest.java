@@ -22,7 +22,7 @@ class StampClockTest {
   }
 
   @Test
-  void whoHasAppliedNothingMovesNoTimeThatOthersStamped() {
+  void aClockThatObservedNoStampDoesNotAdvanceShardTime() {
     assertEquals(WALL, StampClock.after(WALL, stampClock.next(WALL + YEAR, 5 * MILLI)));
     assertEquals(
         WALL, StampClock.after(WALL, stampClock.next(WALL + YEAR, 900 * MILLI)), "nor later");
@@ -61,7 +61,7 @@ class StampClockTest {
   }
 
   @Test
-  void whoLeadsAgainGoesOnFromWhatOthersStampedMeanwhile() {
+  void aReelectedLeaderContinuesFromTheLastObservedStamp() {
     stampClock.observe(WALL, 0);
     stampClock.next(WALL + 9_000, 9_000 * MILLI); // in no entry: it has lost its majority
     stampClock.observe(WALL + 1_000, 10_000 * MILLI);
@@ -80,7 +80,7 @@ class StampClockTest {
   }
 
   @Test
-  void aNewLeaderGoesOnFromWhatTheOldOneStamped() {
+  void aNewLeaderContinuesFromTheOldLeadersStamp() {
     stampClock.observe(WALL + YEAR, 10 * MILLI); // the previous leader's clock was ahead
     assertEquals(WALL + YEAR, stampClock.next(WALL, 10 * MILLI));
     assertEquals(WALL + YEAR + 450, stampClock.next(WALL, 510 * MILLI));

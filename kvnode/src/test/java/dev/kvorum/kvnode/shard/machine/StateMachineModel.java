@@ -51,7 +51,7 @@ final class StateMachineModel {
     return outcome;
   }
 
-  /** The first outcome, but what a transaction reads is as it is now. */
+  /** The first outcome, but a transaction's reads return the current values. */
   private Outcome.OfWrite repeat(Command command, Outcome.OfWrite first) {
     if (!(command instanceof Transaction transaction)) {
       return first;

@@ -26,7 +26,7 @@ class EntryMemoryTest {
   @TempDir Path folder;
 
   @Test
-  void whatTheDiskDoesNotTakeInTimeIsRefusedAndNotGathered() {
+  void writesAreRefusedAsBusyWhenTheDiskFallsBehind() {
     try (var group = new TestGroup(folder, 1, EngineUnderTest.MEMORY, LITTLE)) {
       Member leader = group.leader();
       List<List<WriteResult>> ends = new ArrayList<>();
@@ -42,7 +42,7 @@ class EntryMemoryTest {
   }
 
   @Test
-  void whatOnlyALaggingPeerLacksIsReadFromTheDiskForItAndTakesNoRoom() {
+  void aLaggingPeerCatchesUpFromDiskWithoutBlockingWrites() {
     try (var group = new TestGroup(folder, 3, EngineUnderTest.MEMORY, LITTLE)) {
       Member leader = group.leader();
       Member cutOff =

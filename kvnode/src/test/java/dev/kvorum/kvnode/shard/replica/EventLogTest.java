@@ -89,7 +89,7 @@ class EventLogTest {
   }
 
   @Test
-  void aMembershipIsLoggedWhenItIsCommittedWithWhatHasChanged() {
+  void aCommittedMembershipChangeIsLoggedWithItsDifference() {
     Member leader = leaderOfThree();
     group.passMillis(100);
     Member changed = follower(leader);

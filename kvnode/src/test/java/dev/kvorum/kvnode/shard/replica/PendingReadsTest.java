@@ -139,7 +139,7 @@ class PendingReadsTest {
   }
 
   @Test
-  void whoIsGrantedAReadSeesItsFreshness() {
+  void freshnessIsUpdatedBeforeAReadIsGranted() {
     List<Long> seen = new ArrayList<>();
     reads.add(
         new PendingRead(
@@ -228,7 +228,7 @@ class PendingReadsTest {
   }
 
   @Test
-  void whateverHappensEachEndsOnceAndNoneIsForgotten() {
+  void everyReadCompletesExactlyOnceUnderRandomEvents() {
     for (long seed = 0; seed < 200; seed++) {
       var random = new SplittableRandom(seed);
       var any = new PendingReads(0, 0);

@@ -90,7 +90,7 @@ class PendingWritesTest {
   }
 
   @Test
-  void whateverHappensEachEndsOnceAndNoneIsForgotten() {
+  void everyWriteCompletesExactlyOnceUnderRandomEvents() {
     for (long seed = 0; seed < 300; seed++) {
       var random = new SplittableRandom(seed);
       var any = new PendingWrites();

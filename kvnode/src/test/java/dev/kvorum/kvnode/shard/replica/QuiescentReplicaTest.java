@@ -77,7 +77,7 @@ class QuiescentReplicaTest {
   }
 
   @Test
-  void whoHasToApplyYetDoesNotRest() {
+  void aFollowerWithUnappliedEntriesDoesNotQuiesce() {
     TestGroup.Member follower = follower();
     follower.engine.hasRoom = false;
     group.write(group.leader(), ScriptedLog.put("k", "w"));

@@ -197,7 +197,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void whatWaitsInAReplicaThatLeavesIsSentElsewhereUnlessItMayHaveBeenMade() {
+  void aRetiringReplicaRedirectsQueuedRequestsAndReportsProposedWritesAsUnknown() {
     Member leader = cutOffLeader();
     List<WriteResult> proposed = group.offer(leader, put("k", "v"));
     leader.replica.doWork();

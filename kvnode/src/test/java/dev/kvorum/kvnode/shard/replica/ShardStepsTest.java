@@ -62,7 +62,7 @@ class ShardStepsTest {
   }
 
   @Test
-  void whatIsNotReadyIsAppliedAtATickWhenItIsAndWhatFollowsItWaits() {
+  void aBlockedStepHoldsBackLaterEntriesAndIsRetriedOnTicks() {
     lineageModel.begin(ShardState.begin(2, UPPER, 1));
     begin(1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT);
     Member alone = group.leader();
@@ -114,7 +114,7 @@ class ShardStepsTest {
   }
 
   @Test
-  void aRestartFindsWhatTheShardOwns() {
+  void theShardStateSurvivesARestart() {
     for (EngineUnderTest kind : List.of(EngineUnderTest.MEMORY, EngineUnderTest.ROCKSDB)) {
       begin(1, kind, ReplicaContext.Limits.DEFAULT);
       Member alone = group.leader();

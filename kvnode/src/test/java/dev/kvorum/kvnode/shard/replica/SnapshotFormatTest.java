@@ -74,7 +74,7 @@ class SnapshotFormatTest {
 
   /** Otherwise a replica restored from it would own keys that another shard has changed since. */
   @Test
-  void onlyWhatTheShardOwnsIsInIt() throws IOException {
+  void aSnapshotContainsOnlyKeysThatTheShardOwns() throws IOException {
     engine = engines.open(EngineUnderTest.MEMORY);
     var lineageModel = new LineageModel();
     KeyValueMachine parent = lineageModel.begin(ShardState.begin(1, HashRange.ALL, 1), engine);
@@ -141,7 +141,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void whatFollowsTheEndIsNoticed() throws IOException {
+  void trailingBytesAreRejected() throws IOException {
     byte[] whole = written();
     refused(Arrays.copyOf(whole, whole.length + 1), "a byte more");
   }

@@ -82,7 +82,7 @@ class SnapshotRoomTest {
   }
 
   @Test
-  void whatSnapshotsLeaveFreeRefusesNoWrites() {
+  void snapshotsLeaveEnoughFreeSpaceForWrites() {
     DiskSpaceLimits guard = DiskSpaceLimits.of(WalOptions.DEFAULTS);
     assertTrue(ReplicaContext.Limits.DEFAULT.freeBytesMin() >= guard.clearBytes());
   }
@@ -113,7 +113,7 @@ class SnapshotRoomTest {
 
   /** Each of two snapshots has enough space alone, but not beside the other. */
   @Test
-  void whatOneReplicaWasPromisedIsNotAnothers() throws IOException {
+  void spaceReservedByOneReplicaIsUnavailableToAnother() throws IOException {
     var disk = new SimDisk(3);
     disk.faults().limitCapacity(FREE + 1_000);
     var room = new SnapshotDiskBudget(disk, FREE);

@@ -221,7 +221,7 @@ class SnapshotTransferTest {
 
   /** The sender has died, and the next leader's log still has the entries. */
   @Test
-  void halfASnapshotGoesWhenTheLogHasBroughtWhatItHolds() {
+  void aPartialSnapshotIsDeletedOnceTheLogCoversIt() {
     Member leader = leaderOf(EngineUnderTest.ROCKSDB, 3);
     Member receiver = followers(leader).getFirst();
     receiveHalf(leader, receiver, receiver.replica.status().last() + 2);
@@ -266,7 +266,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void whatIsHeldIsNotCleanedAway() throws IOException {
+  void aHeldSnapshotSurvivesCleanup() throws IOException {
     var disk = new SimDisk(1);
     var files = new SnapshotFiles(disk, 7);
     var other = new SnapshotFiles(disk, 77);

@@ -104,7 +104,7 @@ class LocalShardTest {
 
   /** A watch may have read a version in the engine before the state machine has published it. */
   @Test
-  void aGroupOfOneEndsNoWatchWhileItAppliesWhatTheWatchHasSeen() throws Exception {
+  void aSingleReplicaGroupKeepsAWatchThatIsAheadOfThePublishedVersion() throws Exception {
     Member member = aloneWithAKey();
     var history = new ShardCommand.Configure(2, new ShardSettings(0, false, 0, 60_000));
     member.replica.offer(PendingWrite.of(history, deadline(), _ -> {}));

@@ -37,7 +37,7 @@ class NodeRegistrationTest {
   }
 
   @Test
-  void whatIsRefusedIsRepeated() {
+  void aRefusedRegistrationIsRetried() {
     assertEquals(4, requestsOf(false, List.of(REFUSED, APPLIED, REFUSED, APPLIED)));
   }
 

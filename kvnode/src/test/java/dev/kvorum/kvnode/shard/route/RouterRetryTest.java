@@ -178,7 +178,7 @@ class RouterRetryTest {
   }
 
   @Test
-  void aScanAsksTheChildForWhatTheParentHasGivenAway() {
+  void aScanAsksTheChildForTheSplitOffRange() {
     planned();
     peers.script = (_, request) -> rows(request.shard() == PARENT ? LOWER : UPPER);
     assertTrue(router.scan("default", ALL, in(10_000)) instanceof ScanResult.Page);

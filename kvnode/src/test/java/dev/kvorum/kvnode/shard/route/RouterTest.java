@@ -90,7 +90,7 @@ class RouterTest {
   }
 
   @Test
-  void aLostWriteIsUnknownWhateverItsRepeatsAreRefusedFor() {
+  void aLostWriteStaysUnknownWhenItsRetriesAreRefused() {
     peers.script =
         (_, _) ->
             peers.asked.size() == 1

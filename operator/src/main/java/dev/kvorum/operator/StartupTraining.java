@@ -26,7 +26,7 @@ public final class StartupTraining {
 
   private static final System.Logger LOG = System.getLogger(StartupTraining.class.getName());
   private static final int FAILED = 3;
-  private static final int LOOKS = 5;
+  private static final int RECONCILIATIONS = 5;
 
   /** Long enough for a busy build machine. */
   private static final long TIMEOUT_SECONDS = 120;
@@ -60,7 +60,7 @@ public final class StartupTraining {
       {"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404}\
       """;
 
-  private final CountDownLatch looks = new CountDownLatch(LOOKS);
+  private final CountDownLatch reconciliations = new CountDownLatch(RECONCILIATIONS);
 
   private StartupTraining() {}
 
@@ -75,7 +75,7 @@ public final class StartupTraining {
     System.setProperty("kubernetes.auth.tryKubeConfig", "false");
     System.setProperty("kubernetes.auth.tryServiceAccount", "false");
     Main.main(new String[] {"--lease-namespace", "training", "--port", "0"});
-    if (!startupTraining.looks.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+    if (!startupTraining.reconciliations.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.log(System.Logger.Level.ERROR, "the cluster of the training run was not reconciled");
       Runtime.getRuntime().halt(FAILED); // write no cache of an incomplete run
     }
@@ -101,7 +101,7 @@ public final class StartupTraining {
         send(exchange, 404, NOT_FOUND);
       }
       if (path.endsWith("/kvclusters/kv/status")) {
-        looks.countDown();
+        reconciliations.countDown();
       }
     }
   }
@@ -118,7 +118,7 @@ public final class StartupTraining {
     exchange.sendResponseHeaders(200, 0);
     exchange.getResponseBody().flush();
     try {
-      looks.await();
+      reconciliations.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -70,7 +70,7 @@ public final class HtmlTimeline {
     Operation operation = box.operation();
     int top = y(box.firstRow());
     int height = box.isInstant() ? LINE + 4 : y(box.lastRow()) - top;
-    page.append("<g class=\"%s\">".formatted(look(operation)));
+    page.append("<g class=\"%s\">".formatted(cssClass(operation)));
     page.append("<title>%s</title>".formatted(escaped(tooltip(operation))));
     page.append(
         "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" rx=\"4\"/>"
@@ -94,7 +94,7 @@ public final class HtmlTimeline {
         "<text x=\"%d\" y=\"%d\">%s</text>".formatted(x(box.lane()) + 7, y, escaped(shortened)));
   }
 
-  private String look(Operation operation) {
+  private String cssClass(Operation operation) {
     if (operation.equals(violated.unexplained())) {
       return "unexplained";
     }

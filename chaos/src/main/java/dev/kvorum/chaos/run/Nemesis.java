@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 final class Nemesis {
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final Target target;
   private final AdminApi admin;
@@ -65,10 +65,10 @@ final class Nemesis {
     while (true) {
       StrikeResult.Result result = tryOnce(strike);
       if (result instanceof StrikeResult.Killed
-          || System.nanoTime() + LOOK_EVERY.toNanos() - untilNanos >= 0) {
+          || System.nanoTime() + POLL_INTERVAL.toNanos() - untilNanos >= 0) {
         return result;
       }
-      TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+      TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** All clients of a run, and one more that reads every key at the beginning and at the end. */
 public final class Traffic {
 
-  private static final long LOOK_EVERY_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final Load load;
   private final Recorder recorder;
@@ -42,7 +42,7 @@ public final class Traffic {
     try {
       Optional<Boolean> answer = client.learnMode();
       while (answer.isEmpty() && System.nanoTime() - begun < timeout.toNanos()) {
-        TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         answer = client.learnMode();
       }
       isLeaderless = answer.orElse(false);
@@ -86,7 +86,7 @@ public final class Traffic {
           if (System.nanoTime() - begun > timeout.toNanos()) {
             return Optional.empty();
           }
-          TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+          TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
       }
     } finally {

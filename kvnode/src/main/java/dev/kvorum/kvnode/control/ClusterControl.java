@@ -35,7 +35,7 @@ public final class ClusterControl {
   /** Operations that may have begun elsewhere since this node heard of one. */
   private static final long NEWS_MAX = 64;
 
-  private static final long LOOK_NANOS = Duration.ofMillis(2).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
 
   static final RequestRefusal CHANGED =
       new RequestRefusal(
@@ -268,7 +268,7 @@ public final class ClusterControl {
   private ClusterState awaitState(Predicate<ClusterState> wanted, long deadline) {
     ClusterState now = map.state().orElseThrow();
     while (!wanted.test(now) && clock.nanos() - deadline < 0) {
-      LockSupport.parkNanos(this, LOOK_NANOS);
+      LockSupport.parkNanos(this, POLL_NANOS);
       now = map.state().orElseThrow();
     }
     return now;

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public record ObservedCluster(
     List<BlockedOperation> waiting,
     Map<Long, NodeSeen> nodes,
-    Map<Long, ShardSight> shards,
+    Map<Long, ShardSummary> shards,
     Map<Long, OperationImpact> receipts,
     @OmittedIfDefault List<LeaderEligibility> leaderFitness) {
 
@@ -34,7 +34,7 @@ public record ObservedCluster(
    * @param leader the node that it is on
    * @param replicas by id
    */
-  public record ShardSight(long leader, Map<Long, ReplicaSight> replicas) {}
+  public record ShardSummary(long leader, Map<Long, ReplicaSummary> replicas) {}
 
   /**
    * @param heard whether the leader has heard from it lately
@@ -43,7 +43,7 @@ public record ObservedCluster(
    *     sweep
    * @param bytes size of its engine; nodes of feature level 1 don't know it
    */
-  public record ReplicaSight(
+  public record ReplicaSummary(
       boolean heard, long lag, boolean adopting, @OmittedIfDefault long bytes) {}
 
   public ObservedCluster {
@@ -62,20 +62,20 @@ public record ObservedCluster(
         waiting,
         seen.nodes(),
         seen.shards().entrySet().stream()
-            .collect(Collectors.toMap(Map.Entry::getKey, shard -> sight(shard.getValue()))),
+            .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue()))),
         seen.receipts(),
         leaderFitness);
   }
 
-  private static ShardSight sight(ShardSeen shard) {
-    return new ShardSight(
+  private static ShardSummary summary(ShardSeen shard) {
+    return new ShardSummary(
         shard.leader(),
         shard.replicas().entrySet().stream()
-            .collect(Collectors.toMap(Map.Entry::getKey, replica -> sight(replica.getValue()))));
+            .collect(Collectors.toMap(Map.Entry::getKey, replica -> summary(replica.getValue()))));
   }
 
-  static ReplicaSight sight(ReplicaSeen replica) {
-    return new ReplicaSight(
+  static ReplicaSummary summary(ReplicaSeen replica) {
+    return new ReplicaSummary(
         replica.heard(),
         replica.lag(),
         replica.awaited() == Awaited.SWEEP

@@ -102,7 +102,7 @@ final class OperationCoordinator {
 
   private void coordinate(RaftReplica meta, ClusterState state, long now) {
     if (state.version() != planned && !isCommitting) {
-      clusterPoller.changed(); // plans at once, instead of after the next calm round
+      clusterPoller.changed(); // plans at once, instead of after the next periodic poll
     }
     boolean news = clusterPoller.tick(state, now);
     if (!news || isCommitting) {
@@ -137,7 +137,7 @@ final class OperationCoordinator {
         new ObservationBuilder(reports, node -> now - clusterPoller.heardAtNanos(node, now));
     Map<Long, ShardSeen> shards = observationBuilder.shards(state);
     Map<Long, NodeSeen> nodes = observationBuilder.nodes(state, clusterPoller, now);
-    Set<Long> leaderBackoff = new HashSet<>(recentStarts.young(state.nodes(), now));
+    Set<Long> leaderBackoff = new HashSet<>(recentStarts.recentlyStarted(state.nodes(), now));
     leaderBackoff.addAll(observationBuilder.warmingUp());
     leaderBackoff.addAll(flappingLeaders.nodes(shards, nodes, now));
     long wallMillis = clock.wallMillis();

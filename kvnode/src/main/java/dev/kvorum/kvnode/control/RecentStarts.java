@@ -25,11 +25,11 @@ final class RecentStarts {
   }
 
   /** To be called regularly: it compares boot counters with those of the last call. */
-  Set<Long> young(List<NodeInfo> nodes, long now) {
-    boolean isFirstLook = boots.isEmpty();
+  Set<Long> recentlyStarted(List<NodeInfo> nodes, long now) {
+    boolean isFirstCall = boots.isEmpty();
     for (NodeInfo node : nodes) {
       Long before = boots.put(node.id(), node.boot());
-      if (before == null ? !isFirstLook : before != node.boot()) {
+      if (before == null ? !isFirstCall : before != node.boot()) {
         begunAtNanos.put(node.id(), now);
       }
     }

@@ -22,9 +22,9 @@ public final class StopPermits {
   private static final long LASTS_MILLIS = Duration.ofMinutes(2).toMillis();
 
   /** Time for a step that was under way to end, and for followers to catch up. */
-  private static final long LOOK_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private static final long AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
 
   private final ClusterControl control;
   private final ClusterControl.StopCheck stopCheck;
@@ -81,10 +81,10 @@ public final class StopPermits {
    * lags.
    */
   private List<String> reasons(long node) {
-    long deadline = System.nanoTime() + LOOK_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     List<String> reasons = reasonsNow(node);
     while (!reasons.isEmpty() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(this, AGAIN_NANOS);
+      LockSupport.parkNanos(this, POLL_NANOS);
       reasons = reasonsNow(node);
     }
     return reasons;
@@ -107,7 +107,7 @@ public final class StopPermits {
                 clusterView
                     .map(ObservedCluster::shards)
                     .map(shards -> shards.get(shard))
-                    .map(ObservedCluster.ShardSight::leader))
+                    .map(ObservedCluster.ShardSummary::leader))
         .reasons();
   }
 

@@ -114,7 +114,7 @@ final class AtomicBatches {
 
   private static Transaction transaction(
       List<BatchLine> lines, Optional<IdempotencyKey> idempotencyKey, byte[] body) {
-    List<Transaction.Operation> operations = new ArrayList<>();
+    List<Transaction.Op> operations = new ArrayList<>();
     for (BatchLine line : lines) {
       operations.add(operation(line, operations.size(), body));
     }
@@ -135,7 +135,7 @@ final class AtomicBatches {
     }
   }
 
-  private static Transaction.Operation operation(BatchLine line, int index, byte[] body) {
+  private static Transaction.Op operation(BatchLine line, int index, byte[] body) {
     if (line.preconditions().needsSeveralTries()) {
       throw bad(
           body, index, "With atomic=true, ifMatch takes one ETag or *, and ifNoneMatch takes *.");

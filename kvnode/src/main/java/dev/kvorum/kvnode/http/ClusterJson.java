@@ -163,7 +163,7 @@ final class ClusterJson {
             .put("replica", StatusJson.id(place.replica()))
             .put("node", StatusJson.id(place.node()))
             .put("standing", name(place.standing()));
-    Optional<ObservedCluster.ReplicaSight> seen =
+    Optional<ObservedCluster.ReplicaSummary> seen =
         observed
             .flatMap(all -> Optional.ofNullable(all.shards().get(shard.id())))
             .flatMap(sight -> Optional.ofNullable(sight.replicas().get(place.replica())));
@@ -180,7 +180,7 @@ final class ClusterJson {
   private Optional<Long> leader(ShardDescriptor shard) {
     return observed
         .flatMap(seen -> Optional.ofNullable(seen.shards().get(shard.id())))
-        .map(ObservedCluster.ShardSight::leader)
+        .map(ObservedCluster.ShardSummary::leader)
         .filter(node -> node != ShardSeen.NO_LEADER)
         .or(() -> here(shard).flatMap(ShardStatus::leaderNode));
   }

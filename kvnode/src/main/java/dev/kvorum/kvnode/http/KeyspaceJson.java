@@ -67,7 +67,7 @@ final class KeyspaceJson {
         .allShardsOf(keyspace.name())
         .flatMap(shard -> Optional.ofNullable(observed.shards().get(shard.id())).stream())
         .flatMap(shard -> shard.replicas().values().stream())
-        .mapToLong(ObservedCluster.ReplicaSight::bytes)
+        .mapToLong(ObservedCluster.ReplicaSummary::bytes)
         .sum();
   }
 }

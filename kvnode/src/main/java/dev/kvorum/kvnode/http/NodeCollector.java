@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.http;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.route.NodeControl;
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
 import io.prometheus.client.Collector;
@@ -73,7 +73,7 @@ final class NodeCollector extends Collector {
             "Shards with a replica here that are at rest.",
             status.shards().stream()
                 .flatMap(s -> s.local().stream())
-                .filter(LocalReplica::quiet)
+                .filter(ReplicaStatus::quiet)
                 .count()));
     List<ShardStatus> local =
         status.shards().stream()
@@ -86,27 +86,28 @@ final class NodeCollector extends Collector {
             "kvorum_raft_leader",
             "1 where the replica here leads.",
             r -> isLeader(r) ? 1 : 0));
-    all.add(replica(local, "kvorum_raft_term", "Term of the replica here.", LocalReplica::term));
+    all.add(replica(local, "kvorum_raft_term", "Term of the replica here.", ReplicaStatus::term));
     all.add(
         replica(
             local,
             "kvorum_raft_commit_index",
             "Last entry known to be committed.",
-            LocalReplica::commit));
+            ReplicaStatus::commit));
     all.add(
-        replica(local, "kvorum_raft_applied_index", "Last entry applied.", LocalReplica::applied));
-    all.add(replica(local, "kvorum_raft_last_index", "Last entry in the log.", LocalReplica::last));
+        replica(local, "kvorum_raft_applied_index", "Last entry applied.", ReplicaStatus::applied));
+    all.add(
+        replica(local, "kvorum_raft_last_index", "Last entry in the log.", ReplicaStatus::last));
     all.add(
         replica(
-            local, "kvorum_raft_log_bytes", "Size of the retained log.", LocalReplica::logBytes));
+            local, "kvorum_raft_log_bytes", "Size of the retained log.", ReplicaStatus::logBytes));
     all.add(
-        replica(local, "kvorum_engine_bytes", "Size of the engine.", LocalReplica::engineBytes));
+        replica(local, "kvorum_engine_bytes", "Size of the engine.", ReplicaStatus::engineBytes));
     all.add(
         replica(
             local,
             "kvorum_queue_depth",
             "Requests that wait for their turn.",
-            LocalReplica::queued));
+            ReplicaStatus::queued));
     all.add(expiredKeys(local));
     all.add(
         replica(
@@ -142,7 +143,7 @@ final class NodeCollector extends Collector {
     return all;
   }
 
-  private static boolean isLeader(LocalReplica replica) {
+  private static boolean isLeader(ReplicaStatus replica) {
     return replica.role().equalsIgnoreCase("leader");
   }
 
@@ -173,7 +174,7 @@ final class NodeCollector extends Collector {
   }
 
   private static MetricFamilySamples replica(
-      List<ShardStatus> shards, String name, String help, ToDoubleFunction<LocalReplica> value) {
+      List<ShardStatus> shards, String name, String help, ToDoubleFunction<ReplicaStatus> value) {
     var family = new GaugeMetricFamily(name, help, BY_SHARD);
     addReplicas(shards, value, family::addMetric);
     return family;
@@ -181,7 +182,7 @@ final class NodeCollector extends Collector {
 
   private static void addReplicas(
       List<ShardStatus> shards,
-      ToDoubleFunction<LocalReplica> value,
+      ToDoubleFunction<ReplicaStatus> value,
       BiConsumer<List<String>, Double> metrics) {
     for (ShardStatus shard : shards) {
       shard.local().ifPresent(here -> metrics.accept(labels(shard), value.applyAsDouble(here)));
@@ -193,7 +194,7 @@ final class NodeCollector extends Collector {
       List<ShardStatus> shards, String name, String help, Function<Sweep, DoubleStream> value) {
     var family = new GaugeMetricFamily(name, help, BY_SHARD);
     for (ShardStatus shard : shards) {
-      shard.local().flatMap(LocalReplica::sweep).stream()
+      shard.local().flatMap(ReplicaStatus::sweep).stream()
           .flatMapToDouble(value)
           .forEach(found -> family.addMetric(labels(shard), found));
     }
@@ -206,7 +207,7 @@ final class NodeCollector extends Collector {
             "kvorum_expired_keys",
             "Keys that the replica here has removed, as their TTL was over.",
             BY_SHARD);
-    addReplicas(shards, LocalReplica::expiredKeys, family::addMetric);
+    addReplicas(shards, ReplicaStatus::expiredKeys, family::addMetric);
     return family;
   }
 

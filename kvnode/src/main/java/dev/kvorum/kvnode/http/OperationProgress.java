@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSight;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Operation;
@@ -66,7 +66,7 @@ final class OperationProgress {
         .orElse("the new replica has not been seen");
   }
 
-  private static String sweep(ReplicaSight arriving) {
+  private static String sweep(ReplicaSummary arriving) {
     return arriving.adopting()
         ? "the new replica copies the keys"
         : "the replicas compare their keys";
@@ -76,7 +76,9 @@ final class OperationProgress {
     long adopting =
         observed
             .map(seen -> seen.shards().get(merge.receiver()))
-            .map(shard -> shard.replicas().values().stream().filter(ReplicaSight::adopting).count())
+            .map(
+                shard ->
+                    shard.replicas().values().stream().filter(ReplicaSummary::adopting).count())
             .orElse(0L);
     int all = state.shard(merge.receiver()).map(ShardDescriptor::replicas).orElseThrow().size();
     return switch (merge.phase()) {

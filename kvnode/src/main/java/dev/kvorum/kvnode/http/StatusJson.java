@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.Node;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Storage;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
@@ -112,7 +112,7 @@ final class StatusJson {
     return json;
   }
 
-  private static ObjectNode local(LocalReplica local) {
+  private static ObjectNode local(ReplicaStatus local) {
     ObjectNode json = Json.object();
     local.sweep().ifPresent(sweep -> json.set("sweep", sweep(sweep)));
     return json.put("replica", id(local.replica()))

@@ -44,7 +44,7 @@ public final class Round<A> {
   }
 
   /** Some take long to answer: returns all that were not asked yet. */
-  public List<Long> hurry() {
+  public List<Long> hedge() {
     return ask(nodes.size());
   }
 

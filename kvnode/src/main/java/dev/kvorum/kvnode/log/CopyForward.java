@@ -72,7 +72,7 @@ final class CopyForward {
             .map(Map.Entry::getKey)
             .toList();
     if (!buried.isEmpty()) {
-      add(RecordBuffer.bytesOfTombstones(buried.size()), () -> bury(buried));
+      add(RecordBuffer.bytesOfTombstones(buried.size()), () -> copyTombstones(buried));
     }
   }
 
@@ -124,7 +124,7 @@ final class CopyForward {
     return () -> log.move(EntriesHead.of(entries), recordLocation);
   }
 
-  private Runnable bury(List<Long> buried) throws IOException {
+  private Runnable copyTombstones(List<Long> buried) throws IOException {
     RecordLocation recordLocation = buffer.tombstones(buried);
     return () -> replicaLogs.addTombstones(buried, recordLocation);
   }

@@ -42,9 +42,9 @@ public final class DiskSpaceMonitor {
    */
   public static DiskSpaceMonitor start(Disk disk, DiskSpaceLimits limits) throws IOException {
     var monitor = new DiskSpaceMonitor(disk, limits);
-    if (monitor.look() == DiskSpace.LOW) {
+    if (monitor.measure() == DiskSpace.LOW) {
       monitor.release();
-      monitor.look();
+      monitor.measure();
     }
     return monitor;
   }
@@ -58,7 +58,7 @@ public final class DiskSpaceMonitor {
    * every second, but not on the log's thread, because creating the reserve takes long.
    */
   public synchronized void check() throws IOException {
-    if (look() == DiskSpace.OK
+    if (measure() == DiskSpace.OK
         && reservedBytes() < limits.reserveBytes()
         && limits.affordsReserve(disk.usableBytes())) {
       reserve();
@@ -71,7 +71,7 @@ public final class DiskSpaceMonitor {
     disk.forceDirectory("");
   }
 
-  private DiskSpace look() throws IOException {
+  private DiskSpace measure() throws IOException {
     diskSpace = limits.next(diskSpace, disk.usableBytes());
     return diskSpace;
   }

@@ -66,7 +66,7 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
       return switch (running) {
         case Move move -> end(before, move);
         case Operation.Merge _ -> before;
-        case Reshard reshard -> end(wantingWhatIs(before, reshard.keyspace()), reshard);
+        case Reshard reshard -> end(withCurrentShardCount(before, reshard.keyspace()), reshard);
       };
     }
 
@@ -75,7 +75,7 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
           new FinishedOperation(running, End.ABORTED, why, receipt, atMillis));
     }
 
-    private static ClusterState wantingWhatIs(ClusterState before, String keyspace) {
+    private static ClusterState withCurrentShardCount(ClusterState before, String keyspace) {
       int shards = Math.min(before.shardsOf(keyspace).size(), ClusterState.SHARDS_MAX);
       return before.with(before.keyspace(keyspace).orElseThrow().wanting(shards));
     }

@@ -148,6 +148,6 @@ final class ClusterBootstrap {
             joined,
             config.host());
     var peers = new BootstrapPeers(lanes, lanes, JoinQueue.bootstrapStatusRequest());
-    return new ClusterFormation(node, config.form(), responder, peers::look, nodeHooks);
+    return new ClusterFormation(node, config.form(), responder, peers::probe, nodeHooks);
   }
 }

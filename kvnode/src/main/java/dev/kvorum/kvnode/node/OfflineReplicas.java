@@ -41,7 +41,7 @@ import java.util.concurrent.locks.LockSupport;
 final class OfflineReplicas implements AutoCloseable {
 
   private static final long CACHE_BYTES = 32 << 20;
-  private static final long LOOK_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
   /** An entry that waits for so long waits for a replica that this disk doesn't have. */
   private static final long STUCK_NANOS = Duration.ofSeconds(30).toNanos();
@@ -145,7 +145,7 @@ final class OfflineReplicas implements AutoCloseable {
     long changedNanos = System.nanoTime();
     while (true) {
       local.replicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
       CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
       Map<Long, Long> applied = new HashMap<>();
       local.replicas().forEach(replica -> applied.put(replica.id(), position(replica).index()));
@@ -162,7 +162,7 @@ final class OfflineReplicas implements AutoCloseable {
         before = applied;
         changedNanos = System.nanoTime();
       } else if (System.nanoTime() - changedNanos
-          >= (behind.isEmpty() ? 2 * LOOK_NANOS : STUCK_NANOS)) {
+          >= (behind.isEmpty() ? 2 * POLL_NANOS : STUCK_NANOS)) {
         return behind;
       }
     }

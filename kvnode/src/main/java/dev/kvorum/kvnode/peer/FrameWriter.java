@@ -19,7 +19,7 @@ final class FrameWriter {
   private static final int BUFFER_BYTES = 128 << 10;
 
   private final Deque<OutgoingMessage> urgent = new ArrayDeque<>();
-  private final Deque<OutgoingMessage> patient = new ArrayDeque<>();
+  private final Deque<OutgoingMessage> lowPriority = new ArrayDeque<>();
   private final PeerCounters counters;
 
   private ByteBuffer buffer = direct(BUFFER_BYTES);
@@ -31,11 +31,11 @@ final class FrameWriter {
   }
 
   void add(OutgoingMessage item) {
-    (item.isPatient() ? patient : urgent).add(item);
+    (item.isLowPriority() ? lowPriority : urgent).add(item);
   }
 
   boolean isEmpty() {
-    return urgent.isEmpty() && patient.isEmpty();
+    return urgent.isEmpty() && lowPriority.isEmpty();
   }
 
   /** Whether {@link OutgoingMessage.Signal#FINISH} has been reached. */
@@ -122,7 +122,7 @@ final class FrameWriter {
   }
 
   private Deque<OutgoingMessage> first() {
-    return urgent.isEmpty() ? patient : urgent;
+    return urgent.isEmpty() ? lowPriority : urgent;
   }
 
   /**

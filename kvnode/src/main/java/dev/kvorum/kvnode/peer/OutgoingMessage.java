@@ -13,7 +13,7 @@ sealed interface OutgoingMessage
   int bytes();
 
   /** Whether urgent messages overtake it. */
-  default boolean isPatient() {
+  default boolean isLowPriority() {
     return false;
   }
 
@@ -33,7 +33,7 @@ sealed interface OutgoingMessage
 
     /** Appends and snapshot chunks are large, and no election depends on them. */
     @Override
-    public boolean isPatient() {
+    public boolean isLowPriority() {
       return message instanceof Message.Append || message instanceof Message.SnapshotChunk;
     }
   }
@@ -45,7 +45,7 @@ sealed interface OutgoingMessage
     }
 
     @Override
-    public boolean isPatient() {
+    public boolean isLowPriority() {
       return payload.length > LARGE_BYTES;
     }
 
@@ -71,7 +71,7 @@ sealed interface OutgoingMessage
     }
 
     @Override
-    public boolean isPatient() {
+    public boolean isLowPriority() {
       return this == GOODBYE || this == FINISH;
     }
 

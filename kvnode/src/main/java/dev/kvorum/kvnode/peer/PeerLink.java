@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 final class PeerLink {
 
   /** Limits the probes of reported addresses: anybody may report any address. */
-  private static final int LOOKS_MAX = 8;
+  private static final int PROBES_MAX = 8;
 
   private final long node;
   private final LocalNode local;
@@ -23,7 +23,7 @@ final class PeerLink {
   private final PeerLane bulk;
   private final AtomicInteger openRequests = new AtomicInteger();
 
-  private final Semaphore looks = new Semaphore(LOOKS_MAX);
+  private final Semaphore probes = new Semaphore(PROBES_MAX);
 
   private volatile AddressHints hints = AddressHints.NONE;
 
@@ -78,11 +78,11 @@ final class PeerLink {
 
   /** Takes a permit to probe a reported address; false if too many probes are running. */
   boolean tryBeginProbe() {
-    return looks.tryAcquire();
+    return probes.tryAcquire();
   }
 
   void endProbe() {
-    looks.release();
+    probes.release();
   }
 
   /** Sends a ping on the open lanes with the next watch. */

@@ -55,7 +55,7 @@ final class SendQueue {
   Offered offer(OutgoingMessage item) {
     int size = item.bytes();
     long before = bytes.getAndAdd(size);
-    long limit = item.isPatient() ? bytesMax : bytesMax + bytesMax / 10;
+    long limit = item.isLowPriority() ? bytesMax : bytesMax + bytesMax / 10;
     if (before > 0 && before + size > limit && !item.isAlwaysTaken()) {
       bytes.addAndGet(-size);
       return Offered.FULL;

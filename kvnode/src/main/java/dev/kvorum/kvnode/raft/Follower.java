@@ -57,7 +57,7 @@ final class Follower implements Role {
   }
 
   @Override
-  public boolean isQuiet() {
+  public boolean isQuiescent() {
     return quiet;
   }
 

@@ -113,14 +113,14 @@ final class Leader implements Role {
 
   /** Until this time no other replica can become leader; not after now if there is no lease. */
   long leaseUntil() {
-    return leadershipTransfer.hasForfeitedLease() || isQuiet() || !hasCommittedInCurrentTerm()
+    return leadershipTransfer.hasForfeitedLease() || isQuiescent() || !hasCommittedInCurrentTerm()
         ? replicaState.now()
         : leadershipRounds.confirmedSince() + replicaState.options.leaseNanos();
   }
 
   /** Whether no lease may be trusted any more, however long it was to last. */
   boolean hasForfeitedLease() {
-    return leadershipTransfer.hasForfeitedLease() || isQuiet();
+    return leadershipTransfer.hasForfeitedLease() || isQuiescent();
   }
 
   @Override
@@ -133,15 +133,15 @@ final class Leader implements Role {
   }
 
   @Override
-  public boolean isQuiet() {
+  public boolean isQuiescent() {
     return quiescence.hasBegun();
   }
 
   /** Notes activity. If the group was quiescent, all members get a heartbeat. */
   void wake() {
-    boolean wasQuiet = isQuiet();
+    boolean wasQuiescent = isQuiescent();
     quiescence.recordActivity(replicaState.now());
-    if (wasQuiet) {
+    if (wasQuiescent) {
       beginHeartbeatRound();
     }
   }
@@ -225,12 +225,12 @@ final class Leader implements Role {
    * itself as caught up.
    */
   boolean isCaughtUp(long replicaId) {
-    return replicaId == replicaState.id || !isQuiet() && replication.isCaughtUp(replicaId);
+    return replicaId == replicaState.id || !isQuiescent() && replication.isCaughtUp(replicaId);
   }
 
   @Override
   public Role tick() {
-    if (isQuiet()) {
+    if (isQuiescent()) {
       return this;
     }
     long heardSince = Math.max(leadershipRounds.confirmedSince(), quiescence.wokeAt());

@@ -255,8 +255,8 @@ public final class RaftCore {
    * driver must then watch the nodes of the other members, and call {@link #disconnected} for a
    * node that is silent or has restarted.
    */
-  public boolean isQuiet() {
-    return role.isQuiet();
+  public boolean isQuiescent() {
+    return role.isQuiescent();
   }
 
   /** Delivers entries for {@link Effects#fetches}; empty if the log was compacted past them. */

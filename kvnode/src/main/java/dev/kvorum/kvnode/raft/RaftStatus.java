@@ -76,7 +76,7 @@ public record RaftStatus(
         match,
         heard,
         caughtUp,
-        role.isQuiet(),
+        role.isQuiescent(),
         replicaState.leadershipReason(),
         replicaState.diskWaitNanos());
   }

@@ -22,7 +22,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   }
 
   /** Whether the group is quiescent as far as known: no tick is needed until the next call. */
-  default boolean isQuiet() {
+  default boolean isQuiescent() {
     return false;
   }
 

@@ -32,8 +32,8 @@ public final class ChangeStream {
   private static final long IDLE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** How often it looks whether shards were split or merged, or the stream is over. */
-  private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
+  /** How often it checks whether shards were split or merged, or the stream is over. */
+  private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
   /** A client whose node can't hear a shard for so long tries another one. */
   private static final long SILENCE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
@@ -46,7 +46,7 @@ public final class ChangeStream {
   private WatchCursor cursor = WatchCursor.now(0);
   private boolean ended;
   private long lastToldNanos;
-  private long lastLookNanos;
+  private long lastCheckNanos;
 
   /** The ranges of the shards that are followed, and when each last told its changes. */
   private final Map<HashRange, Long> heardNanos = new HashMap<>();
@@ -193,17 +193,17 @@ public final class ChangeStream {
     var followers = newFollowers();
     try {
       while (!ended && !isOver.getAsBoolean()) {
-        Optional<ShardWatchers.Answer> answer = followers.poll();
+        Optional<ShardWatchers.PollResult> answer = followers.poll();
         if (answer.isPresent()) {
           take(answer.get(), client);
         }
         long now = clock.nanos();
-        if (now - lastLookNanos >= LOOK_NANOS || followed.isEmpty()) {
-          lastLookNanos = now;
+        if (now - lastCheckNanos >= CHECK_INTERVAL_NANOS || followed.isEmpty()) {
+          lastCheckNanos = now;
           followers = follow(followers, client);
           tellIdle(Optional.of(cursor), client);
         } else if (answer.isEmpty()) {
-          followers.await(lastLookNanos + LOOK_NANOS - now);
+          followers.await(lastCheckNanos + CHECK_INTERVAL_NANOS - now);
         }
       }
     } finally {
@@ -250,13 +250,13 @@ public final class ChangeStream {
     return new ChangesRequest(cursor.in(range), options.keys(), options.rowsMax(), BYTES_MAX);
   }
 
-  private void take(ShardWatchers.Answer answer, WatchClient client) throws IOException {
+  private void take(ShardWatchers.PollResult answer, WatchClient client) throws IOException {
     Optional<ChangesRequest> next = Optional.empty();
     try {
       take(answer.range(), answer.result(), client);
       next = ended ? next : Optional.of(requestFor(answer.range()));
     } finally {
-      answer.goOn(next);
+      answer.resume(next);
     }
   }
 

@@ -37,7 +37,7 @@ final class ShardWatchers {
   private final Clock clock;
   private final PageMemory memory;
   private final Thread owner = Thread.currentThread();
-  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<PollResult> answers = new ConcurrentLinkedQueue<>();
   private volatile boolean ended;
   private volatile @Nullable RuntimeException failure;
 
@@ -51,13 +51,13 @@ final class ShardWatchers {
   }
 
   /** The answer of a shard. Its thread waits until it is told how to go on. */
-  final class Answer {
+  final class PollResult {
     private final HashRange range;
     private final ChangesResult result;
     private final int bytes;
     private final ResultWaiter<Optional<ChangesRequest>> next = new ResultWaiter<>();
 
-    private Answer(HashRange range, ChangesResult result, int bytes) {
+    private PollResult(HashRange range, ChangesResult result, int bytes) {
       this.range = range;
       this.result = result;
       this.bytes = bytes;
@@ -72,7 +72,7 @@ final class ShardWatchers {
     }
 
     /** Empty to end the thread. */
-    void goOn(Optional<ChangesRequest> request) {
+    void resume(Optional<ChangesRequest> request) {
       memory.release(bytes);
       next.accept(request);
     }
@@ -92,7 +92,7 @@ final class ShardWatchers {
   }
 
   /** The next answer, if there is one; throws what a thread has thrown. */
-  Optional<Answer> poll() {
+  Optional<PollResult> poll() {
     RuntimeException thrown = failure;
     if (thrown != null) {
       throw thrown;
@@ -110,8 +110,8 @@ final class ShardWatchers {
   /** Ends all threads, each after its request. */
   void end() {
     ended = true;
-    for (Answer left = answers.poll(); left != null; left = answers.poll()) {
-      left.goOn(Optional.empty());
+    for (PollResult left = answers.poll(); left != null; left = answers.poll()) {
+      left.resume(Optional.empty());
     }
   }
 
@@ -119,7 +119,7 @@ final class ShardWatchers {
     Optional<ChangesRequest> request = Optional.of(first);
     while (request.isPresent() && !ended) {
       long begun = clock.nanos();
-      Answer answer = answer(range, request.get(), begun + POLL_NANOS);
+      PollResult answer = answer(range, request.get(), begun + POLL_NANOS);
       answers.add(answer);
       LockSupport.unpark(owner);
       if (ended) { // the owner may have looked before
@@ -130,15 +130,15 @@ final class ShardWatchers {
     }
   }
 
-  private Answer answer(HashRange range, ChangesRequest request, long deadlineNanos) {
+  private PollResult answer(HashRange range, ChangesRequest request, long deadlineNanos) {
     ChangesResult result = store.changes(keyspace, request, deadlineNanos);
     int bytes =
         result instanceof ChangesResult.Page page
             ? page.changes().stream().mapToInt(change -> change.bytes() + CHANGE_BYTES).sum()
             : 0;
     return memory.tryReserve(bytes)
-        ? new Answer(range, result, bytes)
-        : new Answer(range, new ChangesResult.Refused(new Outcome.Busy()), 0);
+        ? new PollResult(range, result, bytes)
+        : new PollResult(range, new ChangesResult.Refused(new Outcome.Busy()), 0);
   }
 
   private static long pauseAfter(ChangesResult result) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
-import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSight;
-import dev.kvorum.kvnode.control.ObservedCluster.ShardSight;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -30,7 +30,7 @@ class ClusterRequestTest {
       new ObservedCluster(
           List.of(new BlockedOperation("for a node", List.of(1L, 2L))),
           Map.of(-1L, new NodeSeen(false, 700)),
-          Map.of(1L, new ShardSight(-1, Map.of(5L, new ReplicaSight(true, 9, true, 0)))),
+          Map.of(1L, new ShardSummary(-1, Map.of(5L, new ReplicaSummary(true, 9, true, 0)))),
           Map.of(3L, new OperationImpact(5, 1, 2, 3, 4)),
           List.of());
 

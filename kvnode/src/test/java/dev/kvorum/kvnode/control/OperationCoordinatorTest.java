@@ -150,7 +150,7 @@ class OperationCoordinatorTest {
   }
 
   @Test
-  void aNewStateIsPlannedFromAtOnceAndNotAtTheNextCalmRound() {
+  void aNewStateIsPlannedFromAtOnceAndNotAtTheNextPeriodicPoll() {
     becomeCoordinator();
     propose(new NodeJoined(NEWCOMER, NodeJoined.NEXT_ORDINAL, 1, "h:2", ""));
     settle();

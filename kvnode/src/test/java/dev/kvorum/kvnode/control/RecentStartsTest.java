@@ -16,24 +16,27 @@ class RecentStartsTest {
 
   @Test
   void theNodesOfTheFirstLookAreOld() {
-    assertEquals(Set.of(), recentStarts.young(List.of(node(1, 0), node(2, 7)), 0));
+    assertEquals(Set.of(), recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 7)), 0));
   }
 
   @Test
   void aRestartedNodeIsYoungForAWhile() {
-    recentStarts.young(List.of(node(1, 0), node(2, 7)), 0);
-    assertEquals(Set.of(2L), recentStarts.young(List.of(node(1, 0), node(2, 8)), SECOND));
-    assertEquals(Set.of(2L), recentStarts.young(List.of(node(1, 0), node(2, 8)), 20 * SECOND));
-    assertEquals(Set.of(), recentStarts.young(List.of(node(1, 0), node(2, 8)), 21 * SECOND));
+    recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 7)), 0);
+    assertEquals(Set.of(2L), recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 8)), SECOND));
+    assertEquals(
+        Set.of(2L), recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 8)), 20 * SECOND));
+    assertEquals(
+        Set.of(), recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 8)), 21 * SECOND));
   }
 
   @Test
   void aNodeThatJoinsIsYoungUnlessTheCoordinatorIsNew() {
-    recentStarts.young(List.of(node(1, 0)), 0);
-    assertEquals(Set.of(2L), recentStarts.young(List.of(node(1, 0), node(2, 0)), SECOND));
-    assertEquals(Set.of(), recentStarts.young(List.of(node(1, 0)), SECOND), "it has left");
+    recentStarts.recentlyStarted(List.of(node(1, 0)), 0);
+    assertEquals(Set.of(2L), recentStarts.recentlyStarted(List.of(node(1, 0), node(2, 0)), SECOND));
+    assertEquals(
+        Set.of(), recentStarts.recentlyStarted(List.of(node(1, 0)), SECOND), "it has left");
     recentStarts.forget();
-    assertEquals(Set.of(), recentStarts.young(List.of(node(1, 0), node(3, 0)), SECOND));
+    assertEquals(Set.of(), recentStarts.recentlyStarted(List.of(node(1, 0), node(3, 0)), SECOND));
   }
 
   private static NodeInfo node(long id, long boot) {

@@ -7,8 +7,8 @@ import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
-import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSight;
-import dev.kvorum.kvnode.control.ObservedCluster.ShardSight;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
@@ -53,13 +53,13 @@ class ReportJsonTest {
           Map.of(-3L, new NodeSeen(true, 4), 5L, new NodeSeen(false, 6)),
           Map.of(
               7L,
-              new ShardSight(
+              new ShardSummary(
                   -8,
                   Map.of(
                       9L,
-                      new ReplicaSight(true, 10, false, 0),
+                      new ReplicaSummary(true, 10, false, 0),
                       11L,
-                      new ReplicaSight(false, 12, true, 0)))),
+                      new ReplicaSummary(false, 12, true, 0)))),
           Map.of(13L, new OperationImpact(14, 15, 16, 17, 18)),
           List.of());
 

@@ -31,7 +31,7 @@ class BackupsOverHttpTest {
   @BeforeEach
   void finishUpgrade() throws IOException {
     servers.admin("POST /admin/upgrade");
-    var led = new ObservedCluster.ShardSight(FakeCluster.FIRST, Map.of());
+    var led = new ObservedCluster.ShardSummary(FakeCluster.FIRST, Map.of());
     servers.cluster.observed =
         Optional.of(
             new ObservedCluster(

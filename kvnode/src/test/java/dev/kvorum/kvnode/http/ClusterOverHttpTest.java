@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSight;
-import dev.kvorum.kvnode.control.ObservedCluster.ShardSight;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
@@ -55,7 +55,7 @@ class ClusterOverHttpTest {
             new ObservedCluster(
                 List.of(new BlockedOperation("a node is needed", List.of(1L))),
                 Map.of(FakeCluster.FIRST, new NodeSeen(true, 0)),
-                Map.of(1L, new ShardSight(7, Map.of(5L, new ReplicaSight(true, 9, true, 0)))),
+                Map.of(1L, new ShardSummary(7, Map.of(5L, new ReplicaSummary(true, 9, true, 0)))),
                 Map.of(1L, new OperationImpact(FakeCluster.NOW_MILLIS, 10, 0, 4, 2048)),
                 List.of()));
   }

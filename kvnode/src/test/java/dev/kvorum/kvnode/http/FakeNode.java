@@ -69,7 +69,7 @@ final class FakeNode implements NodeControl {
         Optional.of(7L),
         List.of(7L, BIG_ID),
         Optional.of(
-            new LocalReplica(
+            new ReplicaStatus(
                 11,
                 "leader",
                 5,

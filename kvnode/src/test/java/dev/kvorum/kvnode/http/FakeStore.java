@@ -110,7 +110,7 @@ final class FakeStore implements KeyValueStore {
   private Outcome.OfWrite commit(Transaction transaction) {
     List<Outcome> outcomes = new ArrayList<>();
     boolean failed = false;
-    for (Transaction.Operation operation : transaction.operations()) {
+    for (Transaction.Op operation : transaction.operations()) {
       Condition condition =
           switch (operation) {
             case Command.Write write -> write.condition();
@@ -131,7 +131,7 @@ final class FakeStore implements KeyValueStore {
     }
     outcomes.replaceAll(_ -> Outcome.NOT_DONE);
     for (int i = 0; i < outcomes.size(); i++) {
-      Transaction.Operation operation = transaction.operations().get(i);
+      Transaction.Op operation = transaction.operations().get(i);
       Row row = rows.get(operation.key());
       if (operation instanceof Transaction.Get(byte[] key)) {
         outcomes.set(i, read("default", key, Consistency.LINEARIZABLE, lastDeadlineNanos));

@@ -26,7 +26,7 @@ class RoundTest {
   @Test
   void itIsOverWhenNobodyIsLeftToAsk() {
     round.begin();
-    assertEquals(List.of(3L), round.hurry());
+    assertEquals(List.of(3L), round.hedge());
     assertEquals(List.of(), round.failed());
     assertEquals(List.of(), round.failed());
     assertFalse(round.isOver());

@@ -108,7 +108,7 @@ class LeaderMembershipTest {
     coreDriver.pass(60);
     coreDriver.core.keepAwake();
     coreDriver.act();
-    assertFalse(coreDriver.core.isQuiet());
+    assertFalse(coreDriver.core.isQuiescent());
   }
 
   @Test

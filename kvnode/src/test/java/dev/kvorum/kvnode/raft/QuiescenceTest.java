@@ -36,17 +36,17 @@ class QuiescenceTest {
       Quiesce quiesce = coreDriver.lastSent(Quiesce.class);
       assertEquals(new LogPosition(1, 1), quiesce.last());
       assertEquals(Set.of(2L, 3L), receiversOfRest(coreDriver));
-      assertFalse(coreDriver.core.isQuiet(), "none has agreed");
+      assertFalse(coreDriver.core.isQuiescent(), "none has agreed");
     }
 
     @Test
     void restsWhenAllHaveAgreedAndThenSaysNothingAndHoldsNoLease() {
       var coreDriver = asking();
       agree(coreDriver, 2);
-      assertFalse(coreDriver.core.isQuiet());
+      assertFalse(coreDriver.core.isQuiescent());
       assertTrue(coreDriver.leaseLeftMillis() > 0);
       agree(coreDriver, 3);
-      assertTrue(coreDriver.core.isQuiet());
+      assertTrue(coreDriver.core.isQuiescent());
       assertTrue(coreDriver.leaseLeftMillis() <= 0);
       assertEquals(0, coreDriver.core.leaseTerm());
       coreDriver.forgetSent();
@@ -75,13 +75,13 @@ class QuiescenceTest {
       coreDriver.propose(7);
       acknowledge(coreDriver, 2, 3);
       coreDriver.receive(new QuiesceReply(coreDriver.from(3), 1, old.round()));
-      assertFalse(coreDriver.core.isQuiet());
+      assertFalse(coreDriver.core.isQuiescent());
       passAcknowledged(coreDriver, LONG);
       agree(coreDriver, 3);
       coreDriver.receive(new QuiesceReply(coreDriver.from(2), 1, old.round()));
-      assertFalse(coreDriver.core.isQuiet(), "2 agreed to another quiesce");
+      assertFalse(coreDriver.core.isQuiescent(), "2 agreed to another quiesce");
       agree(coreDriver, 2);
-      assertTrue(coreDriver.core.isQuiet());
+      assertTrue(coreDriver.core.isQuiescent());
     }
 
     @Test
@@ -94,7 +94,7 @@ class QuiescenceTest {
       for (Message want : wants) {
         var coreDriver = resting();
         coreDriver.receive(want);
-        assertFalse(coreDriver.core.isQuiet());
+        assertFalse(coreDriver.core.isQuiescent());
         assertEquals(
             2, coreDriver.sent(Heartbeat.class).stream().map(Message::route).distinct().count());
         assertTrue(coreDriver.leaseLeftMillis() <= 0);
@@ -118,7 +118,7 @@ class QuiescenceTest {
       var coreDriver = resting();
       coreDriver.core.disconnected(2);
       coreDriver.act();
-      assertFalse(coreDriver.core.isQuiet());
+      assertFalse(coreDriver.core.isQuiescent());
       assertEquals(
           Set.of(2L),
           coreDriver.sent(Message.Append.class).stream()
@@ -137,7 +137,7 @@ class QuiescenceTest {
       assertEquals(1, coreDriver.sent(QuiesceReply.class).size());
       assertEquals(2, coreDriver.core.commit());
       coreDriver.pass(10_000);
-      assertTrue(coreDriver.core.isQuiet());
+      assertTrue(coreDriver.core.isQuiescent());
       assertTrue(coreDriver.sent(PreVote.class).isEmpty());
     }
 
@@ -147,7 +147,7 @@ class QuiescenceTest {
           List.of(new LogPosition(1, 1), new LogPosition(3, 1), new LogPosition(2, 2))) {
         var coreDriver = CoreDriver.withLog(2, 1, 1);
         coreDriver.receive(new Quiesce(coreDriver.from(2), 2, other, 4));
-        assertFalse(coreDriver.core.isQuiet());
+        assertFalse(coreDriver.core.isQuiescent());
         assertTrue(coreDriver.sent(QuiesceReply.class).isEmpty());
         assertEquals(4, coreDriver.lastSent(HeartbeatReply.class).round());
         assertEquals(0, coreDriver.core.commit());
@@ -160,7 +160,7 @@ class QuiescenceTest {
       coreDriver.receive(new PreVote(coreDriver.from(3), 2, new LogPosition(2, 1)));
       assertEquals(Verdict.REFUSED, coreDriver.lastSent(PreVoteReply.class).verdict());
       assertEquals(2, coreDriver.lastSent(Wake.class).route().to());
-      assertFalse(coreDriver.core.isQuiet());
+      assertFalse(coreDriver.core.isQuiescent());
       coreDriver.receive(
           new Message.Vote(coreDriver.from(3), 2, new LogPosition(2, 1), Message.Campaign.TIMEOUT));
       assertTrue(coreDriver.sent(Message.VoteReply.class).isEmpty());
@@ -197,7 +197,7 @@ class QuiescenceTest {
       var coreDriver = restingFollower();
       coreDriver.core.disconnected(3);
       coreDriver.pass(1_000);
-      assertTrue(coreDriver.core.isQuiet());
+      assertTrue(coreDriver.core.isQuiescent());
     }
 
     @Test
@@ -206,7 +206,7 @@ class QuiescenceTest {
       coreDriver.core.read(5);
       coreDriver.act();
       assertEquals(5, coreDriver.lastSent(Message.ReadIndex.class).token());
-      assertFalse(coreDriver.core.isQuiet());
+      assertFalse(coreDriver.core.isQuiescent());
       coreDriver.pass(610);
       assertFalse(coreDriver.sent(PreVote.class).isEmpty());
     }

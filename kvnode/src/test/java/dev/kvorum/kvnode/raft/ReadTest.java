@@ -279,7 +279,7 @@ class ReadTest {
     @Test
     void goesOnKnowingAllWhileItRests() {
       coreDriver.pass(60_000);
-      assertTrue(coreDriver.core.isQuiet());
+      assertTrue(coreDriver.core.isQuiescent());
       assertTrue(coreDriver.core.isOnlyMemberWithAllApplied());
     }
 

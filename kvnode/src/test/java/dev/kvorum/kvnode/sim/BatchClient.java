@@ -77,7 +77,7 @@ final class BatchClient {
     }
     int group = random.nextInt(GROUPS);
     long atLeast = counters.acknowledged.getOrDefault(group, 0L);
-    List<Transaction.Operation> reads = new ArrayList<>();
+    List<Transaction.Op> reads = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       reads.add(new Transaction.Get(key(group, i)));
     }
@@ -120,7 +120,7 @@ final class BatchClient {
     long next = seen.number() + 1;
     int unchanged = random.nextInt(KEYS);
     long version = seen.versions().get(unchanged);
-    List<Transaction.Operation> operations = new ArrayList<>();
+    List<Transaction.Op> operations = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       operations.add(
           new Command.Put(

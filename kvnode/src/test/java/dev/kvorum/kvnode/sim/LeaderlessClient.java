@@ -36,7 +36,7 @@ final class LeaderlessClient {
   private final SplittableRandom random;
 
   /** Some clients wait for so long that their write is tried in several epochs. */
-  private final long patienceNanos;
+  private final long stallNanosMax;
 
   private int requests;
 
@@ -44,7 +44,7 @@ final class LeaderlessClient {
     this.all = all;
     this.number = number;
     this.random = random;
-    patienceNanos = random.nextBoolean() ? 0 : random.nextLong(8 * SECOND);
+    stallNanosMax = random.nextBoolean() ? 0 : random.nextLong(8 * SECOND);
   }
 
   void goOn() {
@@ -106,7 +106,7 @@ final class LeaderlessClient {
   private void writeShortLived(SimNode node, Input input) {
     String key = all.keys().shortLived();
     if (all.context().scenario().hasLeaderlessOnly()
-        && patienceNanos > 0
+        && stallNanosMax > 0
         && random.nextInt(STALLS_ONE_IN) == 0) {
       write(node, key, input, () -> stallBeforeNextAttempt(node));
     } else {
@@ -121,7 +121,7 @@ final class LeaderlessClient {
     all.context()
         .events()
         .after(
-            SHORT_CUT_NANOS, () -> node.carrier().stall(request, random.nextLong(patienceNanos)));
+            SHORT_CUT_NANOS, () -> node.carrier().stall(request, random.nextLong(stallNanosMax)));
   }
 
   private void cutOffSoon(SimNode node, long nanos) {
@@ -210,7 +210,7 @@ final class LeaderlessClient {
   }
 
   private long deadline(SimClock clock) {
-    return clock.nanos() + SimClient.DEADLINE_NANOS + patienceNanos;
+    return clock.nanos() + SimClient.DEADLINE_NANOS + stallNanosMax;
   }
 
   private void writeToOne(SimNode node, String key, Input input) {
@@ -267,7 +267,7 @@ final class LeaderlessClient {
         };
     all.context()
         .events()
-        .after(SimClient.TIMEOUT_NANOS + patienceNanos, () -> once.accept(Optional.empty()));
+        .after(SimClient.TIMEOUT_NANOS + stallNanosMax, () -> once.accept(Optional.empty()));
     node.onDeath(() -> once.accept(Optional.empty()));
     node.serve(
         store -> {

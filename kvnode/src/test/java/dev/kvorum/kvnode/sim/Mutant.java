@@ -520,7 +520,7 @@ enum Mutant {
       Scenario.Kind.LEADERLESS,
       Mutation.skips(
           "shard.leaderless.QuorumRead",
-          "madeEqual",
+          "readRepair",
           "shard.leaderless.QuorumRead.copy",
           CodeBuilder::iconst_1)),
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Makes users, keeps their rights and tokens, and removes a user with its resource. The operator
- * may not watch Secrets, so it finds a deleted one at its next look.
+ * may not watch Secrets, so it finds a deleted one at its next reconciliation.
  */
 @ControllerConfiguration(
     name = "kvuser",

@@ -75,7 +75,7 @@ record UserState(
         .orElse(List.of());
   }
 
-  /** Whether a look every few seconds would be of no use. A node may be silent for days. */
+  /** Whether a check every few seconds would be of no use. A node may be silent for days. */
   boolean rests() {
     return !isAccepted || tokenId.isPresent();
   }

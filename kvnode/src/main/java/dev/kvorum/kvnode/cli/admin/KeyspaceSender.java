@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment) {
   private static final Set<String> UNDER_WAY =
       Set.of("creating", "changing", "closing", "replacing");
-  private static final Duration LOOK = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns the answer; one of a resharding has the operation that was begun. */
@@ -60,7 +60,7 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
             "keyspace " + now.path("name").asText() + " is still " + phase,
             "It goes on by itself. 'kv status' shows what it waits for.");
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       Optional<JsonNode> next = find(now.path("id").asText());
       if (next.isEmpty()) {
         return deleted(now);

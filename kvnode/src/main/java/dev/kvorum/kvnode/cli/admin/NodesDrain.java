@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     })
 final class NodesDrain implements Callable<Integer> {
 
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final CommandEnvironment commandEnvironment;
 
@@ -86,7 +86,7 @@ final class NodesDrain implements Callable<Integer> {
             resolvedNode.name() + " is no longer being drained",
             "The drain was cancelled.");
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

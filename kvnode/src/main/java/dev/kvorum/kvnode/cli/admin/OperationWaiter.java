@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Waits for the end of an operation, and prints its progress. */
 final class OperationWaiter {
 
-  private static final Duration LOOK = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   /** Nodes may restart meanwhile, and a restarted one may not know the operation yet. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -29,7 +29,7 @@ final class OperationWaiter {
   JsonNode await(String operation) {
     String said = "";
     while (true) {
-      JsonNode now = look(operation);
+      JsonNode now = poll(operation);
       if (!now.path("state").asText().equals("running")) {
         return now;
       }
@@ -44,11 +44,11 @@ final class OperationWaiter {
         commandEnvironment.err().print(line);
         said = line;
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
-  private JsonNode look(String operation) {
+  private JsonNode poll(String operation) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Optional<CommandFailedException> last = Optional.empty();
     while (last.isEmpty() || System.nanoTime() - deadline < 0) {
@@ -57,7 +57,7 @@ final class OperationWaiter {
       } catch (CommandFailedException trouble) {
         last = Optional.of(trouble);
         client.newest();
-        LockSupport.parkNanos(LOOK.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
     throw new CommandFailedException(

@@ -24,7 +24,7 @@ record Restore(AdminRequests admin, PrintStream err) {
 
   private static final String ROOT = "/admin/restores";
   private static final int GATEWAY_TIMEOUT = 504;
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int SUM_ATTEMPTS = 10;
   private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
   private static final Duration PHASE_MAX = Duration.ofMinutes(2);
@@ -190,7 +190,7 @@ record Restore(AdminRequests admin, PrintStream err) {
             "the new keyspace is " + phase.map(now -> "still " + now).orElse("gone"),
             "'kv status' shows what the cluster waits for.");
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BatchSender implements Runnable {
 
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final BatchConnection connection;
   private final ImportState state;
@@ -36,7 +36,7 @@ final class BatchSender implements Runnable {
     try {
       boolean taken = false;
       while (!taken && !state.isStopped()) {
-        taken = batches.offer(batch, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        taken = batches.offer(batch, POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("nobody interrupts the threads of an import", e);
@@ -67,7 +67,7 @@ final class BatchSender implements Runnable {
     try {
       Optional<ImportBatch> next = Optional.empty();
       while (next.isEmpty() && !state.isStopped() && !(ended && batches.isEmpty())) {
-        next = Optional.ofNullable(batches.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS));
+        next = Optional.ofNullable(batches.poll(POLL_MILLIS, TimeUnit.MILLISECONDS));
       }
       return next;
     } catch (InterruptedException e) {

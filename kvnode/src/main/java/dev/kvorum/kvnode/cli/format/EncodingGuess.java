@@ -45,12 +45,12 @@ final class EncodingGuess {
   static Charset of(byte[] head, InputStream rest) throws IOException {
     EncodingGuess guess = new EncodingGuess();
     for (byte[] next = head; next.length > 0; next = rest.readNBytes(BUFFER_BYTES)) {
-      guess.look(next);
+      guess.inspect(next);
     }
     return guess.result();
   }
 
-  private void look(byte[] next) {
+  private void inspect(byte[] next) {
     for (byte b : next) {
       run = b < 0 ? run + 1 : 0;
       line += b == '\n' ? 1 : 0;

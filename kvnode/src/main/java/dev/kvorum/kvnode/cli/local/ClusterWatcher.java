@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ClusterWatcher {
 
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
-  private static final int POLLS_PER_LEADER_LOOK = 10;
+  private static final int POLLS_PER_LEADER_CHECK = 10;
 
   private final LocalCluster cluster;
   private final Map<Integer, Process> children;
@@ -51,7 +51,7 @@ final class ClusterWatcher {
       if (!stop.isStopping()) {
         poll();
       }
-      if (poll % POLLS_PER_LEADER_LOOK == 0 && !stop.isStopping()) {
+      if (poll % POLLS_PER_LEADER_CHECK == 0 && !stop.isStopping()) {
         leaderChanges.poll();
       }
     }

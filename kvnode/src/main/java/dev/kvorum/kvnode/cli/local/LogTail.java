@@ -9,13 +9,13 @@ import java.util.List;
 /** The last lines of a log. */
 final class LogTail {
 
-  private static final int LOOKED_AT_BYTES = 16 * 1024;
+  private static final int TAIL_BYTES = 16 * 1024;
 
   private LogTail() {}
 
   static List<String> of(Path log, int lines) {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      long from = Math.max(0, file.length() - LOOKED_AT_BYTES);
+      long from = Math.max(0, file.length() - TAIL_BYTES);
       byte[] end = new byte[(int) (file.length() - from)];
       file.seek(from);
       file.readFully(end);

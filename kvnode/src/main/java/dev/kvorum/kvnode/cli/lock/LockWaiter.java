@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
 final class LockWaiter {
 
-  private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int SHOWN_CHARS_MAX = 300;
 
   private final HttpLockClient client;
@@ -57,7 +57,7 @@ final class LockWaiter {
           isTold = true;
           tell(obstacle);
         }
-        LockSupport.parkNanos(this, LOOK_NANOS);
+        LockSupport.parkNanos(this, POLL_NANOS);
       } while (client.holder().isPresent());
     }
   }

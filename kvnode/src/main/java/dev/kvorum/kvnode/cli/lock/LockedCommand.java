@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class LockedCommand {
 
   private static final String TOKEN = "KVORUM_LOCK_TOKEN";
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private final List<String> words;
   private final Lease lease;
@@ -114,7 +114,7 @@ final class LockedCommand {
 
   /** Waits for a moment first. */
   private boolean hasEnded(Process root) throws InterruptedException {
-    if (!root.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+    if (!root.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       return false;
     }
     synchronized (this) {
@@ -123,7 +123,7 @@ final class LockedCommand {
         return true;
       }
     }
-    Thread.sleep(LOOK_MILLIS);
+    Thread.sleep(POLL_MILLIS);
     return false;
   }
 

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.status;
 
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ public record ClusterView(List<NodeStatus> statuses, Collection<ShardStatus> sha
 
   private static final Comparator<ShardStatus> BY_AUTHORITY =
       Comparator.comparing(ClusterView::claimsLeadership)
-          .thenComparing(shard -> shard.local().map(LocalReplica::term).orElse(-1L))
+          .thenComparing(shard -> shard.local().map(ReplicaStatus::term).orElse(-1L))
           .thenComparing(ShardStatus::epoch);
 
   public static ClusterView of(List<AdminResponse> answers) {

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.Node;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Storage;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
@@ -73,8 +73,8 @@ public final class StatusParser {
         json.path("mode").asText().equals("leaderless"));
   }
 
-  private static LocalReplica replica(JsonNode json) {
-    return new LocalReplica(
+  private static ReplicaStatus replica(JsonNode json) {
+    return new ReplicaStatus(
         id(json.get("replica")),
         constant(json.path("role").asText()),
         json.path("term").asLong(),

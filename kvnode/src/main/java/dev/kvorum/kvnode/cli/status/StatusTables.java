@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.status;
 
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import java.util.List;
 import java.util.Locale;
@@ -97,8 +97,8 @@ public final class StatusTables {
           shard.isLeaderless() ? "-" : shard.leaderNode().map(view::nameOf).orElse("none"),
           shard.nodes().stream().map(view::nameOf).sorted().collect(Collectors.joining(" ")),
           lag(shard, view),
-          shard.local().map(LocalReplica::term).map(String::valueOf).orElse("-"),
-          shard.local().map(LocalReplica::commit).map(String::valueOf).orElse("-"));
+          shard.local().map(ReplicaStatus::term).map(String::valueOf).orElse("-"),
+          shard.local().map(ReplicaStatus::commit).map(String::valueOf).orElse("-"));
     }
     return textTable;
   }

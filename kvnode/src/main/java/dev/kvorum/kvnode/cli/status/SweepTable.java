@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.status;
 
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.shard.route.NodeControl.LocalReplica;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
+import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
 import java.util.Collection;
@@ -63,7 +63,7 @@ final class SweepTable {
     for (NodeStatus status : view.statuses()) {
       status.shards().stream()
           .filter(known -> known.id() == shard)
-          .flatMap(known -> known.local().flatMap(LocalReplica::sweep).stream())
+          .flatMap(known -> known.local().flatMap(ReplicaStatus::sweep).stream())
           .forEach(sweep -> sweeps.put(status.nodeId(), sweep));
     }
     return sweeps;

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 public final class BootstrapPeers {
 
   private static final Executor THREADS =
-      work -> Thread.ofPlatform().daemon().name("kvorum-bootstrap-look").start(work);
+      work -> Thread.ofPlatform().daemon().name("kvorum-bootstrap-probe").start(work);
 
   private final JoinTransport joinTransport;
   private final PeerProbe probe;
@@ -30,7 +30,7 @@ public final class BootstrapPeers {
     this.question = question;
   }
 
-  public Map<PeerAddress, BootstrapPeer> look(List<PeerAddress> places) {
+  public Map<PeerAddress, BootstrapPeer> probe(List<PeerAddress> places) {
     Map<PeerAddress, CompletableFuture<BootstrapPeer>> asked = new LinkedHashMap<>();
     places.forEach(place -> asked.put(place, ask(place)));
     Map<PeerAddress, BootstrapPeer> seen = new LinkedHashMap<>();

@@ -33,8 +33,8 @@ final class ColumnFamily {
    */
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
-  /** How often a compaction looks whether it is cancelled. */
-  private static final long LOOK_MILLIS = 100;
+  /** How often a compaction checks whether it is cancelled. */
+  private static final long POLL_MILLIS = 100;
 
   private final ReplicaName name;
   private final SharedDatabase sharedDatabase;
@@ -197,7 +197,7 @@ final class ColumnFamily {
   private static void cancel(
       CompactRangeOptions options, BooleanSupplier isCancelled, CountDownLatch ended) {
     try {
-      while (!ended.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         if (isCancelled.getAsBoolean()) {
           options.setCanceled(true);
         }

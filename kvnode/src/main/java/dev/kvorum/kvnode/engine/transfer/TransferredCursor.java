@@ -13,9 +13,9 @@ final class TransferredCursor implements Cursor {
   private final Predicate<KeyValue> isTransferred;
   private Optional<KeyValue> next;
 
-  TransferredCursor(Cursor source, Predicate<KeyValue> adopted) {
+  TransferredCursor(Cursor source, Predicate<KeyValue> isTransferred) {
     this.source = source;
-    this.isTransferred = adopted;
+    this.isTransferred = isTransferred;
     next = findNext();
   }
 

@@ -71,11 +71,11 @@ final class SpreadPlanner {
   private static Comparator<Candidate> order(BalancerContext balancerContext) {
     return Comparator.comparingInt((Candidate candidate) -> -candidate.relief())
         .thenComparingInt(candidate -> -candidate.slope())
-        .thenComparing(candidate -> wasPutThere(balancerContext, candidate));
+        .thenComparing(candidate -> wasMovedManually(balancerContext, candidate));
   }
 
   /** Whether an operator has moved the replica to where it is: others go first. */
-  private static boolean wasPutThere(BalancerContext balancerContext, Candidate candidate) {
+  private static boolean wasMovedManually(BalancerContext balancerContext, Candidate candidate) {
     return balancerContext.state().finished().stream()
         .anyMatch(
             ended ->

@@ -33,7 +33,7 @@ final class KeyTransferWork {
   /** Even if all nodes of a machine do this at once, requests get the larger part of it. */
   private static final int PARTS_OF_REST = 9;
 
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final LocalLineage lineage;
   private final Executor background;
@@ -46,7 +46,7 @@ final class KeyTransferWork {
   /** The replica whose slice is read or applied. */
   private Optional<RaftReplica> underWay = Optional.empty();
 
-  private long nextLook;
+  private long nextCheckNanos;
 
   /**
    * @param copiedBytes counts the bytes that are taken over
@@ -56,8 +56,8 @@ final class KeyTransferWork {
     this.background = background;
     this.copiedBytes = copiedBytes;
     this.clock = clock;
-    nextLook = clock.nanos();
-    throttle = new Throttle(PARTS_OF_REST, nextLook);
+    nextCheckNanos = clock.nanos();
+    throttle = new Throttle(PARTS_OF_REST, nextCheckNanos);
   }
 
   /** Called at every tick. Returns whether a replica has become independent. */
@@ -69,8 +69,8 @@ final class KeyTransferWork {
       underWay = Optional.empty();
     }
     boolean ended = false;
-    if (now - nextLook >= 0) {
-      nextLook = now + LOOK_NANOS;
+    if (now - nextCheckNanos >= 0) {
+      nextCheckNanos = now + CHECK_INTERVAL_NANOS;
       ended = findDueReplicas();
     }
     while (underWay.isEmpty() && !due.isEmpty() && throttle.isRested(now)) {

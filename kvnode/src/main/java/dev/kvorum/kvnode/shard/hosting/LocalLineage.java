@@ -200,13 +200,13 @@ final class LocalLineage implements ShardLineage {
         .engine()
         .begin(
             childOrigin.firstBatch(LogPosition.FOUNDING.index(), parent.engine()),
-            adoption(parent, childOrigin.index(), range),
+            transferFrom(parent, childOrigin.index(), range),
             source(parent, range));
     return new Origin.SplitChild(
         new LogBase.Parent(parent.replica(), childOrigin.index()), childOrigin.child().members());
   }
 
-  private static KeyTransfer adoption(LocalReplica source, long index, HashRange range) {
+  private static KeyTransfer transferFrom(LocalReplica source, long index, HashRange range) {
     return new KeyTransfer(source.replica(), index, new WireBuffer().hashes(range).done());
   }
 
@@ -382,7 +382,7 @@ final class LocalLineage implements ShardLineage {
   @Override
   public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
     LocalReplica donor = ofShard(absorb.donor()).orElseThrow();
-    var keyTransfer = adoption(donor, absorb.frozenIndex(), absorb.range());
+    var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range());
     ((TransferringEngine) target).begin(batch, keyTransfer, source(donor, absorb.range()));
     endClaim(target);
     leaderOf(target)

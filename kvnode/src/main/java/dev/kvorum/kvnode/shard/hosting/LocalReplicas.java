@@ -105,7 +105,7 @@ public final class LocalReplicas {
   private final Storage storage;
   private final ReplicaOpener opener;
   private final LocalLineage lineage;
-  private final KeyTransferWork adoptions;
+  private final KeyTransferWork keyTransfers;
   private final EventLog events;
   private final ClockWatch clockWatch;
   private final SpaceReclaimer spaceReclaimer;
@@ -142,7 +142,7 @@ public final class LocalReplicas {
     this.storage = storage;
     opener = new ReplicaOpener(context, options);
     lineage = new LocalLineage(self, wal, context.events(), this::review);
-    adoptions =
+    keyTransfers =
         new KeyTransferWork(lineage, backgroundQueues, context.movedBytes(), context.clock());
     events = context.events();
     clockWatch = new ClockWatch(context.clock(), events);
@@ -178,7 +178,7 @@ public final class LocalReplicas {
   public void tick(long now) {
     clockWatch.tick(now);
     events.tick(now);
-    boolean ended = adoptions.tick(now);
+    boolean ended = keyTransfers.tick(now);
     if (ended || waits && now - nextReview >= 0) {
       nextReview = now + REVIEW_NANOS;
       review();

@@ -66,12 +66,12 @@ record LeaderlessScan(
   /** Goes on until there is a row, or deleted keys have taken too long. */
   private ShardScan scan(ShardDescriptor shard, ScanRequest part, long deadlineNanos) {
     KeyRange rest = part.range();
-    ScanRequest look = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
+    ScanRequest batch = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
     int deleted = 0;
-    long lookUntil = context.attemptUntil(deadlineNanos);
+    long scanUntil = context.attemptUntil(deadlineNanos);
     while (!rest.isEmpty()) {
       long until = context.attemptUntil(deadlineNanos);
-      Optional<RegisterPage> page = new ShardPage(shard, look.within(rest), until).read();
+      Optional<RegisterPage> page = new ShardPage(shard, batch.within(rest), until).read();
       if (page.isEmpty()) {
         return new ShardScan.Refused(new Outcome.NoQuorum(0, shard.votingNodes().size()));
       }
@@ -86,13 +86,13 @@ record LeaderlessScan(
       }
       deleted += page.get().rows().size();
       if (!after.isEmpty()
-          && (deleted >= DELETED_MAX || context.node().clock().nanos() - lookUntil >= 0)) {
+          && (deleted >= DELETED_MAX || context.node().clock().nanos() - scanUntil >= 0)) {
         return new ShardScan.Deleted(shard.range(), page.get().rows().getLast().key());
       }
       rest = after;
-      look =
-          look.with(
-              Math.min(2 * look.rowsMax(), ROWS_MAX), Math.min(2 * look.bytesMax(), BYTES_MAX));
+      batch =
+          batch.with(
+              Math.min(2 * batch.rowsMax(), ROWS_MAX), Math.min(2 * batch.bytesMax(), BYTES_MAX));
     }
     return new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
   }

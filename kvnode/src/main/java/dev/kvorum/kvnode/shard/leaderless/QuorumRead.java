@@ -47,7 +47,7 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
 
   /** Empty if too few replicas answer. */
   Optional<RegisterValue> read(ShardDescriptor shard, ReplicaNodes nodes, long until) {
-    return equalAtMajority(shard, nodes, until).or(() -> madeEqual(shard, nodes, until));
+    return equalAtMajority(shard, nodes, until).or(() -> readRepair(shard, nodes, until));
   }
 
   static Outcome.OfRead outcome(RegisterValue found) {
@@ -81,7 +81,8 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
   }
 
   /** Writes the newest value to the replicas that lack it, until a majority has it. */
-  private Optional<RegisterValue> madeEqual(ShardDescriptor shard, ReplicaNodes nodes, long until) {
+  private Optional<RegisterValue> readRepair(
+      ShardDescriptor shard, ReplicaNodes nodes, long until) {
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
     context
         .calls()

@@ -46,7 +46,7 @@ public final class ReplicaCalls {
   /** As {@link #ask}, but asks all replicas at once. */
   List<ReplicaReply> askAll(
       Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
-    return new Call(round, request, deadlineNanos).await(round.hurry());
+    return new Call(round, request, deadlineNanos).await(round.hedge());
   }
 
   /** Asks the replica here; see {@link ReplicaService#answer}. */
@@ -123,7 +123,7 @@ public final class ReplicaCalls {
         }
         if (now - hurryNanos >= 0) {
           hurryNanos = deadlineNanos;
-          send(round.hurry());
+          send(round.hedge());
           continue;
         }
         watch.parkUntil(Math.min(hurryNanos, deadlineNanos));
@@ -172,7 +172,7 @@ public final class ReplicaCalls {
   }
 
   private static boolean isFailure(ReplicaReply reply) {
-    return reply instanceof ReplicaReply.Refusal || reply instanceof ReplicaReply.Unknown;
+    return reply instanceof ReplicaReply.Rejection || reply instanceof ReplicaReply.Unknown;
   }
 
   private static ReplicaReply reply(PeerResponse response) {

@@ -29,21 +29,21 @@ sealed interface ReplicaReply {
   record Unknown() implements ReplicaReply {}
 
   /** The replica did nothing. */
-  sealed interface Refusal extends ReplicaReply {}
+  sealed interface Rejection extends ReplicaReply {}
 
   /**
    * The replica is in another epoch than the request.
    *
    * @param epoch 0 if it can't answer in any epoch now
    */
-  record InEpoch(long epoch) implements Refusal {}
+  record InEpoch(long epoch) implements Rejection {}
 
-  record Busy() implements Refusal {}
+  record Busy() implements Rejection {}
 
-  record DiskFull() implements Refusal {}
+  record DiskFull() implements Rejection {}
 
   /** The replica can't be reached, or can't answer in any epoch now. */
-  static Refusal unavailable() {
+  static Rejection unavailable() {
     return new InEpoch(0);
   }
 

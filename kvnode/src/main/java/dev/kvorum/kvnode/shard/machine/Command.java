@@ -32,7 +32,7 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
   }
 
   /** A write of one key. */
-  sealed interface Write extends Command, Transaction.Operation {
+  sealed interface Write extends Command, Transaction.Op {
 
     Condition condition();
 

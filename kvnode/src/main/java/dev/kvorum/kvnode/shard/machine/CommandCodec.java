@@ -187,7 +187,7 @@ public final class CommandCodec {
         if (key.length > 0 || condition != Condition.ALWAYS) {
           throw new IllegalArgumentException("a transaction with a key or condition of its own");
         }
-        List<Transaction.Operation> operations = TransactionCodec.decode(in);
+        List<Transaction.Op> operations = TransactionCodec.decode(in);
         yield operation == TRANSACTION ? new Transaction(operations, named) : group(operations);
       }
       default ->
@@ -195,7 +195,7 @@ public final class CommandCodec {
     };
   }
 
-  private static WriteGroup group(List<Transaction.Operation> operations) {
+  private static WriteGroup group(List<Transaction.Op> operations) {
     if (!operations.stream().allMatch(Command.Write.class::isInstance)) {
       throw new IllegalArgumentException("a group of writes that has others");
     }

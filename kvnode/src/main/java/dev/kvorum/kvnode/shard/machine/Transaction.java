@@ -14,20 +14,20 @@ import java.util.Set;
  *
  * @param operations each key is written at most once
  */
-public record Transaction(List<Operation> operations, Optional<IdempotencyKey> idempotencyKey)
+public record Transaction(List<Op> operations, Optional<IdempotencyKey> idempotencyKey)
     implements Command {
 
   public static final int OPERATIONS_MAX = 512;
 
   /** A {@link Command.Write} without an idempotency key, a read or a check. */
-  public sealed interface Operation permits Command.Write, Get, Check {
+  public sealed interface Op permits Command.Write, Get, Check {
     byte[] key();
   }
 
-  public record Get(byte[] key) implements Operation {}
+  public record Get(byte[] key) implements Op {}
 
   /** Judges a condition and changes nothing. */
-  public record Check(byte[] key, Condition condition) implements Operation {}
+  public record Check(byte[] key, Condition condition) implements Op {}
 
   /** Why operations can't form a transaction. */
   public enum Conflict {
@@ -67,7 +67,7 @@ public record Transaction(List<Operation> operations, Optional<IdempotencyKey> i
     int partition = PartitionKey.hash(operations.getFirst().key());
     Set<ByteBuffer> written = new HashSet<>();
     for (int i = 0; i < operations.size(); i++) {
-      Operation operation = operations.get(i);
+      Op operation = operations.get(i);
       if (PartitionKey.hash(operation.key()) != partition) {
         throw new ConflictException(Conflict.OTHER_PARTITION, i);
       }

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.shard.machine.Transaction.Operation;
+import dev.kvorum.kvnode.shard.machine.Transaction.Op;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +18,9 @@ final class TransactionCodec {
 
   private TransactionCodec() {}
 
-  static byte[] encode(List<? extends Operation> operations) {
+  static byte[] encode(List<? extends Op> operations) {
     var out = new WireBuffer().u32(operations.size());
-    for (Operation operation : operations) {
+    for (Op operation : operations) {
       switch (operation) {
         case Command.Write write -> {
           byte kind = CommandCodec.operation(write);
@@ -44,11 +44,11 @@ final class TransactionCodec {
     out.bytes(key);
   }
 
-  static List<Operation> decode(ByteBuffer in) {
+  static List<Op> decode(ByteBuffer in) {
     return WireBuffer.list(in, TransactionCodec::operation);
   }
 
-  private static Operation operation(ByteBuffer in) {
+  private static Op operation(ByteBuffer in) {
     byte kind = in.get();
     Condition condition = ConditionCodec.decode(in);
     byte[] key = WireBuffer.bytes(in);

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
-import dev.kvorum.kvnode.shard.machine.Transaction.Operation;
+import dev.kvorum.kvnode.shard.machine.Transaction.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class TransactionProcessor {
    */
   Outcome.OfTransaction apply(
       Transaction transaction, long nowMillis, Batch batch, boolean wantsOutcome) {
-    List<Operation> operations = transaction.operations();
+    List<Op> operations = transaction.operations();
     List<Optional<byte[]>> stored = new ArrayList<>(operations.size());
     List<Outcome> outcomes = judge(operations, stored, nowMillis, wantsOutcome);
     if (outcomes.stream().anyMatch(TransactionProcessor::isFailure)) {
@@ -71,14 +71,11 @@ final class TransactionProcessor {
    * @param stored gets what the keys have, unless an operation fails
    */
   private List<Outcome> judge(
-      List<Operation> operations,
-      List<Optional<byte[]>> stored,
-      long nowMillis,
-      boolean wantsOutcome) {
+      List<Op> operations, List<Optional<byte[]>> stored, long nowMillis, boolean wantsOutcome) {
     List<Outcome> outcomes = new ArrayList<>(operations.size());
     var room = new Room();
     boolean failed = false;
-    for (Operation operation : operations) {
+    for (Op operation : operations) {
       if (failed && !(operation instanceof Transaction.Get)) {
         outcomes.add(Outcome.NOT_DONE);
         continue;
@@ -106,11 +103,7 @@ final class TransactionProcessor {
   }
 
   private static Outcome judge(
-      Operation operation,
-      Optional<byte[]> stored,
-      Room room,
-      long nowMillis,
-      boolean wantsOutcome) {
+      Op operation, Optional<byte[]> stored, Room room, long nowMillis, boolean wantsOutcome) {
     Optional<byte[]> live = VersionedValues.live(stored, nowMillis);
     if (!room.take(live)) {
       return new Outcome.ValuesTooLarge();
@@ -126,7 +119,7 @@ final class TransactionProcessor {
     };
   }
 
-  private static boolean isAllowed(Operation operation, OptionalLong current) {
+  private static boolean isAllowed(Op operation, OptionalLong current) {
     return switch (operation) {
       case Transaction.Get _ -> true;
       case Transaction.Check check -> VersionedValues.holds(check.condition(), current);

@@ -121,7 +121,7 @@ final class OutgoingSnapshots {
     }
     long now = context.clock().nanos();
     if (!sending.isEmpty() || !following.isEmpty()) {
-      attend(core, core.status(), now);
+      advanceTransfers(core, core.status(), now);
     }
     if (!waiting.isEmpty()
         && !writing
@@ -141,7 +141,7 @@ final class OutgoingSnapshots {
    * it, and the peer needs the next snapshot at once. That may still happen if the log nears its
    * hard limit; the core is told of the end of each transfer and checks this.
    */
-  private void attend(RaftCore core, RaftStatus status, long now) {
+  private void advanceTransfers(RaftCore core, RaftStatus status, long now) {
     for (long peer : List.copyOf(sending.keySet())) {
       SnapshotSender sender = Objects.requireNonNull(sending.get(peer));
       boolean arrived = sender.isCoveredBy(status.matchOf(peer));

@@ -173,7 +173,7 @@ public final class RaftReplica {
   public void silent(long node) {
     inbox.execute(
         core -> {
-          if (core.isQuiet()) {
+          if (core.isQuiescent()) {
             lost(node, core);
           }
         });

@@ -162,7 +162,7 @@ final class ReplicaDriver {
 
   boolean wantsTicks() {
     return !inbox.isClosed()
-        && (!core.isQuiet()
+        && (!core.isQuiescent()
             || published.pending() > 0
             || hold.isActive()
             || applier.hasWork()
@@ -299,7 +299,7 @@ final class ReplicaDriver {
   private void publish() {
     publishPending();
     published.engine(install, compactor);
-    if (published.leader() != core.leader() || published.status().quiet() != core.isQuiet()) {
+    if (published.leader() != core.leader() || published.status().quiet() != core.isQuiescent()) {
       published.leader(core.leader());
       publishStatus();
     }

@@ -101,7 +101,7 @@ final class SnapshotInstall {
     if (machine.isNeeded()
         || splits.reversed().stream().anyMatch(core::markCommitted)
         || !machine.unload()) { // readers no longer get the old state
-      leaveOff();
+      cleanUp();
       return;
     }
     switch (core.snapshotReceived(mark, last)) {
@@ -111,12 +111,12 @@ final class SnapshotInstall {
       }
       case OUTRUN -> {
         machine.reload();
-        leaveOff();
+        cleanUp();
       }
     }
   }
 
-  private void leaveOff() {
+  private void cleanUp() {
     incoming.ended();
     compactor.clean();
   }

@@ -90,7 +90,7 @@ public interface NodeControl {
       long epoch,
       Optional<Long> leaderNode,
       List<Long> nodes,
-      Optional<LocalReplica> local,
+      Optional<ReplicaStatus> local,
       Map<Long, Long> lagByNode,
       OptionalInt spareVoters,
       boolean isLeaderless) {}
@@ -102,7 +102,7 @@ public interface NodeControl {
    * @param expiryLagMillis how long the first key that may have expired has waited for its removal
    * @param sweep of a replica of a leaderless shard
    */
-  record LocalReplica(
+  record ReplicaStatus(
       long replica,
       String role,
       long term,

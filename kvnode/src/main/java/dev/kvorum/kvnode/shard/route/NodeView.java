@@ -237,9 +237,9 @@ public final class NodeView implements NodeControl {
         known.deletions());
   }
 
-  private LocalReplica replica(RaftReplica replica, String role, Optional<Sweep> sweep) {
+  private ReplicaStatus replica(RaftReplica replica, String role, Optional<Sweep> sweep) {
     RaftStatus status = replica.status();
-    return new LocalReplica(
+    return new ReplicaStatus(
         replica.id(),
         role,
         status.term(),

@@ -83,7 +83,7 @@ class BootstrapRulesTest {
             (_, _, handler) -> handler.answered(new PeerResponse.Lost("it ended")),
             probe,
             new byte[1]);
-    Map<PeerAddress, BootstrapPeer> seen = bootstrapPeers.look(PLACES);
+    Map<PeerAddress, BootstrapPeer> seen = bootstrapPeers.probe(PLACES);
     assertEquals(SILENT, seen.get(PLACES.get(0)));
     assertInstanceOf(BootstrapPeer.StatusUnknown.class, seen.get(PLACES.get(1)));
     assertWaits(

@@ -98,11 +98,11 @@ class MembershipPaperTest {
     cluster.runFor(100 * MILLI);
     cluster.addNode(4, InitialStates.newcomer()).start();
     change(cluster, leader, members -> members.withLearner(4));
-    assertTrue(cluster.runUntil(() -> cluster.node(leader).isQuiet(), 10_000 * MILLI));
+    assertTrue(cluster.runUntil(() -> cluster.node(leader).isQuiescent(), 10_000 * MILLI));
     assertFalse(mayChange(cluster, leader, members -> members.withVoter(4)), "nobody is heard");
     cluster.node(leader).call(RaftCore::keepAwake);
     awaitChange(cluster, leader, members -> members.withVoter(4));
-    assertFalse(cluster.node(leader).isQuiet());
+    assertFalse(cluster.node(leader).isQuiescent());
   }
 
   @Test
@@ -157,7 +157,7 @@ class MembershipPaperTest {
     long reads = cluster.invariants.readsAnswered();
     cluster.node(now.id).read();
     assertTrue(cluster.runUntil(() -> cluster.invariants.readsAnswered() > reads, 100 * MILLI));
-    assertTrue(cluster.runUntil(now::isQuiet, 5_000 * MILLI));
+    assertTrue(cluster.runUntil(now::isQuiescent, 5_000 * MILLI));
     assertFalse(now.holdsLease());
   }
 

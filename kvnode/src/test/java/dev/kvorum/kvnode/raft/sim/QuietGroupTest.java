@@ -51,7 +51,7 @@ class QuietGroupTest {
     away.crash();
     disconnect(leader, away);
     cluster.runFor(5_000 * MILLI);
-    assertTrue(cluster.nodes.values().stream().noneMatch(RaftNode::isQuiet));
+    assertTrue(cluster.nodes.values().stream().noneMatch(RaftNode::isQuiescent));
     away.start();
     awaitQuiet(cluster);
     assertEquals(leader.status().last(), away.status().commit());
@@ -174,7 +174,7 @@ class QuietGroupTest {
   private static void awaitQuiet(RaftCluster cluster) {
     boolean quiet =
         cluster.runUntil(
-            () -> cluster.nodes.values().stream().allMatch(RaftNode::isQuiet), 10_000 * MILLI);
+            () -> cluster.nodes.values().stream().allMatch(RaftNode::isQuiescent), 10_000 * MILLI);
     cluster.invariants.check(quiet, "the group goes to rest");
   }
 

@@ -53,7 +53,7 @@ final class RaftLiveness {
   }
 
   private void fallSilent(RaftCore core, long peer) {
-    if (core.isQuiet()) {
+    if (core.isQuiescent()) {
       RaftFaults.disconnected(node, core, peer);
     }
   }

@@ -224,13 +224,13 @@ final class RaftNode {
     later(0, () -> pulse.hear(peer, peersLife));
   }
 
-  boolean isQuiet() {
-    return running && core.isQuiet();
+  boolean isQuiescent() {
+    return running && core.isQuiescent();
   }
 
   /** Ticks the core unless it is quiescent. */
   private void tick() {
-    if (!core.isQuiet()) {
+    if (!core.isQuiescent()) {
       turn();
     }
     later(TICK, this::tick);

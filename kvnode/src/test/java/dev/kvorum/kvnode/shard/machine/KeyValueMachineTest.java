@@ -253,7 +253,7 @@ class KeyValueMachineTest {
               new Command.Delete(
                   bytes("{all}" + random.nextInt(5)), anyCondition(random), Optional.empty())));
     }
-    List<Transaction.Operation> operations = new ArrayList<>();
+    List<Transaction.Op> operations = new ArrayList<>();
     for (int key = random.nextInt(5); key < 5; key++) {
       operations.add(
           switch (random.nextInt(6)) {

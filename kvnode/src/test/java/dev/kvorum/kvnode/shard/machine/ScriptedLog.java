@@ -64,7 +64,7 @@ public final class ScriptedLog {
     };
   }
 
-  static Transaction transaction(Transaction.Operation... operations) {
+  static Transaction transaction(Transaction.Op... operations) {
     return new Transaction(List.of(operations), Optional.empty());
   }
 

@@ -95,7 +95,7 @@ final class StateMachineModel {
   }
 
   private Outcome.OfWrite applyTransaction(Transaction transaction) {
-    List<Transaction.Operation> operations = transaction.operations();
+    List<Transaction.Op> operations = transaction.operations();
     for (int i = 0; i < operations.size(); i++) {
       Value now = live(text(operations.get(i).key()));
       OptionalLong current = now == null ? OptionalLong.empty() : OptionalLong.of(now.version());
@@ -122,7 +122,7 @@ final class StateMachineModel {
 
   private List<Outcome> notDone(Transaction transaction, int failed, Outcome why) {
     List<Outcome> outcomes = new ArrayList<>();
-    for (Transaction.Operation operation : transaction.operations()) {
+    for (Transaction.Op operation : transaction.operations()) {
       outcomes.add(
           outcomes.size() == failed
               ? why
@@ -131,7 +131,7 @@ final class StateMachineModel {
     return outcomes;
   }
 
-  private Outcome read(Transaction.Operation operation) {
+  private Outcome read(Transaction.Op operation) {
     return switch (operation) {
       case Command.Write _ -> new Outcome.NotDone();
       case Transaction.Get get -> {

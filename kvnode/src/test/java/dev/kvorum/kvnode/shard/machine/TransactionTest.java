@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.shard.machine.Transaction.Check;
 import dev.kvorum.kvnode.shard.machine.Transaction.Get;
-import dev.kvorum.kvnode.shard.machine.Transaction.Operation;
+import dev.kvorum.kvnode.shard.machine.Transaction.Op;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -208,11 +208,11 @@ class TransactionTest {
     assertConflict(Transaction.Conflict.OTHER_PARTITION, put("{t}a", "x"), new Get(bytes("b")));
     assertConflict(Transaction.Conflict.WRITTEN_TWICE, put("a", "x"), delete("a"));
     assertThrows(IllegalArgumentException.class, () -> transaction());
-    List<Operation> many = Collections.nCopies(513, new Get(bytes("a")));
+    List<Op> many = Collections.nCopies(513, new Get(bytes("a")));
     assertThrows(IllegalArgumentException.class, () -> new Transaction(many, Optional.empty()));
   }
 
-  private static void assertConflict(Transaction.Conflict conflict, Operation... operations) {
+  private static void assertConflict(Transaction.Conflict conflict, Op... operations) {
     var refused = assertThrows(Transaction.ConflictException.class, () -> transaction(operations));
     assertEquals(conflict, refused.conflict());
     assertEquals(1, refused.operation());

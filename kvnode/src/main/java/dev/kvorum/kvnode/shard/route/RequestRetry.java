@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /**
  * Sends one request until a shard serves it or its deadline passes, while shards split, merge, move
- * and elect leaders. It holds all state between attempts, except whether a write may have been
- * applied: {@link WriteRequest} has that. Blocks the request's thread.
+ * and elect leaders. {@link RetryState} decides on each next attempt, and {@link WriteRequest}
+ * whether a write may be sent again at all. Blocks the request's thread.
  *
  * @param <T> what an attempt is sent to: a shard, or all shards of a keyspace
  */
@@ -57,13 +57,7 @@ public final class RequestRetry<T> {
 
   private final Shared shared;
   private final Supplier<Optional<T>> owner;
-  private final Function<T, Optional<T>> successor;
-  private long mapVersion;
-  private boolean toSuccessor;
-  private int attemptsAtOwner;
-  private int attemptsAtSuccessor;
-  private boolean redirected;
-  private Optional<T> target = Optional.empty();
+  private final RetryState<T> state;
   private Optional<Long> retryingSinceNanos = Optional.empty();
 
   /**
@@ -74,7 +68,7 @@ public final class RequestRetry<T> {
       Shared shared, Supplier<Optional<T>> owner, Function<T, Optional<T>> successor) {
     this.shared = shared;
     this.owner = owner;
-    this.successor = successor;
+    state = new RetryState<>(successor);
     shared.stats().begun();
   }
 
@@ -98,11 +92,12 @@ public final class RequestRetry<T> {
 
   public <O> O run(Request<T, O> request, long deadlineNanos) {
     while (true) {
-      target = nextTarget();
+      long mapVersion = shared.owners().version();
+      Optional<T> target = owner.get().map(state::target);
       if (target.isEmpty()) {
         return request.withoutTarget();
       }
-      Attempt<O> attempt = request.send(target.get(), countAttempt(), deadlineNanos);
+      Attempt<O> attempt = request.send(target.get(), state.countAttempt(), deadlineNanos);
       if (attempt instanceof Attempt.Done<O>(O outcome, boolean served)) {
         countOutcome(served);
         return outcome;
@@ -111,38 +106,23 @@ public final class RequestRetry<T> {
         countOutcome(false);
         return request.timedOut();
       }
-      prepareNext(attempt);
+      switch (state.after(attempt, target.get())) {
+        case FOLLOW_REDIRECT -> {}
+        case TRY_SUCCESSOR -> beginRetrying();
+        case BACK_OFF -> backOff(mapVersion);
+      }
     }
   }
 
-  private Optional<T> nextTarget() {
-    mapVersion = shared.owners().version();
-    Optional<T> first = owner.get();
-    return toSuccessor ? first.flatMap(successor).or(() -> first) : first;
-  }
-
-  private int countAttempt() {
-    return toSuccessor ? attemptsAtSuccessor++ : attemptsAtOwner++;
-  }
-
-  private void prepareNext(Attempt<?> attempt) {
-    if (attempt instanceof Attempt.Redirected<?> && !redirected) {
-      redirected = true; // once: two nodes may take each other for the leader
-      return;
-    }
-    redirected = false;
+  private void beginRetrying() {
     if (retryingSinceNanos.isEmpty()) {
       retryingSinceNanos = Optional.of(shared.clock().nanos());
     }
-    // A successor that doesn't own the key either is only planned yet, and may never be made.
-    toSuccessor =
-        attempt instanceof Attempt.NotOwner<?>
-            && !toSuccessor
-            && target.flatMap(successor).isPresent();
-    if (!toSuccessor) {
-      long waited = shared.clock().nanos() - retryingSinceNanos.get();
-      shared.waiters().pause(mapVersion, waited);
-    }
+  }
+
+  private void backOff(long mapVersion) {
+    beginRetrying();
+    shared.waiters().pause(mapVersion, shared.clock().nanos() - retryingSinceNanos.orElseThrow());
   }
 
   private void countOutcome(boolean served) {

@@ -148,13 +148,13 @@ final class ClusterMembership {
   }
 
   /**
-   * Meta keeps an odd number of voters. Four or six are a step in a change that begins or ends with
-   * one less, and the map of a removed node may stay at that step for ever.
+   * Meta keeps an odd number of voters. If all of four or six nodes vote, it is about to demote
+   * one, and the map of a removed node may stay at that step for ever. That voter doesn't count.
    */
   private int majorityOfSettledVoters() {
     int voters = admissionVoters.voters().size();
-    int settled = voters > 2 && voters % 2 == 0 ? voters - 1 : voters;
-    return settled / 2 + 1;
+    boolean oneTooMany = voters > 2 && voters % 2 == 0 && voters == admissionVoters.nodes().size();
+    return (oneTooMany ? voters - 1 : voters) / 2 + 1;
   }
 
   /** Whether a majority of meta's voters lets this node in, or all others if fewer are left. */

@@ -80,11 +80,12 @@ class ClusterMembershipTest {
         verdict(refuses(2, REMOVED), atThree, atFour, atFive));
   }
 
-  /** The voters are the nodes from {@code first} on; this node is one of them if that is 1. */
+  /** Four voters among five nodes may become five again; among four nodes they become three. */
   @ParameterizedTest
-  @CsvSource({"1,3,2", "1,4,2", "1,5,3", "1,6,3", "2,2,2", "2,3,2", "2,4,2", "2,5,3", "2,6,3"})
-  void aMapFromTheMiddleOfAChangeOfVotersNeedsNoMoreRefusals(long first, int voters, int needed) {
-    electorate(LongStream.range(first, first + voters).toArray());
+  @CsvSource({"3,3,2", "3,4,2", "4,4,2", "4,5,3", "5,5,3", "6,6,3", "6,7,4"})
+  void aVoterThatMetaIsAboutToDemoteDoesNotCount(int voters, int nodes, int needed) {
+    List<Long> all = LongStream.rangeClosed(1, nodes).boxed().toList();
+    clusterMembership.setAdmissionVoters(new PeerAdmissionVoters(all.subList(0, voters), all, all));
     clusterMembership.refused(2, REMOVED);
     AdmissionAnswer[] refusals =
         LongStream.range(2, 2 + needed)

@@ -63,6 +63,7 @@ class WalWriterTest {
     assertTrue(failures.isEmpty(), () -> "failed: " + failures);
     stop();
     start(SMALL);
+    assertEquals(4, wal.recovered().size());
     for (RecoveredReplica replica : wal.recovered()) {
       assertEquals(ENTRIES, replica.lastIndex());
       List<Entry> found = wal.read(replica.replica(), ENTRIES - 9, Long.MAX_VALUE);

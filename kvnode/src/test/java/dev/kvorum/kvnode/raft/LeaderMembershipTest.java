@@ -102,16 +102,6 @@ class LeaderMembershipTest {
   }
 
   @Test
-  void keepAwakeWakesAQuiescentGroup() {
-    var coreDriver = CoreDriver.leading(Membership.of(1L, 2L), RaftOptions.DEFAULT);
-    coreDriver.acknowledge(2);
-    coreDriver.pass(60);
-    coreDriver.core.keepAwake();
-    coreDriver.act();
-    assertFalse(coreDriver.core.isQuiescent());
-  }
-
-  @Test
   void aRemovedLeaderLetsTheBestOfTheOthersCampaignAtOnce() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.raft.Message.Appended;
 import dev.kvorum.kvnode.raft.Message.Heartbeat;
 import dev.kvorum.kvnode.raft.Message.TimeoutNow;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Nested;
@@ -74,9 +75,10 @@ class LeaderTest {
     coreDriver.acknowledge(2);
     coreDriver.forgetSent();
     coreDriver.pass(60);
-    for (Heartbeat heartbeat : coreDriver.sent(Heartbeat.class)) {
-      assertEquals(heartbeat.route().to() == 2 ? 1 : 0, heartbeat.commit());
-    }
+    assertEquals(
+        Map.of(2L, 1L, 3L, 0L),
+        coreDriver.sent(Heartbeat.class).stream()
+            .collect(Collectors.toMap(sent -> sent.route().to(), Heartbeat::commit, Math::max)));
   }
 
   @Nested

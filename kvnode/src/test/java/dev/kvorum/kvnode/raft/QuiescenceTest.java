@@ -102,6 +102,15 @@ class QuiescenceTest {
     }
 
     @Test
+    void wakesWhenAChangeOfMembersIsPlanned() {
+      var coreDriver = resting();
+      assertTrue(coreDriver.core.isQuiescent());
+      coreDriver.core.keepAwake();
+      coreDriver.act();
+      assertFalse(coreDriver.core.isQuiescent());
+    }
+
+    @Test
     void keepsLeadingForAnElectionTimeoutAfterItWoke() {
       var coreDriver = resting();
       coreDriver.pass(10_000);

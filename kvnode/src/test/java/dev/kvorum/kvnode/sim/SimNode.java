@@ -190,6 +190,10 @@ final class SimNode {
     return process.map(SimProcess::replicas).orElse(List.of());
   }
 
+  void runInBackground(Runnable task) {
+    process.orElseThrow().background().execute(task);
+  }
+
   boolean knowsAllLeaders() {
     return process.orElseThrow().knowsAllLeaders();
   }

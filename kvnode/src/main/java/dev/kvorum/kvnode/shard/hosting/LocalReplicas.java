@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -118,6 +119,9 @@ public final class LocalReplicas {
   /** Whether a replica may become ready to be opened or removed without a change of the map. */
   private volatile boolean waits;
 
+  /** One queued review is enough. More would pile up behind a slow task, and delay checkpoints. */
+  private final AtomicBoolean isReviewQueued = new AtomicBoolean();
+
   private long nextReview;
   private volatile boolean begun;
 
@@ -169,8 +173,12 @@ public final class LocalReplicas {
    */
   public void review() {
     // Replicas opened by begin() call this, too. Otherwise two threads open the same replica.
-    if (begun) {
-      backgroundQueues.execute(() -> map.state().ifPresent(this::reconcile));
+    if (begun && isReviewQueued.compareAndSet(false, true)) {
+      backgroundQueues.execute(
+          () -> {
+            isReviewQueued.set(false); // first, so that a later change gets a review of its own
+            map.state().ifPresent(this::reconcile);
+          });
     }
   }
 

@@ -166,11 +166,7 @@ public final class LocalReplicas {
     begun = true;
   }
 
-  /**
-   * The map has changed, or a replica has become independent of another one. Called after the map
-   * was handed to its writer, so that no replica is opened which the next start can't know of.
-   * Thread-safe.
-   */
+  /** The map has changed, or a replica has become independent of another one. Thread-safe. */
   public void review() {
     // Replicas opened by begin() call this, too. Otherwise two threads open the same replica.
     if (begun && isReviewQueued.compareAndSet(false, true)) {

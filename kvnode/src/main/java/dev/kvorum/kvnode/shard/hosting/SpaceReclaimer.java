@@ -46,11 +46,12 @@ final class SpaceReclaimer {
     nextNanos = clock.nanos();
   }
 
-  /** Whether the next engine may be compacted. Any thread. */
+  /** Whether to call {@link #compactNext} now; false from then until that has ended. Any thread. */
   synchronized boolean isDue(long now) {
     if (isUnderWay || now - nextNanos < 0) {
       return false;
     }
+    isUnderWay = true;
     nextNanos = now + PAUSE_NANOS;
     return true;
   }
@@ -60,13 +61,10 @@ final class SpaceReclaimer {
    */
   synchronized void compactNext(SortedMap<Long, Engine> engines) {
     compacted.keySet().retainAll(engines.keySet());
-    next(engines)
-        .ifPresent(
-            next -> {
-              isUnderWay = true;
-              // The queue of snapshots, too: no engine is restored or closed meanwhile.
-              backgroundQueues.copy(() -> compact(next.getKey(), next.getValue()));
-            });
+    Optional<Map.Entry<Long, Engine>> chosen = next(engines);
+    isUnderWay = chosen.isPresent();
+    // The queue of snapshots, too: no engine is restored or closed meanwhile.
+    chosen.ifPresent(next -> backgroundQueues.copy(() -> compact(next.getKey(), next.getValue())));
   }
 
   /** The one that has changed and waits longest. */

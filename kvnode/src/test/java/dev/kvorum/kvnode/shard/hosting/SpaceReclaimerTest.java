@@ -93,6 +93,15 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void aStalledQueueGetsNoSecondTask(@TempDir Path folder) {
+    SpaceReclaimer reclaimer = reclaimer(folder);
+    assertTrue(reclaimer.isDue(now));
+    assertFalse(reclaimer.isDue(now + 60 * SECOND), "the first task has not run yet");
+    reclaimer.compactNext(new TreeMap<>());
+    assertTrue(reclaimer.isDue(now + 60 * SECOND), "it has found nothing to do");
+  }
+
+  @Test
   void aFullDiskIsNoFailure(@TempDir Path folder) {
     SpaceReclaimer reclaimer = reclaimer(folder);
     var engines = new TreeMap<Long, Engine>(Map.of(1L, engine(1)));

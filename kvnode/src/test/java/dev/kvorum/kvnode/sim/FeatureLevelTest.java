@@ -16,6 +16,7 @@ class FeatureLevelTest {
   @Test
   void aNewClusterUsesTheNewestLevelAtOnce() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> node.disk().faults().promptBackground());
       cluster.registerFirstStarts();
       cluster.pass(200);
       assertEquals(FeatureLevel.NEWEST, lowest(cluster));

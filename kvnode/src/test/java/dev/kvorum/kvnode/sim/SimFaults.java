@@ -12,6 +12,7 @@ public final class SimFaults {
   private long capacityBytes = Long.MAX_VALUE;
   private long logNanos;
   private long backgroundNanos;
+  private boolean hasPromptBackground;
   private long operationsUntilPowerCut = NEVER;
   private Honesty honesty = Honesty.HONEST;
   private boolean failed;
@@ -54,6 +55,11 @@ public final class SimFaults {
   /** Background tasks take this much longer. */
   void slowBackground(long nanos) {
     backgroundNanos = nanos;
+  }
+
+  /** No background task takes longer than 10 ms. Otherwise one in ten takes up to 500 ms. */
+  void promptBackground() {
+    hasPromptBackground = true;
   }
 
   /** An operation throws {@link PowerCut} after this many others. */
@@ -102,6 +108,10 @@ public final class SimFaults {
 
   long backgroundNanos() {
     return backgroundNanos;
+  }
+
+  boolean hasPromptBackground() {
+    return hasPromptBackground;
   }
 
   long capacityBytes() {

@@ -591,8 +591,8 @@ final class SimProcess implements SimPlatform.Host {
   }
 
   private long backgroundNanos() {
-    long usual =
-        random.nextInt(10) == 0 ? random.nextLong(500 * MILLI) : random.nextLong(10 * MILLI);
-    return usual + node.disk().faults().backgroundNanos();
+    SimFaults faults = node.disk().faults();
+    boolean isSlow = random.nextInt(10) == 0 && !faults.hasPromptBackground();
+    return random.nextLong(isSlow ? 500 * MILLI : 10 * MILLI) + faults.backgroundNanos();
   }
 }

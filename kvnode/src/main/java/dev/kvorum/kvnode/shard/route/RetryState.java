@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides where the next attempt of one request goes, and whether it waits first. Pure: {@link
- * RequestRetry} reads the map, sends and waits.
+ * Decides where the next attempt of one request goes, and whether it waits first. It never blocks:
+ * {@link RequestRetry} sends and waits.
  *
  * @param <T> what an attempt is sent to
  */

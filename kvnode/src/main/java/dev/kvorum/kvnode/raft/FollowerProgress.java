@@ -26,7 +26,7 @@ final class FollowerProgress {
   private boolean awaitsEntries;
 
   private long ackedRound;
-  private long restingRound;
+  private long quiesceAckedRound;
 
   /** The latest time as of which the peer is known to have the leader's whole log. */
   private long upToDateAsOf = Long.MIN_VALUE / 2;
@@ -64,12 +64,12 @@ final class FollowerProgress {
   }
 
   /** The latest round in which the peer agreed to quiescence. */
-  long restingRound() {
-    return restingRound;
+  long quiesceAckedRound() {
+    return quiesceAckedRound;
   }
 
-  void rests(long round) {
-    restingRound = Math.max(restingRound, round);
+  void quiesceAcked(long round) {
+    quiesceAckedRound = Math.max(quiesceAckedRound, round);
   }
 
   /** Whether the peer has synced the whole log and nothing is in flight to it. */
@@ -120,7 +120,7 @@ final class FollowerProgress {
   /** Whether a rejection of the append after this index is news, and not about an earlier probe. */
   boolean expectsAnswerTo(long previousIndex) {
     return switch (mode) {
-      case PROBE -> previousIndex + 1 == next;
+      case PROBE -> previousIndex + 1 == next || previousIndex == inflights.endIndex();
       case REPLICATE -> match <= previousIndex && previousIndex < next;
       case SNAPSHOT -> false;
     };
@@ -151,14 +151,8 @@ final class FollowerProgress {
     }
   }
 
-  /**
-   * Treats an append from before this time as lost, and with it all later ones: they are sent
-   * again, which does no harm.
-   */
-  void forgetLost(long sentBeforeNanos) {
-    if (inflights.hasOneSentBy(sentBeforeNanos)) {
-      forgetInflights();
-    }
+  Inflights inflights() {
+    return inflights;
   }
 
   /**
@@ -203,7 +197,8 @@ final class FollowerProgress {
     mode = nextMode;
   }
 
-  private void forgetInflights() {
+  /** Treats all appends in flight as lost: they are sent again, which does no harm. */
+  void forgetInflights() {
     inflights.clear();
     if (mode == Mode.REPLICATE) {
       next = match + 1;

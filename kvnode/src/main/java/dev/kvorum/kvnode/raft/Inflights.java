@@ -10,6 +10,7 @@ final class Inflights {
 
   private final Deque<Sent> appends = new ArrayDeque<>();
   private long bytes;
+  private long timeoutRestartedAt = Long.MIN_VALUE;
 
   void add(long endIndex, int entryBytes, long nowNanos) {
     appends.addLast(new Sent(endIndex, entryBytes, nowNanos));
@@ -36,7 +37,22 @@ final class Inflights {
     return appends.size() < appendsMax && bytes < bytesMax;
   }
 
-  boolean hasOneSentBy(long nanos) {
-    return !appends.isEmpty() && appends.getFirst().atNanos() <= nanos;
+  long bytes() {
+    return bytes;
+  }
+
+  /** The index at which the newest append ends; -1 if there is none. */
+  long endIndex() {
+    return appends.isEmpty() ? -1 : appends.getLast().endIndex();
+  }
+
+  /** Whether an append has been waiting for its answer since this time. */
+  boolean waitsSince(long nanos) {
+    return !appends.isEmpty()
+        && Math.max(appends.getFirst().atNanos(), timeoutRestartedAt) <= nanos;
+  }
+
+  void restartTimeout(long nowNanos) {
+    timeoutRestartedAt = nowNanos;
   }
 }

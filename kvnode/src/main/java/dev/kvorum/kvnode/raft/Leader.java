@@ -242,7 +242,7 @@ final class Leader implements Role {
     if (replicaState.diskIsSlow() && acceptsProposals()) {
       transferToFasterDisk();
     }
-    replication.forgetLost();
+    replication.checkTimeouts();
     if (replicaState.now() >= nextHeartbeat) {
       beginHeartbeatRound();
     }
@@ -313,7 +313,7 @@ final class Leader implements Role {
       case Message.HeartbeatReply heard -> acknowledged(peer, heard.round());
       case Message.QuiesceReply agreed -> {
         acknowledged(peer, agreed.round());
-        peer.rests(agreed.round());
+        peer.quiesceAcked(agreed.round());
         if (mayQuiesce()) {
           quiescence.beginIfAgreed(peers().values());
         }

@@ -60,6 +60,6 @@ final class Quiescence {
   void beginIfAgreed(Collection<FollowerProgress> members) {
     begun =
         askedSince != NOT_ASKED
-            && members.stream().allMatch(member -> member.restingRound() >= askedSince);
+            && members.stream().allMatch(member -> member.quiesceAckedRound() >= askedSince);
   }
 }

@@ -13,6 +13,9 @@ import java.util.TreeMap;
  */
 final class Replication {
 
+  /** Appends in flight are small below this part of the largest append: 64 KiB by default. */
+  private static final int SMALL_DIVISOR = 16;
+
   private final ReplicaState replicaState;
   private final LeadershipRounds leadershipRounds;
   private final Map<Long, FollowerProgress> peers = new TreeMap<>();
@@ -75,12 +78,28 @@ final class Replication {
     peer.restart(replicaState.log.base().index());
   }
 
-  void forgetLost() {
-    long resendNanos = replicaState.options.resendNanos();
-    peers.forEach(
-        (id, peer) ->
-            peer.forgetLost(
-                replicaState.now() - replicaState.roundTrips.timeoutTo(id, resendNanos)));
+  void checkTimeouts() {
+    peers.forEach(this::checkTimeout);
+  }
+
+  /**
+   * Sends small appends again if they have no answer in time. After large ones it sends an empty
+   * append, which the peer acknowledges if they have arrived, and rejects if not. Otherwise a slow
+   * link carries each append several times, and every copy delays the next answer further.
+   */
+  private void checkTimeout(long replicaId, FollowerProgress peer) {
+    Inflights inflights = peer.inflights();
+    long timeout = replicaState.roundTrips.timeoutTo(replicaId, replicaState.options.resendNanos());
+    if (!inflights.waitsSince(replicaState.now() - timeout)) {
+      return;
+    }
+    boolean isSmall = inflights.bytes() < replicaState.options.appendBytesMax() / SMALL_DIVISOR;
+    if (isSmall || inflights.endIndex() < replicaState.log.base().index()) {
+      peer.forgetInflights();
+    } else {
+      inflights.restartTimeout(replicaState.now());
+      sendAppend(replicaId, replicaState.log.position(inflights.endIndex()), List.of());
+    }
   }
 
   /** Sends a peer entries that were read from disk; none if the log was compacted past them. */
@@ -157,6 +176,10 @@ final class Replication {
       bytes += entry.sizeBytes();
     }
     peer.sent(previous.index() + entries.size(), bytes, replicaState.now());
+    sendAppend(replicaId, previous, entries);
+  }
+
+  private void sendAppend(long replicaId, LogPosition previous, List<Entry> entries) {
     replicaState.outbox.send(
         new Append(
             replicaState.to(replicaId),

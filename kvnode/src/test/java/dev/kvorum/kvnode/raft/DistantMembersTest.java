@@ -105,6 +105,33 @@ class DistantMembersTest {
   }
 
   @Test
+  void aSlowLinkCarriesALargeAppendOnce() {
+    proposeLargeEntry();
+    leader.pass(450);
+    assertEquals(List.of("2-2", "after 2", "after 2"), appendsTo(2));
+    appended(2, 2);
+    assertEquals(2, leader.core.commit());
+  }
+
+  @Test
+  void aLargeAppendIsSentAgainEachTimeThePeerLacksIt() {
+    proposeLargeEntry();
+    for (int loss = 0; loss < 2; loss++) { // the second copy is a probe
+      leader.forgetSent();
+      leader.pass(250);
+      rejected(2, 2, 1);
+      assertEquals(List.of("after 2", "2-2"), appendsTo(2));
+    }
+    appended(2, 2);
+    assertEquals(2, leader.core.commit());
+  }
+
+  private void proposeLargeEntry() {
+    leader.core.propose(new byte[100_000]);
+    leader.act();
+  }
+
+  @Test
   void aReadDoesNotWaitForTheRoundInFlightNorCountOnIt() {
     distance(10);
     read(7);
@@ -204,13 +231,17 @@ class DistantMembersTest {
             leader.from(peer), 1, new LogPosition(previous, 1), new LogPosition(last, 1), 0));
   }
 
-  /** The first and last index of each. */
+  /** The first and last index of each, or the index before an empty one. */
   private List<String> appendsTo(long peer) {
     return leader.sent(Message.Append.class).stream()
         .filter(append -> append.route().to() == peer)
         .map(
             append ->
-                append.entries().getFirst().index() + "-" + append.entries().getLast().index())
+                append.entries().isEmpty()
+                    ? "after " + append.previous().index()
+                    : append.entries().getFirst().index()
+                        + "-"
+                        + append.entries().getLast().index())
         .toList();
   }
 }

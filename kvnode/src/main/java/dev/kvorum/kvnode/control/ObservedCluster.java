@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
  * @param nodes by id
  * @param shards by id; those without a leader are missing
  * @param receipts of running operations, as counted so far
- * @param leaderFitness nodes of feature level 1 don't know it
+ * @param leaderEligibility nodes of feature level 1 don't know it
  */
 public record ObservedCluster(
     List<BlockedOperation> waiting,
     Map<Long, NodeSeen> nodes,
     Map<Long, ShardSummary> shards,
     Map<Long, OperationImpact> receipts,
-    @OmittedIfDefault List<LeaderEligibility> leaderFitness) {
+    @OmittedIfDefault List<LeaderEligibility> leaderEligibility) {
 
   /**
    * @param leader the node that it is on
@@ -51,20 +51,20 @@ public record ObservedCluster(
     nodes = Map.copyOf(nodes);
     shards = Map.copyOf(shards);
     receipts = Map.copyOf(receipts);
-    leaderFitness = List.copyOf(leaderFitness);
+    leaderEligibility = List.copyOf(leaderEligibility);
   }
 
   static ObservedCluster of(
       ClusterObservation seen,
       List<BlockedOperation> waiting,
-      List<LeaderEligibility> leaderFitness) {
+      List<LeaderEligibility> leaderEligibility) {
     return new ObservedCluster(
         waiting,
         seen.nodes(),
         seen.shards().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue()))),
         seen.receipts(),
-        leaderFitness);
+        leaderEligibility);
   }
 
   private static ShardSummary summary(ShardSeen shard) {

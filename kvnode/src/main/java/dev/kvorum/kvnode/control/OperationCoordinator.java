@@ -137,14 +137,14 @@ final class OperationCoordinator {
         new ObservationBuilder(reports, node -> now - clusterPoller.heardAtNanos(node, now));
     Map<Long, ShardSeen> shards = observationBuilder.shards(state);
     Map<Long, NodeSeen> nodes = observationBuilder.nodes(state, clusterPoller, now);
-    Set<Long> leaderBackoff = new HashSet<>(recentStarts.recentlyStarted(state.nodes(), now));
-    leaderBackoff.addAll(observationBuilder.warmingUp());
-    leaderBackoff.addAll(flappingLeaders.nodes(shards, nodes, now));
+    Set<Long> warmingUp = new HashSet<>(recentStarts.recentlyStarted(state.nodes(), now));
+    warmingUp.addAll(observationBuilder.warmingUp());
     long wallMillis = clock.wallMillis();
     return new ClusterObservation(
         wallMillis,
         nodes,
-        leaderBackoff,
+        warmingUp,
+        flappingLeaders.nodes(shards, nodes, now),
         shards,
         leadershipTransfers.underWay(shards, now),
         impactCounter.count(reports, state, wallMillis),

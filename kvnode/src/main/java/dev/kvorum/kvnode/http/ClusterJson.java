@@ -113,7 +113,7 @@ final class ClusterJson {
             .put("replicas", replicas)
             .put("leaders", leaders);
     observed.stream()
-        .flatMap(seen -> seen.leaderFitness().stream())
+        .flatMap(seen -> seen.leaderEligibility().stream())
         .filter(eligibility -> eligibility.node() == node.id())
         .forEach(eligibility -> put(eligibility, json));
     return json;

@@ -143,8 +143,17 @@ final class BalancerContext {
     return node(node).filter(known -> known.state().isDraining()).isPresent();
   }
 
-  boolean isInLeaderBackoff(long node) {
-    return seen.leaderBackoff().contains(node);
+  private boolean isInLeaderBackoff(long node) {
+    return seen.warmingUp().contains(node) || seen.flapping().contains(node);
+  }
+
+  /**
+   * Whether a node may get another's leadership now. One that warms up is no worse than a leader in
+   * backoff. One that flaps would hand the leadership back.
+   */
+  boolean mayTakeLeadership(long node, long from) {
+    return !seen.flapping().contains(node)
+        && (!seen.warmingUp().contains(node) || isInLeaderBackoff(from));
   }
 
   NodeSeen seenOf(long node) {

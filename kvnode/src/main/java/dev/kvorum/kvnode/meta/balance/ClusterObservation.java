@@ -13,8 +13,8 @@ import java.util.Set;
  *
  * @param nowMillis since the epoch of Unix, by the observer's clock
  * @param nodes by id
- * @param leaderBackoff nodes that would lead badly for now: they have started lately, still
- *     compile, or have just lost a leadership that they were given
+ * @param warmingUp nodes that would lead slowly for now: they have started lately, or still compile
+ * @param flapping nodes that have just lost a leadership that they were given
  * @param shards by id, as their leaders see them; without one, a shard is missing
  * @param transferring shards whose leader was asked lately to transfer its leadership: it is not
  *     asked again
@@ -24,7 +24,8 @@ import java.util.Set;
 public record ClusterObservation(
     long nowMillis,
     Map<Long, NodeSeen> nodes,
-    Set<Long> leaderBackoff,
+    Set<Long> warmingUp,
+    Set<Long> flapping,
     Map<Long, ShardSeen> shards,
     Set<Long> transferring,
     Map<Long, OperationImpact> receipts,
@@ -135,7 +136,8 @@ public record ClusterObservation(
 
   public ClusterObservation {
     nodes = Map.copyOf(nodes);
-    leaderBackoff = Set.copyOf(leaderBackoff);
+    warmingUp = Set.copyOf(warmingUp);
+    flapping = Set.copyOf(flapping);
     shards = Map.copyOf(shards);
     transferring = Set.copyOf(transferring);
     receipts = Map.copyOf(receipts);

@@ -16,8 +16,7 @@ import java.util.Optional;
  * Moves leadership away from nodes that {@link LeaderPreference} rules out, and spreads it evenly
  * over the eligible ones. A node that leads two shards more than another transfers one, if need be
  * through third nodes: along the shortest chain, beginning at its end, so that none of them ever
- * leads more than before. No leadership goes to a node in backoff, such as one that has just
- * started, unless the old leader is in backoff, too.
+ * leads more than before.
  */
 final class LeaderBalancer {
 
@@ -74,10 +73,7 @@ final class LeaderBalancer {
         shard.voters().stream()
             .filter(voter -> voter.node() != from && preference.isEligible(voter.node()))
             .filter(voter -> balancerContext.isCaughtUp(shard, voter))
-            .filter(
-                voter ->
-                    !balancerContext.isInLeaderBackoff(voter.node())
-                        || balancerContext.isInLeaderBackoff(from))
+            .filter(voter -> balancerContext.mayTakeLeadership(voter.node(), from))
             .map(voter -> new Transfer(shard.id(), from, voter.node()))
             .toList();
     transfers.computeIfAbsent(from, _ -> new ArrayList<>()).addAll(possible);

@@ -14,6 +14,9 @@ import java.util.TreeMap;
  */
 public record LeaderEligibility(long node, long majorityMicros, String objection) {
 
+  private static final String KEPT =
+      "; it leads for now, as the better nodes are warming up or have just lost a leadership";
+
   static List<LeaderEligibility> ofAll(BalancerContext cluster) {
     Map<Long, LeaderEligibility> best = new TreeMap<>();
     for (ShardDescriptor shard : cluster.serving()) {
@@ -27,7 +30,10 @@ public record LeaderEligibility(long node, long majorityMicros, String objection
                     new LeaderEligibility(
                         node,
                         preference.majorityMicros(node),
-                        preference.objection(node).orElse("")))
+                        preference
+                            .objection(node)
+                            .map(why -> isKept(cluster, shard, node) ? why + KEPT : why)
+                            .orElse("")))
             .forEach(
                 eligibility ->
                     best.merge(eligibility.node(), eligibility, LeaderEligibility::better));
@@ -36,10 +42,21 @@ public record LeaderEligibility(long node, long majorityMicros, String objection
     return List.copyOf(best.values());
   }
 
+  /** Whether a node leads a shard, and no eligible node may take it over yet. */
+  private static boolean isKept(BalancerContext cluster, ShardDescriptor shard, long node) {
+    return cluster.seenOf(shard).filter(seen -> seen.leader() == node).isPresent()
+        && shard.voters().stream()
+            .map(Placement::node)
+            .filter(cluster.leaderPreference(shard)::isEligible)
+            .noneMatch(other -> cluster.mayTakeLeadership(other, node));
+  }
+
   private LeaderEligibility better(LeaderEligibility other) {
     return new LeaderEligibility(
         node,
         Math.min(majorityMicros, other.majorityMicros),
-        other.objection.isEmpty() ? "" : objection);
+        other.objection.isEmpty() || !objection.isEmpty() && other.objection.endsWith(KEPT)
+            ? other.objection
+            : objection);
   }
 }

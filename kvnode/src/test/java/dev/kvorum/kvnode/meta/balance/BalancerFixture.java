@@ -44,7 +44,8 @@ final class BalancerFixture {
   ClusterState state;
   long now = 1_000_000;
   final Set<Long> silent = new HashSet<>();
-  final Set<Long> leaderBackoff = new HashSet<>();
+  final Set<Long> warmingUp = new HashSet<>();
+  final Set<Long> flapping = new HashSet<>();
   final Set<Long> behind = new HashSet<>();
   final Set<Long> adopting = new HashSet<>();
 
@@ -146,7 +147,8 @@ final class BalancerFixture {
     return new ClusterObservation(
         now,
         nodes,
-        leaderBackoff,
+        warmingUp,
+        flapping,
         shards,
         transferring,
         Map.of(),

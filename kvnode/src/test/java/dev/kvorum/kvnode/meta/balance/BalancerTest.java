@@ -323,11 +323,11 @@ class BalancerTest {
   void noLeaderGoesToANodeThatHasJustStartedUnlessItsOwnHas() {
     BalancerFixture cluster = new BalancerFixture(3, 3, 3);
     cluster.leaders.replaceAll((_, _) -> A);
-    cluster.leaderBackoff.addAll(Set.of(B, C));
+    cluster.warmingUp.addAll(Set.of(B, C));
     cluster.assertNoStep();
-    cluster.leaderBackoff.add(A);
+    cluster.warmingUp.add(A);
     assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
-    cluster.leaderBackoff.removeAll(Set.of(A, B));
+    cluster.warmingUp.removeAll(Set.of(A, B));
     var transfer =
         assertInstanceOf(BalancerStep.TransferLeader.class, cluster.next().orElseThrow());
     assertEquals(B, transfer.toNode());

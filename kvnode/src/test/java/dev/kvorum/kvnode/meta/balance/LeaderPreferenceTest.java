@@ -88,11 +88,26 @@ class LeaderPreferenceTest {
   @Test
   void aPreferredNodeWarmsUpAndCatchesUpFirst() {
     cluster.does(new SetLeaderZones(List.of("c")));
-    cluster.leaderBackoff.add(102L);
+    cluster.warmingUp.add(102L);
     assertEquals(List.of(2L, 2L, 2L), settled());
-    cluster.leaderBackoff.clear();
+    cluster.warmingUp.clear();
     cluster.state.shards().forEach(shard -> cluster.behind.add(shard.replicaOn(102).orElseThrow()));
     assertEquals(List.of(2L, 2L, 2L), settled());
+  }
+
+  @Test
+  void aFlappingNodeGetsNothingFromOneThatWarmsUpAndTheStatusSaysSo() {
+    cluster.does(new SetLeaderZones(List.of("c")));
+    cluster.leaders.replaceAll((_, _) -> 100L);
+    cluster.warmingUp.add(100L);
+    cluster.flapping.add(102L);
+    assertEquals(List.of(6L, 0L, 0L), settled());
+    String outside = "it is outside the preferred zones (c)";
+    String kept =
+        "; it leads for now, as the better nodes are warming up or have just lost a leadership";
+    assertEquals(List.of(outside + kept, outside, ""), objections());
+    cluster.flapping.clear();
+    assertEquals(List.of(0L, 0L, 6L), settled());
   }
 
   @Test

@@ -178,6 +178,7 @@ final class ModelCluster {
         now,
         nodes,
         Set.of(),
+        Set.of(),
         shards,
         transfers.keySet(),
         Map.of(),

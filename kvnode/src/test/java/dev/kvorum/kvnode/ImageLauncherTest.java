@@ -66,11 +66,22 @@ class ImageLauncherTest {
     assertEquals(heap, result.number("-Xmx(\\d+)m"));
   }
 
-  @Test
-  void aCollectorThatTheUserChoseStays() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "KVORUM_JAVA_OPTS, -XX:-UseSerialGC -XX:+UseZGC",
+    "KVORUM_JAVA_OPTS, -XX:+UseZGC",
+    "JAVA_TOOL_OPTIONS, -XX:+UseZGC"
+  })
+  void aCollectorThatTheUserChoseIsTheOnlyOne(String variable, String options) throws Exception {
     processors(8);
-    Result result = run(Map.of("KVORUM_JAVA_OPTS", "-XX:-UseSerialGC -XX:+UseZGC"), "serve");
-    assertFalse(result.text().contains("Parallel"), result.text());
+    String text = run(Map.of(variable, options), "serve").text();
+    assertTrue(text.contains("-XX:-UseSerialGC -XX:+UseZGC"), text);
+    assertFalse(text.contains("Parallel"), text);
+  }
+
+  @Test
+  void otherOptionsChooseNoCollector() throws Exception {
+    processors(8);
     String other =
         run(Map.of("KVORUM_JAVA_OPTS", "-XX:+UseNUMA -XX:MaxGCPauseMillis=50"), "serve").text();
     assertTrue(other.contains("Parallel"), other);

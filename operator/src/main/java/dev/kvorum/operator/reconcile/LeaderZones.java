@@ -1,5 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -58,6 +60,11 @@ final class LeaderZones {
     try {
       return update(zones, observed, contact);
     } catch (IOException | KubernetesClientException e) {
+      if (e instanceof KubernetesClientException refusal && refusal.getCode() == HTTP_FORBIDDEN) {
+        return unmet(
+            Reason.APPLY_REFUSED,
+            "the operator needs the right to get Kubernetes nodes: " + e.getMessage());
+      }
       LOG.log(Level.WARNING, "leader zones are not set yet: {0}", e.getMessage());
       return Optional.empty();
     }

@@ -13,6 +13,7 @@ import dev.kvorum.operator.plan.Step;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class LeaderZonesTest {
 
   KubernetesClient client;
+  KubernetesMockServer server;
   private HttpServer node;
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
@@ -98,6 +100,13 @@ class LeaderZonesTest {
     nodeAnswers = 501;
     String why = reconcile("[]", "west").orElseThrow().because();
     assertTrue(why.startsWith("spec.leaderZones: ") && why.contains("Finish the upgrade."), why);
+  }
+
+  @Test
+  void aMissingRightToReadNodesIsNamed() throws IOException {
+    server.expect().get().withPath("/api/v1/nodes/m3").andReturn(403, "forbidden").always();
+    String why = reconcile("[]", "west").orElseThrow().because();
+    assertTrue(why.contains("the right to get Kubernetes nodes"), why);
   }
 
   private Optional<Step.Refuse> reconcile(String preferred, String... zones) throws IOException {

@@ -100,14 +100,14 @@ final class SendQueue {
     while (head != CLOSED && head != EMPTY && !newest.compareAndSet(head, EMPTY)) {
       head = newest.get();
     }
-    turned(head, taker);
+    forEachOldestFirst(head, taker);
   }
 
   /** Rejects further messages, passes on the queued ones and wakes the writer. */
   void close(Consumer<OutgoingMessage> taker) {
     Node head = newest.getAndSet(CLOSED);
     LockSupport.unpark(writer);
-    turned(head, taker);
+    forEachOldestFirst(head, taker);
   }
 
   void release(long written) {
@@ -118,7 +118,7 @@ final class SendQueue {
     return bytes.get();
   }
 
-  private static void turned(Node newestFirst, Consumer<OutgoingMessage> taker) {
+  private static void forEachOldestFirst(Node newestFirst, Consumer<OutgoingMessage> taker) {
     Node oldest = EMPTY;
     for (Node node = newestFirst; node != EMPTY && node != CLOSED && node != ASLEEP; ) {
       Node next = node.older;

@@ -29,7 +29,7 @@ public final class NodeLiveness {
   /** Nodes heard from since the last tick. */
   private final Set<Long> heard = ConcurrentHashMap.newKeySet();
 
-  /** In {@link #attentiveNanos}, when each node was last heard; not those reported as silent. */
+  /** In {@link #unpausedNanos}, when each node was last heard; not those reported as silent. */
   private final Map<Long, Long> heardAt = new HashMap<>();
 
   private long nextPulse;
@@ -40,7 +40,7 @@ public final class NodeLiveness {
    * interval of the pulses counts as silence. The silence before a pause still counts: otherwise a
    * node that pauses twice a second never notices a dead leader.
    */
-  private long attentiveNanos;
+  private long unpausedNanos;
 
   public NodeLiveness(long self, ClusterMap map, RaftOptions timing, long nowNanos) {
     this.self = self;
@@ -63,11 +63,11 @@ public final class NodeLiveness {
    */
   @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // a concurrent set allows it
   public void tick(long nowNanos, Peers peers, LongConsumer silent) {
-    attentiveNanos += Math.min(nowNanos - lastTick, everyNanos);
+    unpausedNanos += Math.min(nowNanos - lastTick, everyNanos);
     lastTick = nowNanos;
     for (long node : heard) {
       heard.remove(node);
-      heardAt.put(node, attentiveNanos);
+      heardAt.put(node, unpausedNanos);
     }
     if (nowNanos - nextPulse >= 0) {
       nextPulse = nowNanos + everyNanos;
@@ -80,7 +80,7 @@ public final class NodeLiveness {
 
   private void tellSilent(LongConsumer silent) {
     for (var node : List.copyOf(heardAt.entrySet())) {
-      if (attentiveNanos - node.getValue() >= silenceNanos) {
+      if (unpausedNanos - node.getValue() >= silenceNanos) {
         heardAt.remove(node.getKey());
         silent.accept(node.getKey());
       }

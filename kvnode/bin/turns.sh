@@ -58,6 +58,13 @@ report() {
     "\($name): \(median(.perSecond) | floor) keys/s, p50 \(median(.p50Ms)) ms, p99 \(median(.p99Ms)) ms, \(median(.cpuMicros)) µs of CPU a key"' "$dir/$1"
 }
 
+# ratio NAME OTHER: medians of the ratios of each round.
+ratio() {
+  jq -rn --arg name "$1 to $2" --slurpfile one "$dir/$1" --slurpfile other "$dir/$2" '
+    def median(f): [$one, $other] | transpose | map((.[0] | f) / (.[1] | f)) | sort | .[length / 2 | floor] * 100 | round / 100;
+    "\($name): keys/s \(median(.perSecond)), p50 \(median(.p50Ms)), p99 \(median(.p99Ms))"'
+}
+
 # compare NAME SYSTEM OPTION... -- NAME SYSTEM OPTION...: in turns, after a longer round that doesn't count.
 compare() {
   local round case names=() cases=() words=()

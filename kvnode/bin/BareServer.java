@@ -8,12 +8,12 @@ import io.helidon.webserver.http.HttpRouting;
 import java.io.IOException;
 
 /**
- * A server that answers puts and gets as a node does, and stores nothing: what a node could reach at most. {@code single} compares
- * with it.
+ * A server that answers puts and gets as a node does, and stores nothing: what a node could reach at most. {@code single} and
+ * {@code beside-etcd} compare with it.
  *
- * <p>{@code java -cp 'target/lib/*' bin/Nothing.java PORT BYTES} listens on loopback and answers gets with so many bytes.
+ * <p>{@code java -cp 'target/lib/*' bin/BareServer.java PORT BYTES} listens on loopback and answers gets with so many bytes.
  */
-final class Nothing {
+final class BareServer {
 
   public static void main(String[] args) {
     var etag = HeaderValues.create(HeaderNames.ETAG, "\"1234567\"");

@@ -80,6 +80,13 @@ class ImageLauncherTest {
   }
 
   @Test
+  void theSerialCollectorStaysIfTheUserRefusesAnother() throws Exception {
+    processors(8);
+    String text = run(Map.of("KVORUM_JAVA_OPTS", "-XX:-UseParallelGC"), "serve").text();
+    assertFalse(text.contains("-UseSerialGC"), text);
+  }
+
+  @Test
   void otherOptionsChooseNoCollector() throws Exception {
     processors(8);
     String other =

@@ -120,7 +120,7 @@ final class FollowerProgress {
   /** Whether a rejection of the append after this index is news, and not about an earlier probe. */
   boolean expectsAnswerTo(long previousIndex) {
     return switch (mode) {
-      case PROBE -> previousIndex + 1 == next || previousIndex == inflights.endIndex();
+      case PROBE -> previousIndex + 1 == next || inflights.wasCheckedAfter(previousIndex);
       case REPLICATE -> match <= previousIndex && previousIndex < next;
       case SNAPSHOT -> false;
     };

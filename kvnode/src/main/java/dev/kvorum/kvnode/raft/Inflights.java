@@ -6,11 +6,15 @@ import java.util.Deque;
 /** The appends that were sent to one peer and are not acknowledged, oldest first. */
 final class Inflights {
 
+  private static final long NEVER = Long.MIN_VALUE;
+
   private record Sent(long endIndex, int bytes, long atNanos) {}
 
   private final Deque<Sent> appends = new ArrayDeque<>();
   private long bytes;
-  private long timeoutRestartedAt = Long.MIN_VALUE;
+
+  /** When an empty append last asked whether these have arrived. */
+  private long checkedAt = NEVER;
 
   void add(long endIndex, int entryBytes, long nowNanos) {
     appends.addLast(new Sent(endIndex, entryBytes, nowNanos));
@@ -27,6 +31,7 @@ final class Inflights {
   void clear() {
     appends.clear();
     bytes = 0;
+    checkedAt = NEVER;
   }
 
   boolean isEmpty() {
@@ -46,13 +51,18 @@ final class Inflights {
     return appends.isEmpty() ? -1 : appends.getLast().endIndex();
   }
 
-  /** Whether an append has been waiting for its answer since this time. */
-  boolean waitsSince(long nanos) {
-    return !appends.isEmpty()
-        && Math.max(appends.getFirst().atNanos(), timeoutRestartedAt) <= nanos;
+  /** Whether an empty append after this index has asked about the appends now in flight. */
+  boolean wasCheckedAfter(long index) {
+    return checkedAt != NEVER && index == endIndex();
   }
 
-  void restartTimeout(long nowNanos) {
-    timeoutRestartedAt = nowNanos;
+  /** Whether an append has been waiting for its answer since this time. */
+  boolean waitsSince(long nanos) {
+    return !appends.isEmpty() && Math.max(appends.getFirst().atNanos(), checkedAt) <= nanos;
+  }
+
+  /** An empty append was sent after these; the wait begins anew. */
+  void checked(long nowNanos) {
+    checkedAt = nowNanos;
   }
 }

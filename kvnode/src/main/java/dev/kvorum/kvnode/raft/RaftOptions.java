@@ -12,6 +12,7 @@ package dev.kvorum.kvnode.raft;
  * @param clockDriftNanos how far two clocks may drift apart in {@code electionMinNanos}: a lease
  *     ends that much earlier
  * @param resendNanos an append that is not answered within this time is sent again
+ * @param resendBytesMax with more bytes in flight, only if the peer confirms that it lacks them
  * @param slowDiskNanos a leader whose disk takes longer than this for one write transfers
  *     leadership
  * @param quietAfterNanos a group without requests for this long becomes quiescent
@@ -26,6 +27,7 @@ public record RaftOptions(
     long electionMaxNanos,
     long clockDriftNanos,
     long resendNanos,
+    int resendBytesMax,
     long slowDiskNanos,
     long quietAfterNanos,
     int appendBytesMax,
@@ -44,6 +46,7 @@ public record RaftOptions(
           600 * MILLI,
           30 * MILLI,
           200 * MILLI,
+          64 << 10,
           2_000 * MILLI,
           1_000 * MILLI,
           1 << 20,

@@ -13,9 +13,6 @@ import java.util.TreeMap;
  */
 final class Replication {
 
-  /** Appends in flight are small below this part of the largest append: 64 KiB by default. */
-  private static final int SMALL_DIVISOR = 16;
-
   private final ReplicaState replicaState;
   private final LeadershipRounds leadershipRounds;
   private final Map<Long, FollowerProgress> peers = new TreeMap<>();
@@ -93,11 +90,11 @@ final class Replication {
     if (!inflights.waitsSince(replicaState.now() - timeout)) {
       return;
     }
-    boolean isSmall = inflights.bytes() < replicaState.options.appendBytesMax() / SMALL_DIVISOR;
+    boolean isSmall = inflights.bytes() <= replicaState.options.resendBytesMax();
     if (isSmall || inflights.endIndex() < replicaState.log.base().index()) {
       peer.forgetInflights();
     } else {
-      inflights.restartTimeout(replicaState.now());
+      inflights.checked(replicaState.now());
       sendAppend(replicaId, replicaState.log.position(inflights.endIndex()), List.of());
     }
   }

@@ -126,6 +126,16 @@ class DistantMembersTest {
     assertEquals(2, leader.core.commit());
   }
 
+  @Test
+  void severalRejectedChecksCauseOneCopy() {
+    proposeLargeEntry();
+    leader.pass(450);
+    leader.forgetSent();
+    rejected(2, 2, 1);
+    rejected(2, 2, 1);
+    assertEquals(List.of("2-2"), appendsTo(2));
+  }
+
   private void proposeLargeEntry() {
     leader.core.propose(new byte[100_000]);
     leader.act();

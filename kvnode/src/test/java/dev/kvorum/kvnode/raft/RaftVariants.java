@@ -15,12 +15,24 @@ public final class RaftVariants {
   /** Like {@link #sized}, and with shorter times where production waits for seconds. */
   public static RaftOptions of(
       long slowDiskNanos, long quietAfterNanos, int appendBytesMax, int cacheBytesMax) {
+    return of(
+        slowDiskNanos, quietAfterNanos, appendBytesMax, cacheBytesMax, DEFAULT.resendBytesMax());
+  }
+
+  /** The same, and with another limit for the bytes that are sent again without a check. */
+  public static RaftOptions of(
+      long slowDiskNanos,
+      long quietAfterNanos,
+      int appendBytesMax,
+      int cacheBytesMax,
+      int resendBytesMax) {
     return new RaftOptions(
         DEFAULT.heartbeatNanos(),
         DEFAULT.electionMinNanos(),
         DEFAULT.electionMaxNanos(),
         DEFAULT.clockDriftNanos(),
         DEFAULT.resendNanos(),
+        resendBytesMax,
         slowDiskNanos,
         quietAfterNanos,
         appendBytesMax,

@@ -70,7 +70,7 @@ final class RaftInvariants {
   }
 
   /** How often a group became quiescent. */
-  long rests() {
+  long timesQuiescent() {
     return rests;
   }
 

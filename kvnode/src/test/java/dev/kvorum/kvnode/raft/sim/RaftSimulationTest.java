@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class RaftSimulationTest {
 
   /** Small messages and caches, and a low limit for slow disks, so that rare cases are common. */
-  static final RaftOptions SMALL = RaftVariants.of(400 * MILLI, 150 * MILLI, 200, 300);
+  static final RaftOptions SMALL = RaftVariants.of(400 * MILLI, 150 * MILLI, 200, 300, 60);
 
   private static final int[] VOTERS = {3, 1, 3, 2, 3, 4, 3, 5};
 
@@ -43,7 +43,7 @@ class RaftSimulationTest {
   private static void runs(LongStream seeds) {
     List<RaftInvariants> witnesses = seeds.mapToObj(RaftSimulationTest::run).toList();
     assertTrue(
-        witnesses.stream().anyMatch(raftInvariants -> raftInvariants.rests() > 0),
+        witnesses.stream().anyMatch(raftInvariants -> raftInvariants.timesQuiescent() > 0),
         "no group went to rest");
     assertTrue(
         witnesses.stream().anyMatch(raftInvariants -> raftInvariants.timesAlone() > 0),

@@ -12,10 +12,8 @@ import dev.kvorum.kvnode.shard.machine.ShardRead;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
+import dev.kvorum.kvnode.shard.route.NativeLatch;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,18 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowDiskTest {
 
   private static final int READS = 8 * Runtime.getRuntime().availableProcessors();
-  private static final int PAUSE_MICROS = 10_000;
 
   private static final byte[] KEY = {'k'};
 
-  private static final MethodHandle USLEEP =
-      Linker.nativeLinker()
-          .downcallHandle(
-              Linker.nativeLinker().defaultLookup().find("usleep").orElseThrow(),
-              FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-
   @TempDir private Path folder;
-  private volatile boolean diskAnswers;
+  private final NativeLatch disk = new NativeLatch();
 
   @Test
   @Timeout(600)
@@ -59,7 +52,7 @@ class SlowDiskTest {
       slow.engine.afterGet =
           () -> {
             begun.countDown();
-            waitInNativeCode();
+            disk.await();
           };
       long deadline = group.clock.nanos() + Long.MAX_VALUE / 4;
       servers.store.reads = Optional.of(() -> read(slow, deadline));
@@ -68,13 +61,15 @@ class SlowDiskTest {
         for (int read = 0; read < READS; read++) {
           reads.add(clients.submit(() -> servers.client("GET /kv/default/k").status()));
         }
-        begun.await();
+        assertTrue(
+            begun.await(2, TimeUnit.MINUTES),
+            () -> begun.getCount() + " reads have not begun: " + reads + ", " + scheduler());
         assertEquals(200, servers.client("GET /health/live").status());
         assertEquals(200, servers.admin("GET /health/live").status());
         assertEquals(201, servers.client("PUT /kv/default/other", "v").status());
         assertTrue(reads.stream().noneMatch(Future::isDone), "the disk has not answered");
       } finally {
-        diskAnswers = true;
+        disk.open();
       }
       for (Future<Integer> read : reads) {
         assertEquals(200, read.get());
@@ -87,13 +82,7 @@ class SlowDiskTest {
         .outcome();
   }
 
-  private void waitInNativeCode() {
-    while (!diskAnswers) {
-      try {
-        int _ = (int) USLEEP.invokeExact(PAUSE_MICROS);
-      } catch (Throwable e) {
-        throw new AssertionError(e);
-      }
-    }
+  private static VirtualThreadSchedulerMXBean scheduler() {
+    return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   }
 }

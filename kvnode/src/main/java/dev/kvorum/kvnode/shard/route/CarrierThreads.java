@@ -25,6 +25,9 @@ final class CarrierThreads {
   /** The JDK's scheduler has no more carriers than this. */
   private static final int COUNT_MAX = 256;
 
+  /** The scheduler's queues start with room for 512 tasks: two checks fill one. */
+  private static final int EMPTY_TASKS = 256;
+
   private final int defaultCount =
       Integer.getInteger(
           "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
@@ -39,47 +42,69 @@ final class CarrierThreads {
 
   /** Each read calls this when it begins. */
   void readBegan(EngineReads reads) {
-    if (!adjusting.get()
-        && areMany(reads.active(), defaultCount)
-        && adjusting.compareAndSet(false, true)) {
+    if (!adjusting.get() && areMany(reads.active()) && adjusting.compareAndSet(false, true)) {
       Thread.ofPlatform().daemon().name("kvorum-carriers").start(() -> adjustWhileNeeded(reads));
     }
   }
 
   /** Half are many: replicas hold carriers, too, while they apply entries to an engine. */
-  private static boolean areMany(int reads, int carriers) {
-    return reads >= Math.max(1, carriers / 2);
+  private boolean areMany(int reads) {
+    return reads >= Math.max(1, defaultCount / 2);
   }
 
   /**
    * Adds carriers only if no read has ended since the last check: on a busy node many reads are in
-   * an engine by chance. It doubles their number, since the threads that wait for a carrier may be
-   * reads that will hold it, too.
+   * an engine by chance.
    */
   private void adjustWhileNeeded(EngineReads reads) {
-    int now = defaultCount;
+    boolean added = false;
     int idleChecks = 0;
     long ended = reads.ended();
     while (idleChecks < IDLE_CHECKS_MAX) {
       LockSupport.parkNanos(this, CHECK_NANOS);
       int held = reads.active();
-      idleChecks = areMany(held, defaultCount) ? 0 : idleChecks + 1;
-      if (areMany(held, now) && reads.ended() == ended) {
-        now = Math.min(2 * held + defaultCount, Math.max(defaultCount, COUNT_MAX));
-        set(now);
+      idleChecks = areMany(held) ? 0 : idleChecks + 1;
+      if (areMany(held) && reads.ended() == ended && threadsWait()) {
+        addCarriers(held);
+        added = true;
       }
       ended = reads.ended();
     }
-    if (now != defaultCount) {
-      set(defaultCount);
+    if (added) {
+      scheduler().setParallelism(defaultCount);
     }
     adjusting.set(false);
     readBegan(reads); // for reads that began meanwhile and saw that this thread was still running
   }
 
-  private static void set(int carriers) {
-    ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
-        .setParallelism(carriers);
-    Thread.startVirtualThread(() -> {}); // the scheduler applies the number when it gets a new task
+  private static boolean threadsWait() {
+    return scheduler().getQueuedVirtualThreadCount() > 0;
+  }
+
+  /**
+   * Doubles the number of held carriers, since the threads that wait may be reads, too. The
+   * scheduler counts the carriers that wait in file methods against its limit, so they are added.
+   */
+  private void addCarriers(int held) {
+    VirtualThreadSchedulerMXBean scheduler = scheduler();
+    int inFileMethods =
+        Math.max(0, scheduler.getPoolSize() - scheduler.getMountedVirtualThreadCount());
+    int count =
+        Math.min(2 * held + defaultCount + inFileMethods, Math.max(defaultCount, COUNT_MAX));
+    scheduler.setParallelism(count);
+    if (scheduler.getMountedVirtualThreadCount() < count) {
+      startCarrier();
+    }
+  }
+
+  /** The scheduler starts a carrier only for a task that finds its queue empty, or fills it. */
+  private static void startCarrier() {
+    for (int task = 0; task < EMPTY_TASKS; task++) {
+      Thread.startVirtualThread(() -> {});
+    }
+  }
+
+  private static VirtualThreadSchedulerMXBean scheduler() {
+    return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   }
 }

@@ -1,0 +1,97 @@
+package dev.kvorum.kvnode.shard.route;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The states in which the JDK's scheduler starts no carrier although it may have more. */
+@Timeout(600)
+class CarrierThreadsTest {
+
+  private static final int CARRIERS = CarrierThreads.OF_PROCESS.defaultCount();
+
+  private final VirtualThreadSchedulerMXBean scheduler =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final NativeLatch beforeReads = new NativeLatch();
+  private final NativeLatch disk = new NativeLatch();
+  private final List<Process> processes = new ArrayList<>();
+
+  @AfterEach
+  void additionalCarriersEnd() throws InterruptedException {
+    beforeReads.open();
+    disk.open();
+    processes.forEach(Process::destroyForcibly);
+    threads.close();
+    while (scheduler.getParallelism() != CARRIERS) {
+      Thread.sleep(20);
+    }
+  }
+
+  @Test
+  void threadsRunThatWereQueuedWhileAllCarriersWereHeld() throws InterruptedException {
+    for (int carrier = 0; carrier < CARRIERS; carrier++) {
+      var holding = new CountDownLatch(1);
+      threads.execute(
+          () -> {
+            holding.countDown();
+            beforeReads.await();
+            read(() -> {});
+          });
+      await(holding);
+    }
+    var ran = new CountDownLatch(500);
+    for (long left = ran.getCount(); left > 0; left--) {
+      // Each platform thread submits to a queue of its own choice, so none stays empty.
+      Thread.ofPlatform().start(() -> threads.execute(ran::countDown)).join();
+    }
+    beforeReads.open();
+    await(ran);
+  }
+
+  @Test
+  void readsBeginWhileManyFormerCarriersWaitInFileMethods() throws Exception {
+    int blocked = Math.min(200, scheduler.getPoolSize() + 4 * CARRIERS);
+    var reading = new CountDownLatch(blocked);
+    for (int count = 0; count < blocked; count++) {
+      Process silent = new ProcessBuilder("cat").start();
+      processes.add(silent);
+      var _ =
+          threads.submit(
+              () -> {
+                reading.countDown();
+                return silent.getInputStream().read();
+              });
+    }
+    await(reading);
+    var begun = new CountDownLatch(2 * CARRIERS);
+    for (long left = begun.getCount(); left > 0; left--) {
+      threads.execute(() -> read(begun::countDown));
+    }
+    await(begun);
+  }
+
+  private void read(Runnable begun) {
+    ReadLimit.OF_PROCESS.read(
+        () -> {
+          begun.run();
+          disk.await();
+          return true;
+        },
+        Long.MAX_VALUE);
+  }
+
+  private void await(CountDownLatch latch) throws InterruptedException {
+    assertTrue(latch.await(2, TimeUnit.MINUTES), scheduler::toString);
+  }
+}

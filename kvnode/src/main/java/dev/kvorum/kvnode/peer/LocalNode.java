@@ -180,16 +180,13 @@ final class LocalNode {
     }
   }
 
-  /** Records a node's boot counter, and reports it if it is the highest so far. */
-  void recordBoot(long node, long boot) {
-    long[] before = new long[1];
-    boots.compute(
-        node,
-        (_, seen) -> {
-          before[0] = Optional.ofNullable(seen).orElse(0L);
-          return Math.max(before[0], boot);
-        });
-    if (boot > before[0]) {
+  /**
+   * Records a node's boot counter, and reports it if it is the highest so far. This is one step, so
+   * no lane opens between the two.
+   */
+  synchronized void recordBoot(long node, long boot) {
+    if (boot > bootSeen(node)) {
+      boots.put(node, boot);
       events.booted(node, boot);
     }
   }

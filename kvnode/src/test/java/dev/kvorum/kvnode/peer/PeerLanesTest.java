@@ -47,14 +47,9 @@ class PeerLanesTest extends OverBothChannels {
         one.lanes().send(2, Messages.heartbeat(1));
         Await.until("a message arrives", () -> again.rounds().equals(List.of(1L)));
       }
-      // Either lane may report a boot, so boots have no order with the events of the swift one.
-      Await.until(
-          "both boots are reported",
-          () -> one.events().containsAll(List.of("booted 2 7", "booted 2 8")));
-      assertEquals(2, one.events().stream().filter(event -> event.startsWith("booted")).count());
       assertEquals(
-          List.of("opened 2", "closed 2", "opened 2"),
-          one.events().stream().filter(event -> !event.startsWith("booted")).limit(3).toList());
+          List.of("booted 2 7", "opened 2", "closed 2", "booted 2 8", "opened 2"),
+          one.events().subList(0, 5));
     }
   }
 

@@ -181,7 +181,7 @@ class PeerTlsTest {
       List<Long> rounds = two.rounds();
       assertEquals(rounds.stream().sorted().toList(), rounds);
       assertTrue(last - rounds.indexOf(last) <= renewals(log), "more than one lost in a switch");
-      assertEquals(List.of("booted 2 1", "opened 2"), one.events().stream().sorted().toList());
+      assertEquals(List.of("booted 2 1", "opened 2"), one.events());
     }
   }
 

@@ -45,8 +45,7 @@ class UnknownConnectionsTest {
       one.reaches(two);
       assertTrue(!one.lanes().isSuspended());
       Await.until(
-          "nothing else comes of it",
-          () -> one.events().stream().sorted().toList().equals(List.of("booted 2 1", "opened 2")));
+          "nothing else comes of it", () -> one.events().equals(List.of("booted 2 1", "opened 2")));
     }
   }
 

@@ -260,6 +260,14 @@ class LauncherTest {
   }
 
   @Test
+  void aCollectorForTheNodesReplacesTheSerialOne() throws Exception {
+    assertFalse(kv("serve").out().contains("-UseSerialGC"));
+    environment.put("KVORUM_JAVA_OPTS", "-Xmx1g -XX:+UseG1GC");
+    List<String> words = kv("serve").words();
+    assertTrue(words.containsAll(List.of("<-XX:-UseSerialGC>", "<-XX:+UseG1GC>")), words::toString);
+  }
+
+  @Test
   void aLinkOnThePathIsFollowedAndShownAsItWasCalled() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("bin/kv"), home.resolve("bin/kv"));
     Result result = call("kv", "get", "a");

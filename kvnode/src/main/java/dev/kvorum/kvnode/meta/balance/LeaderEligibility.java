@@ -2,8 +2,10 @@ package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,27 +21,27 @@ public record LeaderEligibility(long node, long majorityMicros, String objection
 
   static List<LeaderEligibility> ofAll(BalancerContext cluster) {
     Map<Long, LeaderEligibility> best = new TreeMap<>();
+    Set<Long> kept = new HashSet<>();
     for (ShardDescriptor shard : cluster.serving()) {
-      if (!cluster.state().isLeaderless(shard)) {
-        LeaderPreference preference = cluster.leaderPreference(shard);
-        shard.voters().stream()
-            .map(Placement::node)
-            .filter(cluster::takesReplica)
-            .map(
-                node ->
-                    new LeaderEligibility(
-                        node,
-                        preference.majorityMicros(node),
-                        preference
-                            .objection(node)
-                            .map(why -> isKept(cluster, shard, node) ? why + KEPT : why)
-                            .orElse("")))
-            .forEach(
-                eligibility ->
-                    best.merge(eligibility.node(), eligibility, LeaderEligibility::better));
+      if (cluster.state().isLeaderless(shard)) {
+        continue;
+      }
+      LeaderPreference preference = cluster.leaderPreference(shard);
+      for (Placement voter : shard.voters()) {
+        long node = voter.node();
+        if (cluster.takesReplica(node)) {
+          String objection = preference.objection(node).orElse("");
+          var eligibility = new LeaderEligibility(node, preference.majorityMicros(node), objection);
+          best.merge(node, eligibility, LeaderEligibility::better);
+          if (isKept(cluster, shard, node)) {
+            kept.add(node);
+          }
+        }
       }
     }
-    return List.copyOf(best.values());
+    return best.values().stream()
+        .map(eligibility -> kept.contains(eligibility.node) ? eligibility.asKept() : eligibility)
+        .toList();
   }
 
   /** Whether a node leads a shard, and no eligible node may take it over yet. */
@@ -55,8 +57,12 @@ public record LeaderEligibility(long node, long majorityMicros, String objection
     return new LeaderEligibility(
         node,
         Math.min(majorityMicros, other.majorityMicros),
-        other.objection.isEmpty() || !objection.isEmpty() && other.objection.endsWith(KEPT)
-            ? other.objection
-            : objection);
+        other.objection.isEmpty() ? "" : objection);
+  }
+
+  private LeaderEligibility asKept() {
+    return objection.isEmpty()
+        ? this
+        : new LeaderEligibility(node, majorityMicros, objection + KEPT);
   }
 }

@@ -42,7 +42,7 @@ final class RaftInvariants {
   private long highestCommit;
   private long latestLeadership;
   private long reads;
-  private long rests;
+  private long timesQuiescent;
   private long timesAlone;
 
   RaftInvariants(RaftCluster cluster) {
@@ -71,7 +71,7 @@ final class RaftInvariants {
 
   /** How often a group became quiescent. */
   long timesQuiescent() {
-    return rests;
+    return timesQuiescent;
   }
 
   /**
@@ -143,7 +143,7 @@ final class RaftInvariants {
       }
     }
     if (now.quiet() && now.leads() && !earlier.quiet()) {
-      rests++;
+      timesQuiescent++;
       everybodyHasAll(now);
     }
     if (now.leads() || earlier.leads()) { // it may have committed its own removal

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads that wait for a disk in native code pin the carrier threads of virtual threads. */
 class SlowDiskTest {
 
-  private static final int READS = 8 * Runtime.getRuntime().availableProcessors();
+  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
+  /** More than there are carriers, and fewer than may be in an engine. */
+  private static final int READS = PROCESSORS + 16;
 
   private static final byte[] KEY = {'k'};
 

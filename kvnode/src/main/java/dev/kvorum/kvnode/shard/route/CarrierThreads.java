@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
@@ -13,6 +14,8 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 final class CarrierThreads {
 
   static final CarrierThreads OF_PROCESS = new CarrierThreads();
+
+  private static final String THREAD_NAME = "kvorum-carriers";
 
   /**
    * All carriers may be held for this long before there are more: a health probe waits a second.
@@ -25,14 +28,18 @@ final class CarrierThreads {
   /** The JDK's scheduler has no more carriers than this. */
   private static final int COUNT_MAX = 256;
 
-  /** The scheduler's queues start with room for 512 tasks: two checks fill one. */
-  private static final int EMPTY_TASKS = 256;
+  /** As many as a new queue of the scheduler has room for. */
+  private static final int EMPTY_TASKS = 512;
+
+  /** Limits their memory while no carrier can start. */
+  private static final int EMPTY_TASKS_MAX = 32 * EMPTY_TASKS;
 
   private final int defaultCount =
       Integer.getInteger(
           "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
 
   private final AtomicBoolean adjusting = new AtomicBoolean();
+  private final AtomicInteger emptyTasks = new AtomicInteger();
 
   private CarrierThreads() {}
 
@@ -42,19 +49,23 @@ final class CarrierThreads {
 
   /** Each read calls this when it begins. */
   void readBegan(EngineReads reads) {
-    if (!adjusting.get() && areMany(reads.active()) && adjusting.compareAndSet(false, true)) {
-      Thread.ofPlatform().daemon().name("kvorum-carriers").start(() -> adjustWhileNeeded(reads));
+    if (!adjusting.get() && reads.active() > 0 && adjusting.compareAndSet(false, true)) {
+      Thread.ofPlatform().daemon().name(THREAD_NAME).start(() -> run(reads));
     }
   }
 
-  /** Half are many: replicas hold carriers, too, while they apply entries to an engine. */
-  private boolean areMany(int reads) {
-    return reads >= Math.max(1, defaultCount / 2);
+  private void run(EngineReads reads) {
+    try {
+      adjustWhileNeeded(reads);
+    } finally {
+      adjusting.set(false);
+    }
+    readBegan(reads); // for reads that began meanwhile and saw that this thread was still running
   }
 
   /**
-   * Adds carriers only if no read has ended since the last check: on a busy node many reads are in
-   * an engine by chance.
+   * Adds carriers only if no read has ended since the last check: on a busy node reads are in an
+   * engine by chance. One read is enough, as it may hold the last carrier that is not blocked.
    */
   private void adjustWhileNeeded(EngineReads reads) {
     boolean added = false;
@@ -63,8 +74,8 @@ final class CarrierThreads {
     while (idleChecks < IDLE_CHECKS_MAX) {
       LockSupport.parkNanos(this, CHECK_NANOS);
       int held = reads.active();
-      idleChecks = areMany(held) ? 0 : idleChecks + 1;
-      if (areMany(held) && reads.ended() == ended && threadsWait()) {
+      idleChecks = held > 0 ? 0 : idleChecks + 1;
+      if (held > 0 && reads.ended() == ended && threadsWait()) {
         addCarriers(held);
         added = true;
       }
@@ -73,8 +84,6 @@ final class CarrierThreads {
     if (added) {
       scheduler().setParallelism(defaultCount);
     }
-    adjusting.set(false);
-    readBegan(reads); // for reads that began meanwhile and saw that this thread was still running
   }
 
   private static boolean threadsWait() {
@@ -83,24 +92,28 @@ final class CarrierThreads {
 
   /**
    * Doubles the number of held carriers, since the threads that wait may be reads, too. The
-   * scheduler counts the carriers that wait in file methods against its limit, so they are added.
+   * scheduler counts the carriers that wait in file methods against its limit, so all that run
+   * nothing are added.
    */
   private void addCarriers(int held) {
     VirtualThreadSchedulerMXBean scheduler = scheduler();
-    int inFileMethods =
+    int notRunning =
         Math.max(0, scheduler.getPoolSize() - scheduler.getMountedVirtualThreadCount());
-    int count =
-        Math.min(2 * held + defaultCount + inFileMethods, Math.max(defaultCount, COUNT_MAX));
+    int count = Math.min(2 * held + defaultCount + notRunning, Math.max(defaultCount, COUNT_MAX));
     scheduler.setParallelism(count);
-    if (scheduler.getMountedVirtualThreadCount() < count) {
-      startCarrier();
+    if (scheduler.getMountedVirtualThreadCount() < count && emptyTasks.get() < EMPTY_TASKS_MAX) {
+      Thread.ofPlatform().daemon().name(THREAD_NAME).start(this::submitEmptyTasks);
     }
   }
 
-  /** The scheduler starts a carrier only for a task that finds its queue empty, or fills it. */
-  private static void startCarrier() {
+  /**
+   * The scheduler starts a carrier only for a task that finds its queue empty, or fills it. Each
+   * new thread submits to a random queue.
+   */
+  private void submitEmptyTasks() {
     for (int task = 0; task < EMPTY_TASKS; task++) {
-      Thread.startVirtualThread(() -> {});
+      emptyTasks.incrementAndGet();
+      Thread.startVirtualThread(emptyTasks::decrementAndGet);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The states in which the JDK's scheduler starts no carrier although it may have more. */
 @Timeout(600)
@@ -28,6 +31,7 @@ class CarrierThreadsTest {
   private final List<Process> processes = new ArrayList<>();
 
   @AfterEach
+  @Timeout(600)
   void additionalCarriersEnd() throws InterruptedException {
     beforeReads.open();
     disk.open();
@@ -38,8 +42,10 @@ class CarrierThreadsTest {
     }
   }
 
-  @Test
-  void threadsRunThatWereQueuedWhileAllCarriersWereHeld() throws InterruptedException {
+  @ParameterizedTest
+  @CsvSource({"500, false", "8, true", "60, true"})
+  void threadsRunThatWereQueuedWhileAllCarriersWereHeld(int queued, boolean areReads)
+      throws InterruptedException {
     for (int carrier = 0; carrier < CARRIERS; carrier++) {
       var holding = new CountDownLatch(1);
       threads.execute(
@@ -50,10 +56,11 @@ class CarrierThreadsTest {
           });
       await(holding);
     }
-    var ran = new CountDownLatch(500);
-    for (long left = ran.getCount(); left > 0; left--) {
-      // Each platform thread submits to a queue of its own choice, so none stays empty.
-      Thread.ofPlatform().start(() -> threads.execute(ran::countDown)).join();
+    var ran = new CountDownLatch(queued);
+    Runnable task = areReads ? () -> read(ran::countDown) : ran::countDown;
+    for (int count = 0; count < queued; count++) {
+      // Each platform thread submits to a random queue; many leave none empty.
+      Thread.ofPlatform().start(() -> threads.execute(task)).join();
     }
     beforeReads.open();
     await(ran);
@@ -61,7 +68,8 @@ class CarrierThreadsTest {
 
   @Test
   void readsBeginWhileManyFormerCarriersWaitInFileMethods() throws Exception {
-    int blocked = Math.min(200, scheduler.getPoolSize() + 4 * CARRIERS);
+    assumeTrue(CARRIERS <= 32, "the scheduler has at most 256 carriers");
+    int blocked = Math.min(128, scheduler.getPoolSize() + 4 * CARRIERS);
     var reading = new CountDownLatch(blocked);
     for (int count = 0; count < blocked; count++) {
       Process silent = new ProcessBuilder("cat").start();

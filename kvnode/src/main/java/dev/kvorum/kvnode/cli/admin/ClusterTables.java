@@ -86,8 +86,27 @@ public final class ClusterTables {
     return remarks.isEmpty() ? name : name + "(" + String.join(",", remarks) + ")";
   }
 
-  /** A line for each node that should not lead, with the reason. */
-  static String objections(JsonNode cluster, NodeNames names) {
+  /** Why leaders are not in the preferred zones, and why nodes should not lead. */
+  static String leaderRemarks(JsonNode cluster, NodeNames names) {
+    return unmetPreference(cluster) + objections(cluster, names);
+  }
+
+  private static String unmetPreference(JsonNode cluster) {
+    List<String> zones = cluster.path("leaderZones").valueStream().map(JsonNode::asText).toList();
+    boolean isMet =
+        zones.isEmpty()
+            || cluster
+                .path("nodes")
+                .valueStream()
+                .filter(node -> node.path("reachable").asBoolean())
+                .anyMatch(node -> zones.contains(node.path("zone").asText()));
+    return isMet
+        ? ""
+        : "no reachable node is in a zone that is preferred for leaders (%s), so other zones lead%n"
+            .formatted(String.join(", ", zones));
+  }
+
+  private static String objections(JsonNode cluster, NodeNames names) {
     return cluster
         .path("nodes")
         .valueStream()
@@ -102,7 +121,7 @@ public final class ClusterTables {
 
   /** Nodes in a special state, and running and waiting operations; empty where there are none. */
   public static String changes(JsonNode cluster, NodeNames names) {
-    StringBuilder text = new StringBuilder(objections(cluster, names));
+    StringBuilder text = new StringBuilder(leaderRemarks(cluster, names));
     for (JsonNode node : cluster.path("nodes")) {
       if (!node.path("state").asText().equals("member")) {
         text.append(

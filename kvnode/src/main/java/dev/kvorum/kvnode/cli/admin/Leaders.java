@@ -74,7 +74,7 @@ public final class Leaders implements Callable<Integer> {
         + "\n"
         + preference(cluster.path("leaderZones"))
         + "\n"
-        + ClusterTables.objections(cluster, names);
+        + ClusterTables.leaderRemarks(cluster, names);
   }
 
   static String preference(JsonNode zones) {

@@ -37,11 +37,19 @@ record HttpExchange(ServerRequest request, ServerResponse response, TrackedConne
 
   /** Helidon calls this when the complete response has been written. */
   void sent() {
-    if (response.headers().containsToken(HeaderValues.CONNECTION_CLOSE)) {
+    if (closesConnection()) {
       connection.lastResponseSent();
     } else {
       connection.responseSent();
     }
+  }
+
+  /**
+   * Most responses have no such header, and a search for a token costs more than one for a name.
+   */
+  private boolean closesConnection() {
+    return response.headers().contains(HeaderNames.CONNECTION)
+        && response.headers().containsToken(HeaderValues.CONNECTION_CLOSE);
   }
 
   /**
@@ -100,7 +108,7 @@ record HttpExchange(ServerRequest request, ServerResponse response, TrackedConne
    * unread bytes is reset, and the client may then lose the response. This may take minutes.
    */
   void discardBody() {
-    if (!response.headers().containsToken(HeaderValues.CONNECTION_CLOSE)
+    if (!closesConnection()
         || !request.content().hasEntity()
         || request.content().consumed()
         || leavesBodyUnsent()) {

@@ -88,7 +88,7 @@ public final class ClusterMap {
   }
 
   public OptionalLong nodeOf(long replica) {
-    return known.index().nodeOf(replica).stream().mapToLong(node -> node).findFirst();
+    return known.index().nodeOf(replica).map(OptionalLong::of).orElse(OptionalLong.empty());
   }
 
   /** The first state of a cluster, which all its nodes derive alike. */

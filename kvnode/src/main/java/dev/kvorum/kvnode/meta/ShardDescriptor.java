@@ -78,7 +78,12 @@ public record ShardDescriptor(
   }
 
   public Optional<Placement> place(long replica) {
-    return replicas.stream().filter(place -> place.replica() == replica).findFirst();
+    for (Placement place : replicas) { // no stream, as each request calls this
+      if (place.replica() == replica) {
+        return Optional.of(place);
+      }
+    }
+    return Optional.empty();
   }
 
   public List<Long> nodes() {

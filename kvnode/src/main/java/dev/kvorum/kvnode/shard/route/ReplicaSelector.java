@@ -85,15 +85,17 @@ final class ReplicaSelector {
    * and take long to catch up. It is left out while it has no state yet.
    */
   Shard selectAny(ShardDescriptor shard, int attempt) {
+    Optional<LocalShard> here = placedHere(shard);
+    boolean usable = here.isPresent() && here.get().hasState();
+    if (usable && attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self())) {
+      return here.get();
+    }
     List<Long> others = othersOf(shard);
-    Optional<LocalShard> here =
-        placedHere(shard).filter(replica -> others.isEmpty() || replica.hasState());
-    if (here.isPresent()
-        && (others.isEmpty() || attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self()))) {
+    if (here.isPresent() && others.isEmpty()) {
       return here.get();
     }
     List<Long> nodes = others.isEmpty() ? shard.nodes() : others;
-    return remote(shard, nextResponsive(shard, nodes, here.isPresent() ? attempt / 2 : attempt));
+    return remote(shard, nextResponsive(shard, nodes, usable ? attempt / 2 : attempt));
   }
 
   private long nextResponsive(ShardDescriptor shard, List<Long> nodes, int turn) {

@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.http;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
@@ -42,11 +44,19 @@ final class Json {
   }
 
   static JsonNode parse(byte[] text) {
-    try {
-      return MAPPER.readTree(text);
+    try (JsonParser parser = MAPPER.createParser(text)) {
+      JsonNode value = MAPPER.readTree(parser);
+      if (parser.nextToken() != null) {
+        throw notJson("it has more than one value.");
+      }
+      return value == null ? MissingNode.getInstance() : value;
     } catch (IOException e) {
-      throw Problem.of(ProblemType.BAD_BODY, "The body is not JSON: " + summary(e)).asException();
+      throw notJson(summary(e));
     }
+  }
+
+  private static Problem.ProblemException notJson(String reason) {
+    return Problem.of(ProblemType.BAD_BODY, "The body is not JSON: " + reason).asException();
   }
 
   private static String summary(IOException e) {

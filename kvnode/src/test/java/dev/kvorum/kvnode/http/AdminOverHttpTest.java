@@ -104,6 +104,9 @@ class AdminOverHttpTest {
         "{\"node\":null}",
         "{\"node\":\"18446744073709551616\"}",
         "{\"nod\":\"7\"}",
+        "{} {}",
+        "{} nonsense",
+        " ",
         "nonsense"
       })
   void aBadBodyIsRefused(String body) throws IOException {

@@ -30,26 +30,21 @@ keyspace_address() {
 address() { keyspace_address "$1"; }
 pids_of() { pids; }
 
-# fill SYSTEM OPTION...: writes each key once.
-fill() { run "$dir/kvload" -fill "${@:2}" "$(address "$1")" || fail "$1 can't be filled"; }
+# fill SYSTEM OPTION...: writes each key once, by few connections, as new nodes are slow.
+fill() { run "$dir/kvload" -fill -connections 4 "${@:2}" "$(address "$1")" || fail "$1 can't be filled"; }
 
 # metric NODE NAME: its values, one a line.
 metric() { curl -sSf --max-time 5 "http://127.0.0.1:$((port + 100 + $1))/metrics" | awk -v name="$2" 'index($0, name "{") == 1 { print $NF }'; }
 
-# Processor time in ticks of these processes.
-ticks() { local pid sum=0; for pid; do sum=$((sum + $(awk '{ print $14 + $15 }' "/proc/$pid/stat"))); done; echo $sum; }
-
 # measure NAME SYSTEM OPTION...: one round, added to the file of that name.
 measure() {
-  local name=$1 pids before
-  mapfile -t pids < <(pids_of "$2")
-  before=$(ticks "${pids[@]}")
-  run "$dir/kvload" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" >"$dir/$name.round" 2>"$dir/bench.log" || {
+  local name=$1
+  run "$dir/kvload" -pids "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
+    >"$dir/$name.round" 2>"$dir/bench.log" || {
     jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/$name.round" >>"$dir/bench.log"
     load_failed "$dir/$name.round"
   }
-  jq -c --argjson ticks $(($(ticks "${pids[@]}") - before)) --argjson hertz "$(getconf CLK_TCK)" \
-    '. + {cpuMicros: ($ticks / $hertz * 1e6 / ([.keys, 1] | max))}' "$dir/$name.round" >>"$dir/$name"
+  cat "$dir/$name.round" >>"$dir/$name"
   [ "$name" != watch ] || sleep 10 # until the node has noticed that all clients have gone
 }
 
@@ -62,7 +57,7 @@ report() {
 ratio() {
   jq -rn --arg name "$1 to $2" --slurpfile one "$dir/$1" --slurpfile other "$dir/$2" '
     def median(f): [$one, $other] | transpose | map((.[0] | f) / (.[1] | f)) | sort | .[length / 2 | floor] * 100 | round / 100;
-    "\($name): keys/s \(median(.perSecond)), p50 \(median(.p50Ms)), p99 \(median(.p99Ms))"'
+    "\($name): keys/s \(median(.perSecond)), p50 \(median(.p50Ms)), p99 \(median(.p99Ms)), CPU \(median(.cpuMicros))"'
 }
 
 # compare NAME SYSTEM OPTION... -- NAME SYSTEM OPTION...: in turns, after a longer round that doesn't count.

@@ -175,7 +175,9 @@ func main() {
 	rate := flag.Int("rate", 1000, "puts a second, with -watches")
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
 	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
+	pids := flag.String("pids", "", "processes of the servers, separated by blanks: also measure their processor time")
 	flag.Parse()
+	servers := strings.Fields(*pids)
 	keysOf := scattered
 	if *atomic {
 		*query = "?atomic=true"
@@ -195,9 +197,10 @@ func main() {
 		return
 	}
 	if *watches > 0 {
-		begin := time.Now()
+		begin, cpuBefore := time.Now(), cpuTime(servers)
 		base, _, _ := strings.Cut(flag.Arg(0), ",")
-		print([]tally{measureWatches(clients, base, *watches, *rate, *duration)}, begin, 1, 0)
+		events := measureWatches(clients, base, *watches, *rate, *duration)
+		print([]tally{events}, begin, 1, 0, cpuTime(servers)-cpuBefore)
 		return
 	}
 	key := func() string { return name(rand.IntN(*keys)) }
@@ -213,22 +216,23 @@ func main() {
 	for i, c := range clients {
 		group.Go(func() { tallies[i] = measure(c, send, begin, end) })
 	}
+	time.Sleep(time.Until(begin))
+	cpuBefore := cpuTime(servers)
 	var stall time.Duration
 	if *probing {
-		stall = longestStall(begin, end)
+		stall = longestStall(end)
 	}
 	group.Wait()
 	writes := 1
 	if *op == "txn" {
 		writes = *batch
 	}
-	print(tallies, begin, writes, stall)
+	print(tallies, begin, writes, stall, cpuTime(servers)-cpuBefore)
 }
 
 // The longest time by which the machine has delayed a thread that only sleeps.
-func longestStall(begin, end time.Time) time.Duration {
+func longestStall(end time.Time) time.Duration {
 	var longest time.Duration
-	time.Sleep(time.Until(begin))
 	for start := time.Now(); start.Before(end); start = time.Now() {
 		time.Sleep(time.Millisecond)
 		longest = max(longest, time.Since(start)-time.Millisecond)
@@ -302,7 +306,7 @@ func measure(c client, send func(client) error, begin, end time.Time) tally {
 }
 
 // A request counts as many operations as it writes keys. Those that began in time count, and so does the time until the last one ended.
-func print(tallies []tally, begin time.Time, writes int, stall time.Duration) {
+func print(tallies []tally, begin time.Time, writes int, stall, cpu time.Duration) {
 	var all tally
 	for _, each := range tallies {
 		all.latencies = append(all.latencies, each.latencies...)
@@ -326,6 +330,7 @@ func print(tallies []tally, begin time.Time, writes int, stall time.Duration) {
 		"p99Ms":     at(0.99),
 		"maxMs":     at(1),
 		"stallMs":   float64(stall.Microseconds()) / 1000,
+		"cpuMicros": float64(cpu.Microseconds()) / float64(max(1, len(all.latencies)*writes)),
 		"errors":    all.errors,
 		"lastError": all.lastError,
 	})

@@ -35,11 +35,21 @@ final class Quorum {
   }
 
   static Result tally(Membership members, Collection<Long> granted, Collection<Long> refused) {
-    long yes = granted.stream().filter(members.voters()::contains).count();
-    long no = refused.stream().filter(members.voters()::contains).count();
+    int yes = countVoters(members, granted);
+    int no = countVoters(members, refused);
     if (yes >= members.majority()) {
       return Result.WON;
     }
     return members.voters().size() - no < members.majority() ? Result.LOST : Result.OPEN;
+  }
+
+  private static int countVoters(Membership members, Collection<Long> replicas) {
+    int count = 0;
+    for (Long replica : replicas) {
+      if (members.voters().contains(replica)) {
+        count++;
+      }
+    }
+    return count;
   }
 }

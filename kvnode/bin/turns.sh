@@ -30,7 +30,7 @@ keyspace_address() {
 address() { keyspace_address "$1"; }
 pids_of() { pids; }
 
-# fill SYSTEM OPTION...: writes each key once, by few connections, as new nodes are slow.
+# fill SYSTEM OPTION...: writes each key once, by few connections: new nodes may answer many batches at once with 503.
 fill() { run "$dir/kvload" -fill -connections 4 "${@:2}" "$(address "$1")" || fail "$1 can't be filled"; }
 
 # metric NODE NAME: its values, one a line.

@@ -81,7 +81,9 @@ func (c *kvorum) txn(keys []string, value string) error {
 	}
 	answer, err := c.send("POST", "", lines.Bytes())
 	if err == nil && !bytes.HasSuffix(answer, []byte("\"failed\":0}\n")) {
-		err = fmt.Errorf("some lines failed: %.100s", answer)
+		_, problem, _ := bytes.Cut(answer, []byte(`"type":`))
+		problem, _, _ = bytes.Cut(problem, []byte("\n"))
+		err = fmt.Errorf("some lines failed, the first with %s", problem)
 	}
 	return err
 }

@@ -133,7 +133,8 @@ no_operation() { admin GET /admin/cluster | jq -e '.operations | length == 0' >/
 
 # Writes tls.key and tls.crt, which is also its own CA. The nodes' settings for them are in tls_settings.
 make_certificate() {
-  tls_settings=(KVORUM_TLS_NODES=required KVORUM_TLS_NAME=localhost "KVORUM_TLS_CERT=$dir/tls.crt" "KVORUM_TLS_KEY=$dir/tls.key" "KVORUM_TLS_CA=$dir/tls.crt")
+  tls_settings=(KVORUM_TLS_NODES=required KVORUM_TLS_NAME=localhost KVORUM_CLIENT_TLS_PORT=0 KVORUM_ADMIN_TLS_PORT=0
+    "KVORUM_TLS_CERT=$dir/tls.crt" "KVORUM_TLS_KEY=$dir/tls.key" "KVORUM_TLS_CA=$dir/tls.crt")
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /CN=bench \
     -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout "$dir/tls.key" -out "$dir/tls.crt" 2>"$dir/openssl.log" || fail 'openssl failed'
 }

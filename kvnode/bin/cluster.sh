@@ -115,6 +115,9 @@ stop_cluster() {
 pids() { head -qn 1 "$data"/node*/pid; }
 pid_of() { head -n 1 "$data/node$1/pid"; }
 
+# ticks PID...: their user and system time together. The name before these fields may have blanks.
+ticks() { local pid; for pid; do cat "/proc/$pid/stat"; done | awk '{ sub(/.*\) /, ""); sum += $12 + $13 } END { print sum }'; }
+
 kill_nodes() { pids | xargs -r kill -9 2>/dev/null || true; }
 
 # await SECONDS COMMAND...: until it succeeds.

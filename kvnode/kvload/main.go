@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -74,6 +75,8 @@ func (c *kvorum) get(key string) error {
 	return err
 }
 
+var failedLine = regexp.MustCompile(`(?m)^\{"status":[45].*`)
+
 func (c *kvorum) txn(keys []string, value string) error {
 	var lines bytes.Buffer
 	for _, key := range keys {
@@ -81,9 +84,7 @@ func (c *kvorum) txn(keys []string, value string) error {
 	}
 	answer, err := c.send("POST", "", lines.Bytes())
 	if err == nil && !bytes.HasSuffix(answer, []byte("\"failed\":0}\n")) {
-		_, problem, _ := bytes.Cut(answer, []byte(`"type":`))
-		problem, _, _ = bytes.Cut(problem, []byte("\n"))
-		err = fmt.Errorf("some lines failed, the first with %s", problem)
+		err = fmt.Errorf("some lines failed, the first with %s", failedLine.Find(answer))
 	}
 	return err
 }
@@ -156,10 +157,11 @@ func dial(target, query string, connections int) ([]client, error) {
 
 // The measurements of one connection.
 type tally struct {
-	ended     time.Time
-	latencies []time.Duration
-	errors    int
-	lastError string
+	carriedOver int // began in the warm-up and ended after it: counts for the processor time alone
+	ended       time.Time
+	latencies   []time.Duration
+	errors      int
+	lastError   string
 }
 
 func main() {
@@ -295,10 +297,12 @@ func measure(c client, send func(client) error, begin, end time.Time) tally {
 		err := send(c)
 		now := time.Now()
 		switch {
-		case start.Before(begin):
 		case err != nil:
 			mine.errors++
 			mine.lastError = err.Error()
+		case now.Before(begin):
+		case start.Before(begin):
+			mine.carriedOver++
 		default:
 			mine.ended = now
 			mine.latencies = append(mine.latencies, now.Sub(start))
@@ -313,6 +317,7 @@ func print(tallies []tally, begin time.Time, writes int, stall, cpu time.Duratio
 	for _, each := range tallies {
 		all.latencies = append(all.latencies, each.latencies...)
 		all.errors += each.errors
+		all.carriedOver += each.carriedOver
 		if each.ended.After(all.ended) {
 			all.ended = each.ended
 		}
@@ -332,7 +337,7 @@ func print(tallies []tally, begin time.Time, writes int, stall, cpu time.Duratio
 		"p99Ms":     at(0.99),
 		"maxMs":     at(1),
 		"stallMs":   float64(stall.Microseconds()) / 1000,
-		"cpuMicros": float64(cpu.Microseconds()) / float64(max(1, len(all.latencies)*writes)),
+		"cpuMicros": float64(cpu.Microseconds()) / float64(max(1, (len(all.latencies)+all.carriedOver)*writes)),
 		"errors":    all.errors,
 		"lastError": all.lastError,
 	})

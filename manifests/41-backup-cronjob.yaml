@@ -34,7 +34,7 @@ spec:
               type: RuntimeDefault
           containers:
           - name: backup
-            image: docker.io/kvorum/backup:0.2.0
+            image: docker.io/kvorum/backup:0.3.0
             imagePullPolicy: IfNotPresent
             args: [backup, create, --to, "s3://backups/demo", --keep, "14"]
             envFrom:

@@ -29,7 +29,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: backup
-        image: docker.io/kvorum/backup:0.2.0
+        image: docker.io/kvorum/backup:0.3.0
         imagePullPolicy: IfNotPresent
         args: [backup, restore, latest, --in, "s3://backups/demo", --keyspace, default, --replace]
         envFrom:

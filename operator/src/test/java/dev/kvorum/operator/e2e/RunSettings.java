@@ -38,13 +38,13 @@ record RunSettings(
   static RunSettings given() {
     return new RunSettings(
         URI.create(setting("ingress", "http://127.0.0.1")),
-        setting("kvnode.image", "docker.io/kvorum/kvnode:0.2.0"),
+        setting("kvnode.image", "docker.io/kvorum/kvnode:0.3.0"),
         setting("kvnode.image.other", "docker.io/kvorum/kvnode:other"),
         setting("kvnode.image.released", ""),
-        setting("operator.image", "docker.io/kvorum/operator:0.2.0"),
+        setting("operator.image", "docker.io/kvorum/operator:0.3.0"),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
-        setting("chaos.image", "docker.io/kvorum/chaos:0.2.0"),
-        setting("backup.image", "docker.io/kvorum/backup:0.2.0"),
+        setting("chaos.image", "docker.io/kvorum/chaos:0.3.0"),
+        setting("backup.image", "docker.io/kvorum/backup:0.3.0"),
         setting("host", ""),
         setting("capture", ""),
         !setting("long", "").isEmpty());

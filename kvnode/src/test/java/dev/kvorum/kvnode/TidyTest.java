@@ -47,6 +47,7 @@ class TidyTest {
           "tls",
           "log",
           "engine",
+          "heap",
           "leaderless",
           "raft");
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +39,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private final NodeContext node;
   private final PeerNetwork peers;
   private final Tools tools;
-  private final long afterNanos;
+  private final IntFunction<Duration> after;
 
   /** The newest level that this node knows. */
   private final int newest;
@@ -67,16 +68,17 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       Preparation here, ClusterControl.MetaWriter meta, DeadlineWatch watch, Executor threads) {}
 
   /**
-   * @param after how long all nodes have to know the new level before it is used
+   * @param after how long all nodes have to know the new level before it is used, by the current
+   *     level
    * @param boot this node's boot counter
    */
   public FeatureLevelUpgrade(
-      NodeContext node, PeerNetwork peers, Tools tools, Duration after, long boot) {
+      NodeContext node, PeerNetwork peers, Tools tools, IntFunction<Duration> after, long boot) {
     mayBeNew = boot == 1;
     this.node = node;
     this.peers = peers;
     this.tools = tools;
-    afterNanos = after.toNanos();
+    this.after = after;
     newest = peers.level(node.self()).orElseThrow();
     nextCheckNanos = node.clock().nanos();
   }
@@ -100,7 +102,9 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       isCounting = true;
       countedFromNanos = now;
     }
-    boolean isDue = isNewAndComplete(state.get()) || now - countedFromNanos >= afterNanos;
+    boolean isDue =
+        isNewAndComplete(state.get())
+            || now - countedFromNanos >= after.apply(state.get().level()).toNanos();
     if (isDue && !isRunning && refusal(state.get()).isEmpty()) {
       isRunning = true;
       hasTried = true;

@@ -43,8 +43,11 @@ public final class FeatureLevel {
   /** Zones that are preferred for leaders. */
   public static final int LEADER_ZONES = 2;
 
+  /** Nodes report their free heap and disk, and refuse writes for lack of heap. */
+  public static final int BUDGETS = 3;
+
   /** The newest one that this build knows. */
-  public static final int NEWEST = 2;
+  public static final int NEWEST = 3;
 
   private FeatureLevel() {}
 
@@ -52,7 +55,8 @@ public final class FeatureLevel {
   public static String release(int level) {
     return switch (level) {
       case FIRST -> "0.1.0";
-      case NEWEST -> "0.2.0";
+      case 2 -> "0.2.0";
+      case 3 -> "0.3.0";
       default -> "a later version";
     };
   }

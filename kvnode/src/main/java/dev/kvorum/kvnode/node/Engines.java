@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.engine.lmdb.LmdbTables;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbOptions;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbStore;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class Engines implements AutoCloseable {
   private final NodeThreads nodeThreads;
   private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
 
-  Engines(NodeConfig config, NodeThreads nodeThreads) throws IOException {
+  Engines(NodeConfig config, HeapBudget heap, NodeThreads nodeThreads) throws IOException {
     this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), nodeThreads);
   }
 

@@ -5,8 +5,10 @@ import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ClusterViewClient;
 import dev.kvorum.kvnode.control.PropagationCheck;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
@@ -126,6 +128,10 @@ public final class Node implements AutoCloseable {
     return platform.certificates().tls();
   }
 
+  public HeapBudget heap() {
+    return platform.heap();
+  }
+
   public NodeControl control() {
     return view;
   }
@@ -178,9 +184,9 @@ public final class Node implements AutoCloseable {
     disk.close();
   }
 
-  /** Enforced access needs users, and no older version can be a node there (safety rule S11). */
-  private static Duration finishUpgradeAfter(NodeConfig config) {
-    return config.security().access() == AccessMode.ENFORCED
+  /** Enforced access needs users, and no version without them can be a node (safety rule S11). */
+  private static Duration finishUpgradeAfter(NodeConfig config, int level) {
+    return config.security().access() == AccessMode.ENFORCED && level < FeatureLevel.USERS
         ? Duration.ZERO
         : config.finishUpgradeAfter();
   }
@@ -191,7 +197,7 @@ public final class Node implements AutoCloseable {
         RaftOptions.DEFAULT,
         ReplicaContext.Limits.DEFAULT,
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
-        finishUpgradeAfter(config),
+        level -> finishUpgradeAfter(config, level),
         config.sweepInterval());
   }
 

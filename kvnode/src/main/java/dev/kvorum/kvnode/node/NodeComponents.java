@@ -47,6 +47,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /**
  * The parts of a node between its ports and its disk, and the order in which they start. Production
@@ -58,14 +59,14 @@ public final class NodeComponents {
    * @param limits of each replica
    * @param balancer used while this node leads meta
    * @param finishUpgradeAfter how long all nodes run a new version before the cluster uses its
-   *     formats
+   *     formats, by the level that it uses now
    */
   public record Options(
       SyncPolicy sync,
       RaftOptions raft,
       ReplicaContext.Limits limits,
       BalancerLimits balancer,
-      Duration finishUpgradeAfter,
+      IntFunction<Duration> finishUpgradeAfter,
       Duration sweepInterval) {}
 
   private final PeerIdentity self;
@@ -118,7 +119,7 @@ public final class NodeComponents {
     dispatcher =
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
     var versions = new VersionClock(platform.disk(), platform.clock());
-    meter = new NodeMeter(platform);
+    meter = new NodeMeter(platform, log, map);
     reporter =
         new NodeReporter(
             local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);

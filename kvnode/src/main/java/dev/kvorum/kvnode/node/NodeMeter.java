@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RetryStats;
@@ -18,7 +19,7 @@ final class NodeMeter implements NodeReporter.Meter {
   private final LongAdder movedBytes = new LongAdder();
   private final RoundTrips roundTrips = new RoundTrips();
 
-  NodeMeter(NodePlatform platform) {
+  NodeMeter(NodePlatform platform, NodeWal log, ClusterMap map) {
     clock = platform.clock();
     warmup = new JitWarmup(platform::compileNanos, clock.nanos());
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.peer.PeerEvents;
@@ -24,6 +25,8 @@ public interface NodePlatform {
   Clock clock();
 
   Disk disk();
+
+  HeapBudget heap();
 
   /** Runs tasks that take longer than a heartbeat. */
   BackgroundQueues background();

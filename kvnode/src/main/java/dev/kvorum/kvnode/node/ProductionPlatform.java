@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -33,6 +34,7 @@ final class ProductionPlatform implements NodePlatform {
 
   private final NodeConfig config;
   private final NodeDisk disk;
+  private final HeapBudget heap = HeapBudget.ofThisJvm();
   private final NodeThreads threads;
   private final WalWriter walWriter;
   private final ReplicaThreads replicas;
@@ -65,7 +67,7 @@ final class ProductionPlatform implements NodePlatform {
             Clock.SYSTEM,
             config.sync() instanceof SyncPolicy.Never ? Optional.of(walWriter) : Optional.empty());
     background = new BackgroundThreads(threads);
-    engines = new Engines(config, threads);
+    engines = new Engines(config, heap, threads);
     termination = new NodeTermination(disk.membership(), threads);
   }
 
@@ -93,6 +95,11 @@ final class ProductionPlatform implements NodePlatform {
   @Override
   public Disk disk() {
     return disk.files();
+  }
+
+  @Override
+  public HeapBudget heap() {
+    return heap;
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -45,6 +46,7 @@ class EnginesTest {
 
   private Engines engines() throws IOException {
     Map<String, String> flags = Map.of("data", folder.toString());
-    return new Engines(ConfigReader.read(flags, Map.of()), new NodeThreads());
+    return new Engines(
+        ConfigReader.read(flags, Map.of()), HeapBudget.ofThisJvm(), new NodeThreads());
   }
 }

@@ -63,7 +63,7 @@ final class ParallelNode implements AutoCloseable {
                 RaftOptions.DEFAULT,
                 ReplicaContext.Limits.DEFAULT,
                 BalancerLimits.DEFAULT,
-                config.finishUpgradeAfter(),
+                _ -> config.finishUpgradeAfter(),
                 config.sweepInterval()));
     core.start();
     threads.start("wal", log);

@@ -154,7 +154,7 @@ record Scenario(
 
   NodeComponents.Options nodeOptions() {
     return new NodeComponents.Options(
-        wal.sync(), RAFT, limits, balancerLimits(), finishUpgradeAfter(), sweepInterval());
+        wal.sync(), RAFT, limits, balancerLimits(), _ -> finishUpgradeAfter(), sweepInterval());
   }
 
   private Duration sweepInterval() {

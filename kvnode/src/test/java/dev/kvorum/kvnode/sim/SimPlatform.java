@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.node.NodePlatform;
@@ -40,6 +41,7 @@ final class SimPlatform implements NodePlatform {
   private final SimContext context;
   private final SimNode node;
   private final Host host;
+  private final HeapBudget heap = new HeapBudget(1L << 30);
   private final SplittableRandom random;
   private final Executor requestThreads;
   private final Executor ownThreads;
@@ -76,6 +78,11 @@ final class SimPlatform implements NodePlatform {
   @Override
   public Disk disk() {
     return node.disk();
+  }
+
+  @Override
+  public HeapBudget heap() {
+    return heap;
   }
 
   @Override

@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.heap;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Divides the heap of one node among the {@link HeapShare}s. Thread-safe. */
+public final class HeapBudget {
+  /** What a node takes without replicas and clients. */
+  private static final long BASE_BYTES = 12 << 20;
+
+  /** The rest is for the garbage collector, and for messages between nodes. */
+  private static final int USABLE_PERCENT = 75;
+
+  private final long bytes;
+  private final Map<HeapShare, HeapAccount> accounts = new EnumMap<>(HeapShare.class);
+
+  /**
+   * @param bytes for all shares together
+   */
+  public HeapBudget(long bytes) {
+    this.bytes = bytes;
+    var pool = new AtomicLong(bytes);
+    for (HeapShare share : HeapShare.values()) {
+      long guaranteed = bytes * share.guaranteedPercent / 100;
+      pool.addAndGet(-guaranteed);
+      accounts.put(share, new HeapAccount(guaranteed, bytes * share.limitPercent / 100, pool));
+    }
+  }
+
+  /** A new budget for the heap of this JVM. */
+  public static HeapBudget ofThisJvm() {
+    return ofHeap(Runtime.getRuntime().maxMemory());
+  }
+
+  public static HeapBudget ofHeap(long heapBytes) {
+    return new HeapBudget(Math.max(heapBytes / 4, heapBytes - BASE_BYTES) * USABLE_PERCENT / 100);
+  }
+
+  /** For all shares together. */
+  public long bytes() {
+    return bytes;
+  }
+
+  public HeapAccount account(HeapShare share) {
+    return Objects.requireNonNull(accounts.get(share));
+  }
+}

@@ -1,0 +1,39 @@
+package dev.kvorum.kvnode.heap;
+
+import java.util.Locale;
+
+/**
+ * The uses of the {@link HeapBudget}, in percent of it. A share always gets its guaranteed part. Up
+ * to its limit it borrows from the part that is guaranteed to none.
+ */
+public enum HeapShare {
+  /** What each replica takes even if it is empty. */
+  REPLICAS(4, 20),
+  /** Keys and values of keyspaces with the engine {@code memory}. */
+  MEMORY_ENGINE(5, 42),
+  /** Outcomes of writes with an idempotency key. */
+  IDEMPOTENCY(3, 33),
+  /** Entries of the log. */
+  LOG_ENTRIES(10, 33),
+  /** Row caches and write buffers of the engines on disk. */
+  ENGINE_BUFFERS(10, 33),
+  /** Buffers and threads of the clients' connections. */
+  CONNECTIONS(6, 48),
+  /** Watches, their readers, and changes that are not sent yet. */
+  WATCHES(3, 30),
+  /** Bodies, values and pages of requests in flight. */
+  REQUESTS(14, 50);
+
+  final int guaranteedPercent;
+  final int limitPercent;
+
+  HeapShare(int guaranteedPercent, int limitPercent) {
+    this.guaranteedPercent = guaranteedPercent;
+    this.limitPercent = limitPercent;
+  }
+
+  /** The name in metrics and messages. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

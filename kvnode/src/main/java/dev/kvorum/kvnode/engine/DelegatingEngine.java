@@ -64,6 +64,16 @@ public abstract class DelegatingEngine implements Engine {
   }
 
   @Override
+  public long allocatedBytes() {
+    return engine.allocatedBytes();
+  }
+
+  @Override
+  public long liveBytes() {
+    return engine.liveBytes();
+  }
+
+  @Override
   public void close() {
     engine.close();
   }

@@ -84,6 +84,19 @@ public interface Engine extends AutoCloseable {
   /** About how many bytes the engine holds, in memory or on disk. */
   long sizeBytes();
 
+  /** Like {@link #sizeBytes}, but with the unused space in the engine's files. */
+  default long allocatedBytes() {
+    return sizeBytes();
+  }
+
+  /**
+   * A cheap estimate of {@link #allocatedBytes} after {@link #compact}, and so of the free space
+   * that a compaction needs.
+   */
+  default long liveBytes() {
+    return sizeBytes();
+  }
+
   @Override
   void close();
 }

@@ -109,12 +109,12 @@ class ClusterVerbsTest {
     assertEquals(
         """
         NODE  FEATURE LEVEL
-        kv-0  2
-        #1    2
+        kv-0  3
+        #1    3
         #2    1
-        #3    2
+        #3    3
 
-        The cluster uses feature level 1, and 2 is the newest.
+        The cluster uses feature level 1, and 3 is the newest.
         The upgrade can't be finished: node 2 is old
         """,
         run(0, "upgrade").out());
@@ -122,10 +122,10 @@ class ClusterVerbsTest {
     servers.cluster.levels.old.clear();
     assertTrue(run(0, "upgrade").out().contains("'kv upgrade finish' does it now"));
     assertEquals(
-        "the cluster uses feature level 2; older versions can't join it any more\n",
+        "the cluster uses feature level 3; older versions can't join it any more\n",
         run(0, "upgrade", "finish").out());
     assertTrue(run(0, "upgrade").out().contains("The upgrade is finished"));
-    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":2,"));
+    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":3,"));
   }
 
   @Test

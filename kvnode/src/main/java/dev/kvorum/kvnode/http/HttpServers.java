@@ -60,6 +60,7 @@ public final class HttpServers implements AutoCloseable {
   }
 
   private void open(HttpOptions options, Metrics metrics) {
+    metrics.watch(options.heap());
     HttpLimits limits = options.limits();
     CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
     CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites(), services.audit());

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.tls.LiveTls;
 import io.prometheus.client.CollectorRegistry;
@@ -153,6 +154,10 @@ public final class Metrics {
 
   void watch(LiveTls certificates) {
     new CertificateCollector(certificates).register(registry);
+  }
+
+  void watch(HeapBudget heap) {
+    new HeapCollector(heap).register(registry);
   }
 
   void watchBegan() {

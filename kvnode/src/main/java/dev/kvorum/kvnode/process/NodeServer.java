@@ -45,7 +45,7 @@ public final class NodeServer {
     try {
       servers =
           HttpServers.start(
-              options(config, node.tls()), node.store(), node.control(), node.cluster(), metrics);
+              options(config, node), node.store(), node.control(), node.cluster(), metrics);
     } catch (RuntimeException e) {
       node.close();
       throw e;
@@ -111,7 +111,7 @@ public final class NodeServer {
         drained.cutOff());
   }
 
-  private static HttpOptions options(NodeConfig config, Optional<LiveTls> tls) {
+  private static HttpOptions options(NodeConfig config, Node node) {
     HttpLimits limits = HttpLimits.DEFAULT;
     var timeouts =
         new HttpLimits.Timeouts(
@@ -130,7 +130,8 @@ public final class NodeServer {
             limits.scanRowsMax(),
             limits.requests(),
             timeouts),
-        security(config.security(), tls));
+        security(config.security(), node.tls()),
+        node.heap());
   }
 
   private static HttpSecurity security(SecurityConfig config, Optional<LiveTls> tls) {

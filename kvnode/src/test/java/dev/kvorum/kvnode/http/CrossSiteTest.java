@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
 import java.util.List;
@@ -45,7 +46,13 @@ class CrossSiteTest {
             usual.timeouts());
     var options =
         new HttpOptions(
-            "127.0.0.1", 0, 0, new AllowedSites(hosts, origins), limits, HttpSecurity.OPEN);
+            "127.0.0.1",
+            0,
+            0,
+            new AllowedSites(hosts, origins),
+            limits,
+            HttpSecurity.OPEN,
+            HeapBudget.ofThisJvm());
     servers =
         Optional.of(
             HttpServers.start(

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ class DocsTest {
   void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) {
     Set<String> documented = rows("^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
+    metrics.watch(HeapBudget.ofThisJvm());
     metrics.watch(
         ClosedServers.CA.live(TlsSettings.Mode.REQUIRED, folder, ClosedServers.CA.issue()));
     String scrape = new String(metrics.scrape(), StandardCharsets.UTF_8);

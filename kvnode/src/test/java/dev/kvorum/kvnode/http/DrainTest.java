@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.io.EOFException;
@@ -263,7 +264,8 @@ class DrainTest {
                   0,
                   AllowedSites.DEFAULT,
                   HttpLimits.DEFAULT,
-                  HttpSecurity.OPEN));
+                  HttpSecurity.OPEN,
+                  HeapBudget.ofThisJvm()));
       assertTrue(told.startsWith("Port " + taken + " on 127.0.0.1"), told);
     }
   }
@@ -283,7 +285,8 @@ class DrainTest {
                   second,
                   AllowedSites.DEFAULT,
                   HttpLimits.DEFAULT,
-                  HttpSecurity.OPEN));
+                  HttpSecurity.OPEN,
+                  HeapBudget.ofThisJvm()));
       assertTrue(told.startsWith("Port " + first + " on 127.0.0.1"), told);
     }
   }

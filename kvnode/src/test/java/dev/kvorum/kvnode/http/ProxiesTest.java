@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ class ProxiesTest {
           0,
           new AllowedSites(List.of("localhost"), List.of()),
           HttpLimits.DEFAULT,
-          HttpSecurity.OPEN);
+          HttpSecurity.OPEN,
+          HeapBudget.ofThisJvm());
 
   @TempDir private Path directory;
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param traffic its counters
  * @param roundTrips to other nodes; nodes of feature level 1 don't know it
  * @param warmingUp whether its JVM still compiles much; nodes of feature level 1 don't know it
+ * @param capacity nodes below feature level 3 don't know it
  */
 public record NodeReport(
     boolean stopping,
@@ -24,7 +26,8 @@ public record NodeReport(
     Map<Long, ReplicaReport> here,
     Traffic traffic,
     @OmittedIfDefault List<RoundTrip> roundTrips,
-    @OmittedIfDefault boolean warmingUp) {
+    @OmittedIfDefault boolean warmingUp,
+    @OmittedIfDefault NodeCapacity capacity) {
 
   public record RoundTrip(long node, long micros) {}
 

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import dev.kvorum.kvnode.raft.RaftStatus;
@@ -53,6 +54,11 @@ public final class NodeReporter {
     default boolean isWarmingUp() {
       return false;
     }
+
+    /** Unknown while some node may not understand it. */
+    default NodeCapacity capacity() {
+      return NodeCapacity.UNKNOWN;
+    }
   }
 
   /** For a node without counters. */
@@ -93,7 +99,8 @@ public final class NodeReporter {
         here(),
         meter.traffic(backNanos),
         isDetailed ? roundTrips() : List.of(),
-        isDetailed && meter.isWarmingUp());
+        isDetailed && meter.isWarmingUp(),
+        meter.capacity());
   }
 
   /** To the other nodes, as far as they are measured. */

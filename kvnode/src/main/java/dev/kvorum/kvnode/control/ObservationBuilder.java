@@ -63,9 +63,12 @@ final class ObservationBuilder {
     Map<Long, NodeSeen> nodes = new HashMap<>();
     for (NodeInfo node : state.nodes()) {
       long silentNanos = now - clusterPoller.heardAtNanos(node.id(), now);
-      boolean there =
-          Optional.ofNullable(reports.get(node.id())).filter(said -> !said.stopping()).isPresent();
-      nodes.put(node.id(), new NodeSeen(there, there ? 0 : silentNanos / NANOS_PER_MILLI));
+      NodeSeen seen =
+          Optional.ofNullable(reports.get(node.id()))
+              .filter(said -> !said.stopping())
+              .map(said -> new NodeSeen(true, 0, said.capacity()))
+              .orElse(new NodeSeen(false, silentNanos / NANOS_PER_MILLI));
+      nodes.put(node.id(), seen);
     }
     return nodes;
   }

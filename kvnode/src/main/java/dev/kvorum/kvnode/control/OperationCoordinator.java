@@ -118,7 +118,8 @@ final class OperationCoordinator {
         state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderEligibility() : List.of();
     nodeReporter.setClusterView(
         Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), eligibility)));
-    clusterPoller.setFastPolling(balancerPlan.next().isPresent() || isUnderWay(state));
+    clusterPoller.setFastPolling(
+        balancerPlan.next().isPresent() || !seen.transferring().isEmpty() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));
   }
 
@@ -166,6 +167,7 @@ final class OperationCoordinator {
         flappingLeaders.recordTransfer(shard.id(), transfer.toNode(), now);
         leadershipTransfers.ask(
             transfer, shard, Objects.requireNonNull(seen.shards().get(shard.id())).leader(), now);
+        clusterPoller.changed(); // a node with a full disk gives many away, one at each tick
       }
     }
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
@@ -116,7 +117,19 @@ final class ClusterJson {
         .flatMap(seen -> seen.leaderEligibility().stream())
         .filter(eligibility -> eligibility.node() == node.id())
         .forEach(eligibility -> put(eligibility, json));
+    observed
+        .map(seen -> seen.nodes().get(node.id()))
+        .map(NodeSeen::capacity)
+        .filter(capacity -> !capacity.equals(NodeCapacity.UNKNOWN))
+        .ifPresent(capacity -> put(capacity, json));
     return json;
+  }
+
+  private static void put(NodeCapacity capacity, ObjectNode node) {
+    node.put("diskBytes", capacity.diskBytes())
+        .put("diskFreeBytes", capacity.freeBytes())
+        .put("diskFull", capacity.diskFull())
+        .put("replicasMax", capacity.replicasMax());
   }
 
   private static void put(LeaderEligibility eligibility, ObjectNode node) {

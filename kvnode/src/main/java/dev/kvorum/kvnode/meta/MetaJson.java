@@ -45,6 +45,7 @@ public final class MetaJson {
                   .addValue(ShardSettings.class, ShardSettings.INITIAL)
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
                   .addValue(DeletionBounds.class, DeletionBounds.NONE)
+                  .addValue(NodeCapacity.class, NodeCapacity.UNKNOWN)
                   .addValue(AccessState.class, AccessState.EMPTY))
           .build();
 
@@ -84,6 +85,7 @@ public final class MetaJson {
             ShardSettings.INITIAL,
             KeyspaceMode.RAFT,
             DeletionBounds.NONE,
+            NodeCapacity.UNKNOWN,
             AccessState.EMPTY);
 
     @Override

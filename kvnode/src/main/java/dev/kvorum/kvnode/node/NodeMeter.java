@@ -2,10 +2,17 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.log.Disk;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RetryStats;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,12 +21,20 @@ import java.util.concurrent.atomic.LongAdder;
 final class NodeMeter implements NodeReporter.Meter {
 
   private final Clock clock;
+  private final Disk disk;
+  private final HeapBudget heap;
+  private final NodeWal log;
+  private final ClusterMap map;
   private final JitWarmup warmup;
   private final RetryStats retryStats = new RetryStats();
   private final LongAdder movedBytes = new LongAdder();
   private final RoundTrips roundTrips = new RoundTrips();
 
   NodeMeter(NodePlatform platform, NodeWal log, ClusterMap map) {
+    this.log = log;
+    this.map = map;
+    disk = platform.disk();
+    heap = platform.heap();
     clock = platform.clock();
     warmup = new JitWarmup(platform::compileNanos, clock.nanos());
   }
@@ -54,5 +69,23 @@ final class NodeMeter implements NodeReporter.Meter {
   @Override
   public boolean isWarmingUp() {
     return warmup.isUnderWay(clock.nanos());
+  }
+
+  @Override
+  public NodeCapacity capacity() {
+    if (!map.allows(FeatureLevel.BUDGETS)) {
+      return NodeCapacity.UNKNOWN;
+    }
+    try {
+      return new NodeCapacity(
+          disk.sizeBytes(),
+          disk.usableBytes(),
+          disk.usableBytes(),
+          !log.hasRoom(),
+          heap.account(HeapShare.MEMORY_ENGINE).freeBytes(),
+          Integer.MAX_VALUE);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the free disk space can't be read", e);
+    }
   }
 }

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
@@ -100,7 +101,14 @@ class OperationCoordinatorTest {
     @Override
     public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
       var report =
-          new NodeReport(false, List.of(), Map.of(), NodeReport.Traffic.NONE, List.of(), false);
+          new NodeReport(
+              false,
+              List.of(),
+              Map.of(),
+              NodeReport.Traffic.NONE,
+              List.of(),
+              false,
+              NodeCapacity.UNKNOWN);
       handler.answered(new PeerResponse.Replied(MetaJson.encode(report)));
       return () -> {};
     }

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import java.util.HashMap;
@@ -88,6 +89,7 @@ class OperationImpactCounterTest {
         Map.of(),
         new Traffic(requests, failed, failed, pauseMillis, bytes),
         List.of(),
-        false);
+        false,
+        NodeCapacity.UNKNOWN);
   }
 }

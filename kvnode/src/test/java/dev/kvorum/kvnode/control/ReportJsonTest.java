@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
@@ -45,7 +46,8 @@ class ReportJsonTest {
               new ReplicaReport(15, false, 0, List.of())),
           new Traffic(16, 17, 18, 19, 20),
           List.of(),
-          false);
+          false,
+          NodeCapacity.UNKNOWN);
 
   private static final ObservedCluster VIEW =
       new ObservedCluster(

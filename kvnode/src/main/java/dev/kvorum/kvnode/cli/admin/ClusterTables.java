@@ -123,6 +123,14 @@ public final class ClusterTables {
   public static String changes(JsonNode cluster, NodeNames names) {
     StringBuilder text = new StringBuilder(leaderRemarks(cluster, names));
     for (JsonNode node : cluster.path("nodes")) {
+      if (node.path("diskFull").asBoolean()) {
+        text.append(
+            "The disk of %s is full (%d of %d MiB are free): delete keys, enlarge its volume, or add a node%n"
+                .formatted(
+                    names.of(node.path("id").asText()),
+                    node.path("diskFreeBytes").asLong() >> 20,
+                    node.path("diskBytes").asLong() >> 20));
+      }
       if (!node.path("state").asText().equals("member")) {
         text.append(
             "%s is %s: %s replicas left%n"

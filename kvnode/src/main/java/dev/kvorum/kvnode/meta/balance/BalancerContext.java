@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -160,6 +161,10 @@ final class BalancerContext {
     return seen.nodes().getOrDefault(node, UNSEEN);
   }
 
+  boolean isDiskFull(long node) {
+    return seenOf(node).capacity().diskFull();
+  }
+
   /** Whether the node can get a replica now. */
   boolean takesReplica(long node) {
     return isUsable(node) && seenOf(node).reachable();
@@ -262,7 +267,7 @@ final class BalancerContext {
       return Optional.empty();
     }
     return isLeader(shard, place)
-        ? transferLeader(shard, place, because)
+        ? transferLeader(shard, node -> node != place.node(), because)
         : commit(
             new MemberCommand.Leave(shard.id(), shard.epoch(), place.replica(), now()), because);
   }
@@ -302,16 +307,18 @@ final class BalancerContext {
     return leaderPreferences.computeIfAbsent(shard.id(), _ -> new LeaderPreference(this, shard));
   }
 
-  private Optional<BalancerStep> transferLeader(
-      ShardDescriptor shard, Placement leader, String because) {
+  /** Hands the leadership to the best voter that is caught up, among those on some nodes. */
+  Optional<BalancerStep> transferLeader(
+      ShardDescriptor shard, LongPredicate isCandidate, String because) {
     LeaderPreference preference = leaderPreference(shard);
     Comparator<Placement> order =
         Comparator.comparing((Placement voter) -> !takesReplica(voter.node()))
+            .thenComparing(voter -> isDiskFull(voter.node()))
             .thenComparing(voter -> !preference.isEligible(voter.node()))
             .thenComparing(voter -> isInLeaderBackoff(voter.node()))
             .thenComparing(voter -> ledBy(voter.node()));
     return shard.voters().stream()
-        .filter(voter -> !voter.equals(leader) && isCaughtUp(shard, voter))
+        .filter(voter -> isCandidate.test(voter.node()) && isCaughtUp(shard, voter))
         .min(order)
         .filter(_ -> !seen.transferring().contains(shard.id()))
         .map(voter -> new BalancerStep.TransferLeader(shard.id(), voter.node(), because));

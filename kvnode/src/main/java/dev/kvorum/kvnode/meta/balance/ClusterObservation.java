@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.meta.NodeCapacity;
+import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,12 @@ public record ClusterObservation(
   /**
    * @param silentMillis the time since the observer last heard from it; 0 if it is reachable
    */
-  public record NodeSeen(boolean reachable, long silentMillis) {}
+  public record NodeSeen(
+      boolean reachable, long silentMillis, @OmittedIfDefault NodeCapacity capacity) {
+    public NodeSeen(boolean reachable, long silentMillis) {
+      this(reachable, silentMillis, NodeCapacity.UNKNOWN);
+    }
+  }
 
   /**
    * @param leader the node of the leader that a majority follows, or {@link #NO_LEADER}

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Says which voters of one shard should lead it: those in the preferred zones, if one there is
- * reachable, and among them those that are near a majority. A write takes the leader's round trip
- * to a majority.
+ * Says which voters of one shard should lead it: those with room on their disks, if one has; among
+ * them those in the preferred zones, if one there is reachable, and among them those that are near
+ * a majority. A write takes the leader's round trip to a majority.
  *
  * <p>A leader may stay up to twice the margin that a new one must keep. Otherwise a round trip that
  * varies around the limit moves the leadership back and forth.
@@ -29,13 +29,14 @@ final class LeaderPreference {
 
   private final BalancerContext cluster;
 
-  /** The nodes of the voters that may lead, as far as zones decide. */
+  /** The nodes of the voters that may lead, as far as disks and zones decide. */
   private final List<Long> candidates;
 
   /** By node, the round trip to a majority; missing where it is unknown. */
   private final Map<Long, Long> majorityMicros = new HashMap<>();
 
   private final Optional<Long> nearest;
+  private final boolean anyHasRoom;
 
   LeaderPreference(BalancerContext cluster, ShardDescriptor shard) {
     this.cluster = cluster;
@@ -46,7 +47,13 @@ final class LeaderPreference {
       toMajority(node, alive, shard.majority())
           .ifPresent(micros -> majorityMicros.put(node, micros));
     }
-    List<Long> usable = voters.stream().filter(cluster::takesReplica).toList();
+    anyHasRoom =
+        voters.stream()
+            .anyMatch(node -> cluster.seenOf(node).reachable() && !cluster.isDiskFull(node));
+    List<Long> usable =
+        voters.stream()
+            .filter(node -> cluster.takesReplica(node) && !isRuledOutByDisk(node))
+            .toList();
     List<Long> preferred = usable.stream().filter(this::isInLeaderZone).toList();
     candidates = preferred.isEmpty() ? usable : preferred;
     nearest =
@@ -62,6 +69,9 @@ final class LeaderPreference {
 
   /** Why a node that can take replicas should not lead; empty if it may. */
   Optional<String> objection(long node) {
+    if (isRuledOutByDisk(node)) {
+      return Optional.of("its disk is full");
+    }
     if (!candidates.contains(node)) {
       return Optional.of(
           "it is outside the preferred zones (%s)"
@@ -78,6 +88,10 @@ final class LeaderPreference {
   /** 0 if it is unknown. */
   long majorityMicros(long node) {
     return majorityMicros.getOrDefault(node, 0L);
+  }
+
+  private boolean isRuledOutByDisk(long node) {
+    return anyHasRoom && cluster.isDiskFull(node);
   }
 
   private boolean isFarther(long node, int margins) {

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -51,6 +53,8 @@ final class BalancerFixture {
 
   /** Of each replica. */
   long bytes;
+
+  LongFunction<NodeCapacity> capacity = _ -> NodeCapacity.UNKNOWN;
 
   /** Dropped keyspaces whose current hour is over. */
   final Set<Long> hourOver = new HashSet<>();
@@ -138,7 +142,9 @@ final class BalancerFixture {
     Map<Long, NodeSeen> nodes = new HashMap<>();
     for (NodeInfo node : state.nodes()) {
       boolean heard = !silent.contains(node.id());
-      nodes.put(node.id(), new NodeSeen(heard, heard ? 0 : RULES.deadAfterMillis()));
+      nodes.put(
+          node.id(),
+          new NodeSeen(heard, heard ? 0 : RULES.deadAfterMillis(), capacity.apply(node.id())));
     }
     Map<Long, ShardSeen> shards = new HashMap<>();
     for (ShardDescriptor shard : state.shards()) {

@@ -1,0 +1,25 @@
+package dev.kvorum.kvnode.meta;
+
+/**
+ * The disk and the heap of a node, as it reports them from feature level 3 on.
+ *
+ * @param diskBytes size of its volume
+ * @param freeBytes of its volume
+ * @param spareBytes the part of the free bytes that new replicas may take
+ * @param diskFull whether its disk takes only deletions
+ * @param memoryBytes what replicas with the engine {@code memory} may still take of its heap
+ * @param replicasMax how many data replicas its heap holds
+ */
+public record NodeCapacity(
+    long diskBytes,
+    long freeBytes,
+    long spareBytes,
+    boolean diskFull,
+    long memoryBytes,
+    int replicasMax) {
+
+  /** Of a node that doesn't report it: nothing is refused for that node. */
+  public static final NodeCapacity UNKNOWN =
+      new NodeCapacity(
+          Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, false, Long.MAX_VALUE, Integer.MAX_VALUE);
+}

@@ -58,7 +58,10 @@ sealed interface ClusterRequest {
    */
   record PrepareLevel(int level) implements ClusterRequest {}
 
-  /** Measures the round trip. The answer is empty. Nodes of release 0.1.0 don't know it. */
+  /**
+   * Measures the round trip. The answer is the node's room for writes, which nodes of release 0.2.0
+   * leave out and ignore. Nodes of release 0.1.0 don't know it.
+   */
   record Ping() implements ClusterRequest {}
 
   int GET_NODE_REPORT = 0x81;

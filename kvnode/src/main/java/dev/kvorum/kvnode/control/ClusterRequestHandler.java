@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +17,7 @@ public final class ClusterRequestHandler implements RequestHandler {
   private final LocalShards local;
   private final ClusterMap map;
   private final NodeReporter nodeReporter;
+  private final NodePressure pressure;
   private final JoinQueue joinQueue;
   private final FeatureLevelUpgrade.Preparation levels;
   private final RequestHandler others;
@@ -28,12 +30,14 @@ public final class ClusterRequestHandler implements RequestHandler {
       LocalShards local,
       ClusterMap map,
       NodeReporter nodeReporter,
+      NodePressure pressure,
       JoinQueue joinQueue,
       FeatureLevelUpgrade.Preparation levels,
       RequestHandler others) {
     this.local = local;
     this.map = map;
     this.nodeReporter = nodeReporter;
+    this.pressure = pressure;
     this.joinQueue = joinQueue;
     this.levels = levels;
     this.others = others;
@@ -57,7 +61,7 @@ public final class ClusterRequestHandler implements RequestHandler {
             .ifPresent(replica -> replica.transferLeadership(OptionalLong.of(toReplica)));
         reply.send(NOTHING);
       }
-      case ClusterRequest.Ping _ -> reply.send(NOTHING);
+      case ClusterRequest.Ping _ -> reply.send(pressure.report());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->
           levels.prepare(level, () -> reply.send(NOTHING));

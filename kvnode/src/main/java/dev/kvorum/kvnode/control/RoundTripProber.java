@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.peer.RoundTrips;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Measures the round trips to the other nodes by pings, one at a time to each. */
+/**
+ * Measures the round trips to the other nodes by pings, one at a time to each. The answers also
+ * have their {@link NodePressure}.
+ */
 public final class RoundTripProber {
 
   private static final long INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** While the round trip to a node is unknown. */
+  /** While the round trip to a node is unknown, or its pressure changes quickly. */
   private static final long FIRST_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -27,12 +31,15 @@ public final class RoundTripProber {
   private final NodeContext context;
   private final PeerNetwork peers;
   private final RoundTrips roundTrips;
+  private final NodePressure pressure;
   private final Map<Long, SentPing> latest = new HashMap<>();
   private long nextCheck;
 
   private record SentPing(long atNanos, PendingRequest request, AtomicBoolean hasEnded) {}
 
-  public RoundTripProber(NodeContext context, PeerNetwork peers, RoundTrips roundTrips) {
+  public RoundTripProber(
+      NodeContext context, PeerNetwork peers, RoundTrips roundTrips, NodePressure pressure) {
+    this.pressure = pressure;
     this.context = context;
     this.peers = peers;
     this.roundTrips = roundTrips;
@@ -51,9 +58,15 @@ public final class RoundTripProber {
             .toList();
     latest.keySet().retainAll(nodes);
     roundTrips.retain(nodes);
+    pressure.retain(nodes);
     for (long node : nodes) {
-      if (node != context.self() && isDue(node, now) && supportsPing(node)) {
+      if (node == context.self() || !isDue(node, now)) {
+        continue;
+      }
+      if (supportsPing(node)) {
         ping(node);
+      } else if (peers.level(node).isEmpty()) {
+        pressure.silent(node);
       }
     }
   }
@@ -65,7 +78,7 @@ public final class RoundTripProber {
     }
     long age = now - last.atNanos();
     return last.hasEnded().get()
-        ? age >= INTERVAL_NANOS || !roundTrips.isKnown(node)
+        ? age >= INTERVAL_NANOS || !roundTrips.isKnown(node) || pressure.isOutdated(node)
         : age >= TIMEOUT_NANOS;
   }
 
@@ -81,14 +94,16 @@ public final class RoundTripProber {
             node,
             new ClusterRequest.Ping().encode(),
             response -> {
-              if (response instanceof PeerResponse.Replied) {
+              if (response instanceof PeerResponse.Replied(byte[] answer)) {
                 roundTrips.record(node, context.clock().nanos() - sentAt);
+                pressure.reported(node, answer);
               }
               hasEnded.set(true);
             });
     SentPing before = latest.put(node, new SentPing(sentAt, request, hasEnded));
     if (before != null && !before.hasEnded().get()) {
       before.request().cancel();
+      pressure.silent(node);
     }
   }
 }

@@ -74,6 +74,11 @@ public abstract class DelegatingEngine implements Engine {
   }
 
   @Override
+  public long pinnedHeapBytes() {
+    return engine.pinnedHeapBytes();
+  }
+
+  @Override
   public void close() {
     engine.close();
   }

@@ -84,6 +84,11 @@ public interface Engine extends AutoCloseable {
   /** About how many bytes the engine holds, in memory or on disk. */
   long sizeBytes();
 
+  /** The heap beyond {@link #sizeBytes} that open views and a running restore hold. */
+  default long pinnedHeapBytes() {
+    return 0;
+  }
+
   /** Like {@link #sizeBytes}, but with the unused space in the engine's files. */
   default long allocatedBytes() {
     return sizeBytes();

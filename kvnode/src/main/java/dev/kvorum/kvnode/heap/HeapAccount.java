@@ -52,8 +52,13 @@ public final class HeapAccount {
 
   /** The most that a reservation would get now. */
   public long freeBytes() {
+    return freeBytesWith(0);
+  }
+
+  /** As {@link #freeBytes}, after other shares have returned borrowed bytes. */
+  long freeBytesWith(long returnedBytes) {
     long used = usedBytes;
-    long available = Math.max(0, guaranteedBytes - used) + Math.max(0, pool.get());
+    long available = Math.max(0, guaranteedBytes - used) + Math.max(0, pool.get() + returnedBytes);
     return Math.clamp(limitBytes - used, 0, available);
   }
 
@@ -71,7 +76,7 @@ public final class HeapAccount {
     return limitBytes;
   }
 
-  private long borrowedBytes() {
+  long borrowedBytes() {
     return Math.max(0, usedBytes - guaranteedBytes);
   }
 }

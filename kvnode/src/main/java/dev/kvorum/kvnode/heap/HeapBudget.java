@@ -1,17 +1,29 @@
 package dev.kvorum.kvnode.heap;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Divides the heap of one node among the {@link HeapShare}s. Thread-safe. */
 public final class HeapBudget {
+  /** What a replica takes even if it is empty. */
+  public static final long REPLICA_BYTES = 64 << 10;
+
   /** What a node takes without replicas and clients. */
   private static final long BASE_BYTES = 12 << 20;
 
-  /** The rest is for the garbage collector, and for messages between nodes. */
+  /** The rest is for the garbage collector. */
   private static final int USABLE_PERCENT = 75;
+
+  /** These shares give back by themselves what they borrow. */
+  private static final List<HeapShare> IN_FLIGHT =
+      List.of(
+          HeapShare.LOG_ENTRIES,
+          HeapShare.ENGINE_BUFFERS,
+          HeapShare.PEER_MESSAGES,
+          HeapShare.REQUESTS);
 
   private final long bytes;
   private final Map<HeapShare, HeapAccount> accounts = new EnumMap<>(HeapShare.class);
@@ -41,6 +53,15 @@ public final class HeapBudget {
   /** For all shares together. */
   public long bytes() {
     return bytes;
+  }
+
+  /** What a share could reserve once the work in flight has ended. */
+  public long freeBytesAtRest(HeapShare share) {
+    long returned = 0;
+    for (HeapShare other : IN_FLIGHT) {
+      returned += account(other).borrowedBytes();
+    }
+    return account(share).freeBytesWith(returned);
   }
 
   public HeapAccount account(HeapShare share) {

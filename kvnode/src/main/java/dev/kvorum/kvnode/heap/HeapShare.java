@@ -15,8 +15,10 @@ public enum HeapShare {
   IDEMPOTENCY(3, 33),
   /** Entries of the log. */
   LOG_ENTRIES(10, 33),
-  /** Row caches and write buffers of the engines on disk. */
+  /** Row caches and write buffers of the engines, and old values that open views keep. */
   ENGINE_BUFFERS(10, 33),
+  /** Messages that wait to be sent to other nodes. */
+  PEER_MESSAGES(2, 30),
   /** Buffers and threads of the clients' connections. */
   CONNECTIONS(6, 48),
   /** Watches, their readers, and changes that are not sent yet. */

@@ -83,6 +83,12 @@ final class OutcomeResponses {
           ProblemType.QUOTA_EXCEEDED,
           "Nothing was written. Reads and deletions go on: delete keys, or raise the quota by 'kv"
               + " keyspaces set'.");
+  private static final HttpResponse.Whole MEMORY_FULL =
+      problem(
+          ProblemType.MEMORY_FULL,
+          "Nothing was written. Keyspaces with the engine memory have used up their share of a"
+              + " node's heap. Reads and deletions go on: delete keys, use an engine on disk, or give"
+              + " the nodes more memory.");
   private static final HttpResponse.Whole DISK_FULL =
       problem(
           ProblemType.DISK_FULL,
@@ -92,7 +98,7 @@ final class OutcomeResponses {
       problem(
           ProblemType.IDEMPOTENCY_TABLE_FULL,
           "Nothing was done. Keys are forgotten after ten minutes: send the request later, or"
-              + " without a key.");
+              + " without a key. More shards and more memory for the nodes make room for more keys.");
 
   private static final HttpResponse.Whole NOT_DONE =
       problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
@@ -138,6 +144,7 @@ final class OutcomeResponses {
                   ? "Nothing was done: too few replicas answer."
                   : "Nothing was done. %d of %d replicas answer and %d are needed; w=one and r=one need 1."
                       .formatted(answering, replicas, replicas / 2 + 1));
+      case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
       case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
       case Outcome.OfTransaction _, Outcome.GroupWritten _ ->

@@ -54,6 +54,7 @@ enum ProblemType {
   NOT_READY(Status.SERVICE_UNAVAILABLE_503, "The node is not ready"),
   OUTCOME_UNKNOWN(Status.GATEWAY_TIMEOUT_504, "It is not known whether the write was applied"),
   QUOTA_EXCEEDED(Status.INSUFFICIENT_STORAGE_507, "The keyspace is above its quota"),
+  MEMORY_FULL(Status.INSUFFICIENT_STORAGE_507, "There is no memory for more keys"),
   DISK_FULL(Status.INSUFFICIENT_STORAGE_507, "There is no disk space for writes");
 
   private final Status status;

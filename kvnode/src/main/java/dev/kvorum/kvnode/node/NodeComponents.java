@@ -29,6 +29,7 @@ import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
 import dev.kvorum.kvnode.shard.leaderless.Sweeper;
 import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
@@ -87,6 +88,7 @@ public final class NodeComponents {
   private final NodeContext context;
   private final DeadlineWatch deadlines;
   private final NodeMeter meter;
+  private final NodePressure pressure;
   private final Router router;
   private final KeyspaceStores stores;
   private final Sweeper sweeper;
@@ -98,6 +100,7 @@ public final class NodeComponents {
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean draining;
   private volatile boolean stopping;
+  private volatile boolean allowsCleanups;
   private boolean sweeping;
 
   /** Connects the parts; nothing runs yet. */
@@ -118,6 +121,7 @@ public final class NodeComponents {
     Termination termination = platform.termination();
     dispatcher =
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
+    pressure = new NodePressure(platform.heap(), log::hasRoom, map, platform.clock());
     var versions = new VersionClock(platform.disk(), platform.clock());
     meter = new NodeMeter(platform, log, map);
     reporter =
@@ -130,11 +134,12 @@ public final class NodeComponents {
     peers =
         platform.connect(
             dispatcher,
-            new ClusterRequestHandler(local, map, reporter, joinQueue, this::prepareLevel, cuts),
+            new ClusterRequestHandler(
+                local, map, reporter, pressure, joinQueue, this::prepareLevel, cuts),
             joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
-    prober = new RoundTripProber(context, peers, meter.roundTrips());
+    prober = new RoundTripProber(context, peers, meter.roundTrips(), pressure);
     deadlines = new DeadlineWatch(platform.clock());
     router = new Router(context, deadlines, meter.retryStats(), platform.requestThreads());
     var coordinatorContext =
@@ -166,7 +171,12 @@ public final class NodeComponents {
   private ReplicaService replicaService(VersionClock versions) {
     var host =
         new ReplicaService.Host(
-            local, platform.clock(), log::hasRoom, platform.readLimit(), platform.requestThreads());
+            local,
+            map,
+            platform.clock(),
+            log::hasRoom,
+            platform.readLimit(),
+            platform.requestThreads());
     var forwarded =
         new ForwardHandler(
             local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads());
@@ -237,6 +247,7 @@ public final class NodeComponents {
     if (state.level() > membership.level()) {
       prepareLevel(state.level(), () -> {});
     }
+    wakeReplicasAtNewLevel();
   }
 
   /** The disk comes first: an older version must not open it once new formats may arrive. */
@@ -258,6 +269,15 @@ public final class NodeComponents {
   private void enforceLevel(int level) {
     peers.requireLevel(level);
     map.setEnforcedLevel(level);
+    wakeReplicasAtNewLevel();
+  }
+
+  /** A quiescent shard may have something to clean up now. */
+  private void wakeReplicasAtNewLevel() {
+    if (!allowsCleanups && map.allows(FeatureLevel.CLEANUPS)) {
+      allowsCleanups = true;
+      local.replicas().forEach(replica -> replica.execute(() -> {}));
+    }
   }
 
   /**
@@ -377,7 +397,8 @@ public final class NodeComponents {
         platform.background(),
         platform.scheduler(),
         options.limits(),
-        meter.movedBytes());
+        meter.movedBytes(),
+        pressure);
   }
 
   /** Registers this start in meta. */

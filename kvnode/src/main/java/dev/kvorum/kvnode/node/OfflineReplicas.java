@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
@@ -92,7 +93,8 @@ final class OfflineReplicas implements AutoCloseable {
             background.queues(),
             scheduler,
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     var replicas =
         new LocalReplicas(
             node(),

@@ -145,7 +145,8 @@ final class ProductionPlatform implements NodePlatform {
             config.advertise(),
             FeatureLevel.NEWEST,
             PeerLimits.DEFAULT,
-            certificates.tls());
+            certificates.tls(),
+            heap);
     PeerLanes opened = PeerLanes.open(settings, events, requests, joinRequests);
     lanes = Optional.of(opened);
     return opened;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.peer.PeerRefusal.Reason;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Collection;
@@ -201,6 +202,10 @@ final class LocalNode {
 
   PeerDialer dialer() {
     return new PeerDialer(tls(), limits().handshake());
+  }
+
+  SendQueue newQueue(long bytesMax) {
+    return new SendQueue(bytesMax, settings.heap().account(HeapShare.PEER_MESSAGES));
   }
 
   PeerLimits limits() {

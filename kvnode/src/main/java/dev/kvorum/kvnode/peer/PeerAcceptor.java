@@ -182,7 +182,7 @@ final class PeerAcceptor {
       unknownConnections.leave(channel.socket().getChannel());
     }
     tell(channel, hello);
-    var sendQueue = new SendQueue(local.limits().valueBytes());
+    var sendQueue = local.newQueue(local.limits().valueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var lane = new AcceptedLane(hello, connection, local, handler);
     List<AcceptedLane> former = add(lane);

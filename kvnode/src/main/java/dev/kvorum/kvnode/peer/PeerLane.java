@@ -241,7 +241,7 @@ final class PeerLane implements Runnable {
   private LaneSession open(PeerChannel channel) {
     PeerLimits limits = local.limits();
     var sendQueue =
-        new SendQueue(purpose == Hello.Purpose.BULK ? limits.valueBytes() : limits.queueBytes());
+        local.newQueue(purpose == Hello.Purpose.BULK ? limits.valueBytes() : limits.queueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var opened = new LaneSession(connection, local.counters());
     nextRenewalNanos = System.nanoTime() + limits.renewal().toNanos();

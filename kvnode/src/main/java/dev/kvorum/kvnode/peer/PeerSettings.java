@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Optional;
 
@@ -19,4 +20,5 @@ public record PeerSettings(
     String advertised,
     int level,
     PeerLimits limits,
-    Optional<LiveTls> tls) {}
+    Optional<LiveTls> tls,
+    HeapBudget heap) {}

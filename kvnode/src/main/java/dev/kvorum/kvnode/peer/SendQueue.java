@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,7 +40,14 @@ final class SendQueue {
 
   private static final Node CLOSED = new Node(OutgoingMessage.Signal.FINISH);
 
+  /** Each queue may hold this much beside the heap's budget. */
+  private static final long UNCOUNTED_BYTES = 128 << 10;
+
+  /** So far below zero that later offers and releases count nothing. */
+  private static final long CLOSED_BYTES = Long.MIN_VALUE / 2;
+
   private final long bytesMax;
+  private final HeapAccount heap;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicReference<Node> newest = new AtomicReference<>(EMPTY);
   private volatile Thread writer = Thread.currentThread();
@@ -47,17 +55,23 @@ final class SendQueue {
   /**
    * @param bytesMax limit for queued messages. Beyond it the queue takes one message of any size if
    *     it is empty, another tenth of urgent messages, and those that are always accepted
+   * @param heap of all queues. Messages of low priority leave as much of it free as this queue
+   *     holds, so a slow node leaves room for the others
    */
-  SendQueue(long bytesMax) {
+  SendQueue(long bytesMax, HeapAccount heap) {
+    this.heap = heap;
     this.bytesMax = bytesMax;
   }
 
   Offered offer(OutgoingMessage item) {
     int size = item.bytes();
-    long before = bytes.getAndAdd(size);
-    long limit = item.isLowPriority() ? bytesMax : bytesMax + bytesMax / 10;
+    long before = add(size);
+    long limit =
+        item.isLowPriority()
+            ? Math.min(bytesMax, size + UNCOUNTED_BYTES + heap.freeBytes())
+            : bytesMax + bytesMax / 10;
     if (before > 0 && before + size > limit && !item.isAlwaysTaken()) {
-      bytes.addAndGet(-size);
+      add(-size);
       return Offered.FULL;
     }
     return push(new Node(item));
@@ -106,16 +120,28 @@ final class SendQueue {
   /** Rejects further messages, passes on the queued ones and wakes the writer. */
   void close(Consumer<OutgoingMessage> taker) {
     Node head = newest.getAndSet(CLOSED);
+    heap.release(counted(bytes.getAndSet(CLOSED_BYTES)));
     LockSupport.unpark(writer);
     forEachOldestFirst(head, taker);
   }
 
   void release(long written) {
-    bytes.addAndGet(-written);
+    add(-written);
+  }
+
+  /** Returns the queued bytes before. */
+  private long add(long size) {
+    long before = bytes.getAndAdd(size);
+    heap.add(counted(before + size) - counted(before));
+    return before;
+  }
+
+  private static long counted(long queuedBytes) {
+    return Math.max(0, queuedBytes - UNCOUNTED_BYTES);
   }
 
   long queuedBytes() {
-    return bytes.get();
+    return Math.max(0, bytes.get());
   }
 
   private static void forEachOldestFirst(Node newestFirst, Consumer<OutgoingMessage> taker) {

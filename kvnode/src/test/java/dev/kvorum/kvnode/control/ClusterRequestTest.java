@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -99,6 +100,7 @@ class ClusterRequestTest {
             new LocalShards(Clock.SYSTEM, () -> true),
             new ClusterMap(),
             nodeReporter,
+            NodePressure.withoutPeers(),
             new JoinQueue(),
             (level, then) -> {
               prepared = level;

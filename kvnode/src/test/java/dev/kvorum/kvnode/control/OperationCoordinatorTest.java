@@ -31,6 +31,7 @@ import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
@@ -130,7 +131,8 @@ class OperationCoordinatorTest {
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     ShardDescriptor shard = FORMED.shard(ShardDescriptor.META).orElseThrow();
     long replica = shard.replicaOn(SELF).orElseThrow();
     meta =

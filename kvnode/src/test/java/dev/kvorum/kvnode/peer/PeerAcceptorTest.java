@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,7 +59,8 @@ class PeerAcceptorTest {
             "",
             1,
             TestPeer.LIMITS,
-            Optional.empty());
+            Optional.empty(),
+            HeapBudget.ofThisJvm());
     return new LocalNode(
         settings, new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}), () -> {});
   }

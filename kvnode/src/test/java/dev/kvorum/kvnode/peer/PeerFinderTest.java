@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.CapturedLog;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,14 @@ class PeerFinderTest {
   private final PeerFinder peerFinder =
       new PeerFinder(
           new LocalNode(
-              new PeerSettings(in(OWN, 1), ONE, "", 1, PeerLimits.DEFAULT, Optional.empty()),
+              new PeerSettings(
+                  in(OWN, 1),
+                  ONE,
+                  "",
+                  1,
+                  PeerLimits.DEFAULT,
+                  Optional.empty(),
+                  HeapBudget.ofThisJvm()),
               new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}),
               () -> {}),
           there::get,

@@ -2,19 +2,44 @@ package dev.kvorum.kvnode.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.raft.Message;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SendQueueTest {
+  private final HeapAccount heap = HeapBudget.ofThisJvm().account(HeapShare.PEER_MESSAGES);
+
+  @Test
+  void theQueuesOfSlowNodesShareOneBudgetAndGiveItBack() {
+    HeapAccount small = new HeapBudget(10 << 20).account(HeapShare.PEER_MESSAGES);
+    List<SendQueue> queues =
+        IntStream.range(0, 4).mapToObj(_ -> new SendQueue(8 << 20, small)).toList();
+    for (SendQueue queue : queues) {
+      while (queue.offer(append(10_000)) == SendQueue.Offered.TAKEN) {
+        assertTrue(small.usedBytes() <= small.limitBytes());
+      }
+      assertTrue(queue.queuedBytes() > 200_000, "the queues before have left room");
+    }
+    for (SendQueue queue : queues) {
+      queue.close(_ -> {});
+      queue.release(10_000);
+      assertEquals(SendQueue.Offered.CLOSED, queue.offer(append(1 << 20)));
+    }
+    assertEquals(0, small.usedBytes());
+  }
 
   @Test
   void eachProducersOrderIsKept() throws Exception {
-    var sendQueue = new SendQueue(Long.MAX_VALUE / 2);
+    var sendQueue = new SendQueue(Long.MAX_VALUE / 2, heap);
     int producers = 4;
     int each = 50_000;
     for (int p = 0; p < producers; p++) {
@@ -44,7 +69,7 @@ class SendQueueTest {
 
   @Test
   void aFullQueueRefusesLowPriorityMessagesFirst() {
-    var sendQueue = new SendQueue(10_000);
+    var sendQueue = new SendQueue(10_000, heap);
     assertEquals(SendQueue.Offered.TAKEN, sendQueue.offer(append(9_950)));
     assertEquals(SendQueue.Offered.FULL, sendQueue.offer(append(1)));
     assertEquals(
@@ -53,7 +78,7 @@ class SendQueueTest {
 
   @Test
   void bytesCountUntilTheyAreWritten() {
-    var sendQueue = new SendQueue(10_000);
+    var sendQueue = new SendQueue(10_000, heap);
     OutgoingMessage item = append(9_950);
     sendQueue.offer(item);
     sendQueue.drain(_ -> {});
@@ -64,12 +89,12 @@ class SendQueueTest {
 
   @Test
   void oneMessageOfAnySizeFitsIntoAnEmptyQueue() {
-    assertEquals(SendQueue.Offered.TAKEN, new SendQueue(10).offer(append(1 << 20)));
+    assertEquals(SendQueue.Offered.TAKEN, new SendQueue(10, heap).offer(append(1 << 20)));
   }
 
   @Test
   void aClosedQueuePassesOnItsMessagesAndTakesNoMore() {
-    var sendQueue = new SendQueue(10_000);
+    var sendQueue = new SendQueue(10_000, heap);
     sendQueue.offer(append(1));
     List<OutgoingMessage> left = new ArrayList<>();
     sendQueue.close(left::add);

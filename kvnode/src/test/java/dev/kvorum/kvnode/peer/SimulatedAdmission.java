@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,8 @@ public final class SimulatedAdmission {
                 "",
                 level,
                 PeerLimits.DEFAULT,
-                Optional.empty()),
+                Optional.empty(),
+                HeapBudget.ofThisJvm()),
             new Events(listener),
             listener::suspended);
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
@@ -46,7 +47,14 @@ final class TestPeer implements PeerEvents, AutoCloseable {
       PeerIdentity peerIdentity, PeerLimits limits, RequestHandler handler, Optional<LiveTls> tls) {
     this.peerIdentity = peerIdentity;
     var settings =
-        new PeerSettings(peerIdentity, new PeerAddress("127.0.0.1", 0), "", 1, limits, tls);
+        new PeerSettings(
+            peerIdentity,
+            new PeerAddress("127.0.0.1", 0),
+            "",
+            1,
+            limits,
+            tls,
+            HeapBudget.ofThisJvm());
     try {
       this.lanes = PeerLanes.open(settings, this, handler, REVERSED);
     } catch (IOException e) {

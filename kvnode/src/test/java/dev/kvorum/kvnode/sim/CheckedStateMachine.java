@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.ChangeListener;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.ShardState;
@@ -130,6 +131,16 @@ record CheckedStateMachine(
   @Override
   public long nextRemovalMillis() {
     return machine.nextRemovalMillis();
+  }
+
+  @Override
+  public long nextCleanupMillis() {
+    return machine.nextCleanupMillis();
+  }
+
+  @Override
+  public Footprint footprint() {
+    return machine.footprint();
   }
 
   @Override

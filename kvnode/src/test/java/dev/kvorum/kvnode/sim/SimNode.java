@@ -51,6 +51,7 @@ final class SimNode {
   private final SplittableRandom random;
   private final SimDisk disk;
   private final SimEngines engines;
+  final SimHeap heap = new SimHeap();
   private final DurabilityChecker durabilityChecker = new DurabilityChecker();
   private long id;
   private final List<Runnable> deathListeners = new ArrayList<>();

@@ -41,7 +41,7 @@ final class SimPlatform implements NodePlatform {
   private final SimContext context;
   private final SimNode node;
   private final Host host;
-  private final HeapBudget heap = new HeapBudget(1L << 30);
+  private final HeapBudget heap;
   private final SplittableRandom random;
   private final Executor requestThreads;
   private final Executor ownThreads;
@@ -54,6 +54,7 @@ final class SimPlatform implements NodePlatform {
     this.node = node;
     this.host = host;
     this.random = random;
+    heap = node.heap.start();
     requestThreads = new SimRequestThreads(node, this::threadDelay);
     ownThreads = new SimRequestThreads(node, node::shortly);
   }

@@ -31,8 +31,10 @@ public final class MemoryEngine implements Engine {
 
   private final long replica;
   private final Runnable whenClosed;
+  private final OpenViews views = new OpenViews();
   private volatile MemoryState memoryState = MemoryState.empty(0);
   private volatile boolean closed;
+  private volatile long restoredBytes;
 
   MemoryEngine(long replica, Runnable whenClosed) {
     this.replica = replica;
@@ -64,7 +66,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public View view() {
-    return state().view();
+    return state().view(views);
   }
 
   @Override
@@ -101,6 +103,16 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
+    try {
+      MemoryState restored = read(pairs, appliedIndex);
+      views.dropped(memoryState.bytes());
+      memoryState = restored;
+    } finally {
+      restoredBytes = 0;
+    }
+  }
+
+  private MemoryState read(Iterator<KeyValue> pairs, long appliedIndex) {
     MemoryState restored = MemoryState.empty(state().sequence() + 1);
     while (pairs.hasNext()) {
       Batch chunk = new Batch(appliedIndex);
@@ -109,19 +121,20 @@ public final class MemoryEngine implements Engine {
         chunk.put(pair.key(), pair.value());
       }
       restored = merged(restored, SortedChanges.of(chunk.changes()), appliedIndex);
+      restoredBytes = restored.bytes();
     }
-    memoryState =
-        new MemoryState(
-            restored.sequence(),
-            appliedIndex,
-            restored.bytes(),
-            restored.pairs(),
-            restored.points());
+    return new MemoryState(
+        restored.sequence(), appliedIndex, restored.bytes(), restored.pairs(), restored.points());
   }
 
   @Override
   public long sizeBytes() {
     return state().bytes();
+  }
+
+  @Override
+  public long pinnedHeapBytes() {
+    return views.pinnedBytes() + restoredBytes;
   }
 
   /** Discards the state. Open views stay usable until they are closed. */
@@ -147,18 +160,20 @@ public final class MemoryEngine implements Engine {
    * The next state: the changed cells are in the map already, and the tree becomes visible when the
    * caller publishes the state.
    */
-  private static MemoryState merged(
-      MemoryState before, SortedChanges sortedChanges, long appliedIndex) {
+  private MemoryState merged(MemoryState before, SortedChanges sortedChanges, long appliedIndex) {
     Tree pairs = before.pairs().with(sortedChanges);
     long sequence = before.sequence() + 1;
     long bytes = before.bytes();
+    long dropped = 0;
     for (int position = 0; position < sortedChanges.size(); position++) {
       Change change = sortedChanges.at(position);
       VersionedCell replaced =
           before.points().put(new HashedKey(change.key()), cell(change, sequence));
-      bytes += sizeBytes(change) - (replaced == null ? 0 : sizeBytes(change.key(), replaced));
+      bytes += sizeBytes(change);
+      dropped += replaced == null ? 0 : sizeBytes(change.key(), replaced);
     }
-    return new MemoryState(sequence, appliedIndex, bytes, pairs, before.points());
+    views.dropped(dropped);
+    return new MemoryState(sequence, appliedIndex, bytes - dropped, pairs, before.points());
   }
 
   private static void forgetDeleted(MemoryState published, SortedChanges sortedChanges) {

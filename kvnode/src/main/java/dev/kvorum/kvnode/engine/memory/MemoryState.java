@@ -25,7 +25,7 @@ record MemoryState(
     return new MemoryState(sequence, 0, 0, Tree.EMPTY, new ConcurrentHashMap<>());
   }
 
-  MemoryView view() {
-    return new MemoryView(appliedIndex, pairs);
+  MemoryView view(OpenViews views) {
+    return new MemoryView(appliedIndex, pairs, views.open(bytes));
   }
 }

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.engine.tree.Tree;
 import java.util.Optional;
 
 /** An immutable tree of all pairs. It stays usable after its engine is closed. */
-record MemoryView(long appliedIndex, Tree pairs) implements View {
+record MemoryView(long appliedIndex, Tree pairs, Runnable whenClosed) implements View {
 
   @Override
   public Optional<byte[]> get(byte[] key) {
@@ -21,5 +21,7 @@ record MemoryView(long appliedIndex, Tree pairs) implements View {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    whenClosed.run();
+  }
 }

@@ -121,7 +121,10 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
     boolean isBusy =
         failures.stream()
             .anyMatch(
-                why -> why instanceof ReplicaReply.Busy || why instanceof ReplicaReply.DiskFull);
+                why ->
+                    why instanceof ReplicaReply.Busy
+                        || why instanceof ReplicaReply.DiskFull
+                        || why instanceof ReplicaReply.MemoryFull);
     refusal =
         isBusy
             ? new Outcome.Busy()

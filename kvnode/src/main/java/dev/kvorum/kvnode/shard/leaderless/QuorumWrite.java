@@ -108,6 +108,9 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.DiskFull.class::isInstance)) {
       return new Attempt.Done<>(new Outcome.DiskFull(), true);
     }
+    if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.MemoryFull.class::isInstance)) {
+      return new Attempt.Done<>(new Outcome.MemoryFull(), true);
+    }
     if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.Busy.class::isInstance)) {
       return new Attempt.Done<>(new Outcome.Busy(), true);
     }

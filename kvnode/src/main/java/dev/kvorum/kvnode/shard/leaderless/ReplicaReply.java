@@ -42,6 +42,8 @@ sealed interface ReplicaReply {
 
   record DiskFull() implements Rejection {}
 
+  record MemoryFull() implements Rejection {}
+
   /** The replica can't be reached, or can't answer in any epoch now. */
   static Rejection unavailable() {
     return new InEpoch(0);
@@ -55,6 +57,7 @@ sealed interface ReplicaReply {
   byte BUSY = 6;
   byte DISK_FULL = 7;
   byte UNKNOWN = 8;
+  byte MEMORY_FULL = 9;
 
   default byte[] encode() {
     return switch (this) {
@@ -65,6 +68,7 @@ sealed interface ReplicaReply {
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
       case Busy _ -> begin(BUSY).done();
       case DiskFull _ -> begin(DISK_FULL).done();
+      case MemoryFull _ -> begin(MEMORY_FULL).done();
       case Unknown _ -> begin(UNKNOWN).done();
     };
   }
@@ -90,6 +94,7 @@ sealed interface ReplicaReply {
       case IN_EPOCH -> new InEpoch(in.getLong());
       case BUSY -> new Busy();
       case DISK_FULL -> new DiskFull();
+      case MEMORY_FULL -> new MemoryFull();
       case UNKNOWN -> new Unknown();
       default -> throw new IllegalArgumentException("reply " + kind + ": from a newer version");
     };

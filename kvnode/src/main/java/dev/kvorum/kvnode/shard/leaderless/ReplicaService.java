@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -40,7 +42,12 @@ public final class ReplicaService implements RequestHandler {
    * @param threads runs each task on a virtual thread of its own
    */
   public record Host(
-      LocalShards local, Clock clock, BooleanSupplier hasRoom, ReadLimit limit, Executor threads) {}
+      LocalShards local,
+      ClusterMap map,
+      Clock clock,
+      BooleanSupplier hasRoom,
+      ReadLimit limit,
+      Executor threads) {}
 
   private final Host host;
   private final VersionClock versions;
@@ -64,10 +71,17 @@ public final class ReplicaService implements RequestHandler {
     ReplicaRequest request = ReplicaRequest.decode(payload);
     if (request instanceof ReplicaRequest.Store store) {
       RegisterCommand.decode(store.command()); // otherwise the replica halts when it applies it
-      answer(request, answer -> reply.send(answer.encode()));
+      answer(request, answer -> reply.send(forSender(answer).encode()));
     } else {
       host.threads().execute(() -> reply(request, reply));
     }
+  }
+
+  /** Replaces a reply that a node of an older version doesn't know. */
+  private ReplicaReply forSender(ReplicaReply reply) {
+    return reply instanceof ReplicaReply.MemoryFull && !host.map().allows(FeatureLevel.BUDGETS)
+        ? new ReplicaReply.Busy()
+        : reply;
   }
 
   /** Replies even if the engine fails: without a reply the sender waits for its deadline. */
@@ -143,6 +157,7 @@ public final class ReplicaService implements RequestHandler {
     return switch (result) {
       case WriteResult.Ended(Outcome.Replaced _) -> new ReplicaReply.Stored();
       case WriteResult.Ended(Outcome.Unknown _) -> new ReplicaReply.Unknown();
+      case WriteResult.Ended(Outcome.MemoryFull _) -> new ReplicaReply.MemoryFull();
       case WriteResult.Ended _ -> new ReplicaReply.Busy();
       case WriteResult.KeyNotInShard _ -> new ReplicaReply.InEpoch(reader.epoch());
       case WriteResult.NotLeader _ -> ReplicaReply.unavailable();

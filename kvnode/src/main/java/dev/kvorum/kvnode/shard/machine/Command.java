@@ -22,12 +22,16 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
 
   /** Whether it may add data, and is refused above a quota. */
   default boolean hasPut() {
+    return putCount() > 0;
+  }
+
+  default long putCount() {
     return switch (this) {
-      case Put _ -> true;
-      case Touch _, Delete _ -> false;
+      case Put _ -> 1;
+      case Touch _, Delete _ -> 0;
       case Transaction transaction ->
-          transaction.operations().stream().anyMatch(Put.class::isInstance);
-      case WriteGroup group -> group.writes().stream().anyMatch(Put.class::isInstance);
+          transaction.operations().stream().filter(Put.class::isInstance).count();
+      case WriteGroup group -> group.writes().stream().filter(Put.class::isInstance).count();
     };
   }
 

@@ -6,6 +6,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,8 +31,10 @@ public final class CommandCodec {
   private static final byte TRANSACTION = 6;
   private static final byte LOAD = 7;
   private static final byte GROUP = 8;
+  private static final byte CLEAN_UP = 9;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
+  private static final int IDEMPOTENCY_KEY_AT = OPERATION_AT + 2 + Long.BYTES;
   private static final int KEY_BYTES_MAX = 0xffff;
   private static final int FIXED_BYTES = 1 + Long.BYTES + 1 + 1 + Long.BYTES + 1 + Short.BYTES;
 
@@ -83,6 +86,39 @@ public final class CommandCodec {
         .array();
   }
 
+  /**
+   * As {@link #expire}, from feature level 3 on. It also drops expired idempotency records, and
+   * takes a step of the {@link ExpiryIndexUpgrade}.
+   */
+  public static byte[] cleanUp(int rowsMax) {
+    byte[] encoded = expire(rowsMax);
+    encoded[OPERATION_AT] = CLEAN_UP;
+    return encoded;
+  }
+
+  /** Whether a command is made by {@link #cleanUp}. */
+  public static boolean isCleanUp(byte[] encoded) {
+    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == CLEAN_UP;
+  }
+
+  /** How many values a command stores at most. */
+  static long putCount(byte[] encoded) {
+    return switch (encoded[OPERATION_AT]) {
+      case PUT, PUT_WITH_TTL -> 1;
+      case LOAD -> loadedRows(encoded).size();
+      case TRANSACTION, GROUP -> decode(encoded).putCount();
+      default -> 0;
+    };
+  }
+
+  static Optional<IdempotencyKey> idempotencyKeyOf(byte[] encoded) {
+    int length = isLoad(encoded) ? 0 : Byte.toUnsignedInt(encoded[IDEMPOTENCY_KEY_AT]);
+    int from = IDEMPOTENCY_KEY_AT + 1;
+    return length == 0
+        ? Optional.empty()
+        : Optional.of(new IdempotencyKey(Arrays.copyOfRange(encoded, from, from + length)));
+  }
+
   /** A command that only logs the shard's time. A shard without deadlines jumps to a later one. */
   public static byte[] catchUp(long millis) {
     byte[] expiresNothing = expire(0);
@@ -120,9 +156,9 @@ public final class CommandCodec {
     return decode(encoded).featureLevel();
   }
 
-  /** Whether a command is made by {@link #expire}. */
+  /** Whether a command is made by {@link #expire} or {@link #cleanUp}. */
   public static boolean isExpire(byte[] encoded) {
-    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == EXPIRE;
+    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == EXPIRE || isCleanUp(encoded);
   }
 
   /**

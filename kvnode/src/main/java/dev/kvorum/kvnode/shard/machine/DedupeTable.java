@@ -34,6 +34,9 @@ final class DedupeTable {
    */
   static final int KEYS_MAX = 65_536;
 
+  /** The heap for the record of a single write. */
+  static final int RECORD_BYTES = 256;
+
   private record Known(byte[] name, DedupeRecord record) {
     byte[] engineKey() {
       return EngineKeys.dedupe(record.partition(), name);
@@ -45,13 +48,13 @@ final class DedupeTable {
           .thenComparingLong(known -> known.record().order());
 
   /** Ordered by stamps, which never decrease. */
-  private final Deque<Known> oldestFirst = new ArrayDeque<>();
+  private Deque<Known> oldestFirst = new ArrayDeque<>();
 
   /** Of all records. */
   private int weight;
 
   /** Nearly always one record each; two shards that both knew a name may have merged. */
-  private final Map<ByteBuffer, List<DedupeRecord>> byName = new HashMap<>();
+  private Map<ByteBuffer, List<DedupeRecord>> byName = new HashMap<>();
 
   /** Replaces the table by the engine's records for the hashes that the shard owns. */
   void reload(Engine engine, HashRange range) {
@@ -72,6 +75,17 @@ final class DedupeTable {
     return byName.getOrDefault(ByteBuffer.wrap(key.bytes()), List.of());
   }
 
+  long heapBytes() {
+    return (long) weight * RECORD_BYTES;
+  }
+
+  /** The stamp at which the oldest record expires. */
+  long nextExpiryMillis() {
+    return oldestFirst.isEmpty()
+        ? StoredValue.NEVER
+        : oldestFirst.getFirst().record().stampMillis() + KEPT_MILLIS;
+  }
+
   boolean isFull() {
     return weight >= KEYS_MAX;
   }
@@ -84,13 +98,15 @@ final class DedupeTable {
 
   /** Drops expired records, judged by the stamp of the entry that is being applied. */
   void expire(long stampMillis, Batch batch) {
-    while (!oldestFirst.isEmpty()
-        && stampMillis - oldestFirst.getFirst().record().stampMillis() >= KEPT_MILLIS) {
+    while (nextExpiryMillis() <= stampMillis) {
       Known oldest = oldestFirst.removeFirst();
       weight -= oldest.record().weight();
       batch.delete(oldest.engineKey());
       byName.computeIfPresent(
           ByteBuffer.wrap(oldest.name()), (_, records) -> without(records, oldest.record()));
+    }
+    if (oldestFirst.isEmpty()) {
+      rebuild(List.of()); // the collections never shrink
     }
   }
 
@@ -132,9 +148,9 @@ final class DedupeTable {
   }
 
   private void rebuild(List<Known> all) {
-    oldestFirst.clear();
+    oldestFirst = new ArrayDeque<>();
     weight = 0;
-    byName.clear();
+    byName = new HashMap<>();
     all.stream().sorted(BY_AGE).forEach(this::add);
   }
 

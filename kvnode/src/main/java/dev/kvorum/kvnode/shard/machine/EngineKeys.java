@@ -21,6 +21,9 @@ public final class EngineKeys {
   /** The {@link RegisterState}. */
   static final byte[] REGISTERS = {0, 2};
 
+  /** The progress of the {@link ExpiryIndexUpgrade}. */
+  static final byte[] EXPIRY_UPGRADE = {0, 3};
+
   private static final byte DATA = 1;
   private static final byte DEDUPE = 2;
   private static final byte EXPIRY = 3;

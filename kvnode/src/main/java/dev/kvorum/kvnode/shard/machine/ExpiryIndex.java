@@ -62,6 +62,9 @@ final class ExpiryIndex {
           judge(key, nowMillis, batch);
         }
       }
+      if (!due.hasNext()) {
+        searchFrom = EngineKeys.expiry(nowMillis, NOTHING);
+      }
     }
   }
 
@@ -87,8 +90,28 @@ final class ExpiryIndex {
     }
   }
 
+  /** Removes a row that its key doesn't need, or moves it to the time that the key's value has. */
+  void repair(byte[] row, long nowMillis, Batch batch) {
+    byte[] key = EngineKeys.userKeyOfExpiry(row);
+    long wanted =
+        values
+            .find(EngineKeys.data(key))
+            .map(stored -> rowMillis(stored, nowMillis))
+            .orElse(StoredValue.NEVER);
+    if (wanted != EngineKeys.deadlineOfExpiry(row)) {
+      batch.delete(row);
+      judge(key, nowMillis, batch);
+    }
+  }
+
+  private static long rowMillis(byte[] stored, long nowMillis) {
+    long indexed = StoredValue.indexedMillisOf(stored);
+    return indexed > nowMillis ? indexed : StoredValue.deadlineOf(stored);
+  }
+
   private void judge(byte[] key, long nowMillis, Batch batch) {
-    Optional<Long> deadline = values.find(EngineKeys.data(key)).map(StoredValue::deadlineOf);
+    Optional<byte[]> stored = values.find(EngineKeys.data(key));
+    Optional<Long> deadline = stored.map(StoredValue::deadlineOf);
     if (deadline.isEmpty() || deadline.get() == StoredValue.NEVER) {
       return;
     }
@@ -96,7 +119,7 @@ final class ExpiryIndex {
       values.delete(key, KeyChange.Type.EXPIRE, nowMillis, batch);
       expiredKeys.increment();
     } else {
-      add(key, deadline.get(), batch);
+      add(key, rowMillis(stored.orElseThrow(), nowMillis), batch);
     }
   }
 

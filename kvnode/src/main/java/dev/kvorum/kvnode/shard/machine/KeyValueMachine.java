@@ -34,6 +34,7 @@ public final class KeyValueMachine implements StateMachine {
   private final VersionedValues versionedValues;
   private final TransactionProcessor transactions;
   private final ExpiryIndex expiryIndex;
+  private final ExpiryIndexUpgrade expiryUpgrade;
   private final ChangeIndex changeIndex;
   private final ChangeReader changeReader;
   private final DedupeTable dedupeTable = new DedupeTable();
@@ -69,6 +70,7 @@ public final class KeyValueMachine implements StateMachine {
     versionedValues = new VersionedValues(engine, changeIndex, this::nextVersion);
     transactions = new TransactionProcessor(versionedValues);
     expiryIndex = new ExpiryIndex(engine, versionedValues);
+    expiryUpgrade = new ExpiryIndexUpgrade(engine, expiryIndex, versionedValues);
     reload();
   }
 
@@ -100,6 +102,19 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public long nextRemovalMillis() {
     return Math.min(nextExpiryMillis, changeIndex.dueMillis());
+  }
+
+  @Override
+  public long nextCleanupMillis() {
+    if (published.filter(ShardState::isServing).isEmpty()) {
+      return StoredValue.NEVER;
+    }
+    return hasDeadlines() && !expiryUpgrade.isFinished() ? 0 : dedupeTable.nextExpiryMillis();
+  }
+
+  @Override
+  public Footprint footprint() {
+    return new KeyValueFootprint(dedupeTable);
   }
 
   @Override
@@ -306,6 +321,10 @@ public final class KeyValueMachine implements StateMachine {
     catchUp(CommandCodec.catchUpMillis(entry.data()), batch);
     int rowsMax = CommandCodec.expireRowsMax(entry.data());
     expiryIndex.expire(own.get(), counters.stampMillis(), rowsMax, batch);
+    if (CommandCodec.isCleanUp(entry.data())) {
+      expiryUpgrade.step(own.get(), counters.stampMillis(), rowsMax, batch);
+      dedupeTable.expire(counters.stampMillis(), batch);
+    }
     changeIndex.trim(
         own.get(), counters.version(), counters.stampMillis(), TRIMMED_FOR_EACH * rowsMax, batch);
     versionedValues.batchEnds();
@@ -359,6 +378,7 @@ public final class KeyValueMachine implements StateMachine {
   private void findNextRemoval() {
     Optional<HashRange> own = state.filter(ShardState::isServing).map(ShardState::range);
     nextExpiryMillis = own.map(expiryIndex::nextMillis).orElse(StoredValue.NEVER);
+    versionedValues.setMayHaveRows(nextExpiryMillis != StoredValue.NEVER);
     hasFrozenDeadlines = state.flatMap(ShardState::frozen).isPresent() && hasExpiryRows();
     own.ifPresentOrElse(
         range -> changeIndex.findDue(range, counters.version(), counters.stampMillis()),
@@ -420,6 +440,7 @@ public final class KeyValueMachine implements StateMachine {
   private void setState(Optional<ShardState> next) {
     state = next;
     expiryIndex.reload();
+    expiryUpgrade.reload();
     versionedValues.setDefaultTtl(
         next.map(ShardState::settings).map(ShardSettings::defaultTtlMillis).orElse(0L));
     changeIndex.reload(historyMillis(next));
@@ -443,6 +464,7 @@ public final class KeyValueMachine implements StateMachine {
         counters.absorbing(
             keepsItsTime ? donor.counters.at(counters.stampMillis()) : donor.counters);
     batch.put(EngineKeys.COUNTERS, counters.encode());
+    expiryUpgrade.reset(batch);
     long merged = counters.version();
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);
     donor.changeIndex.jump(

@@ -133,9 +133,12 @@ public sealed interface Outcome {
   /** The keyspace is above its quota: only deletions are accepted. */
   record QuotaExceeded() implements Refusal {}
 
+  /** A node's heap has no room for more keys of the engine {@code memory}. */
+  record MemoryFull() implements Refusal {}
+
   /** Disk space is short: only deletions are accepted. */
   record DiskFull() implements Refusal {}
 
-  /** The shard's table of idempotency keys is full; none is dropped early. */
+  /** The shard or a node has no room for another idempotency key; none is dropped early. */
   record IdempotencyTableFull() implements Refusal {}
 }

@@ -50,6 +50,11 @@ public final class RegisterMachine implements StateMachine {
   }
 
   @Override
+  public Footprint footprint() {
+    return new RegisterFootprint(engine);
+  }
+
+  @Override
   public int ready(List<Entry> entries) {
     return entries.size();
   }

@@ -72,6 +72,18 @@ public interface StateMachine {
    */
   long nextRemovalMillis();
 
+  /**
+   * The stamp from which on {@link CommandCodec#cleanUp} has work beyond {@link
+   * #nextRemovalMillis}.
+   */
+  default long nextCleanupMillis() {
+    return StoredValue.NEVER;
+  }
+
+  default Footprint footprint() {
+    return Footprint.NONE;
+  }
+
   /** How many expired keys this machine has removed. Thread-safe. */
   long expiredKeys();
 

@@ -15,6 +15,9 @@ import java.util.function.LongSupplier;
  * <p>Each key with a deadline has a row in the expiry index at that time or before. So a key whose
  * life is prolonged again and again needs one row, which {@link ExpiryIndex} moves when it is due.
  * All replicas, not only the leader, read the data that the rows depend on.
+ *
+ * <p>Once the {@link ExpiryIndexUpgrade} has begun, a value has the time of its row, and the row is
+ * removed with the key or its deadline.
  */
 final class VersionedValues {
 
@@ -28,6 +31,10 @@ final class VersionedValues {
   private long earliestRowMillis = StoredValue.NEVER;
 
   private long defaultTtlMillis;
+  private boolean removesRows;
+
+  /** False only if no key has a deadline. It saves reads, and may differ between replicas. */
+  private boolean mayHaveRows = true;
 
   /**
    * @param nextVersion returns a new version at each call
@@ -36,6 +43,14 @@ final class VersionedValues {
     this.engine = engine;
     this.changes = changes;
     this.nextVersion = nextVersion;
+  }
+
+  void setRemovesRows(boolean removes) {
+    removesRows = removes;
+  }
+
+  void setMayHaveRows(boolean may) {
+    mayHaveRows = may;
   }
 
   /** How long keys live that are put without a TTL; 0: for ever. */
@@ -50,10 +65,11 @@ final class VersionedValues {
    */
   Outcome.OfWrite apply(Command.Write command, long nowMillis, Batch batch, boolean wantsOutcome) {
     if (!wantsOutcome
+        && !(removesRows && mayHaveRows)
         && command instanceof Command.Put put
         && ttlMillis(put) == 0
         && put.condition() instanceof Condition.Always) {
-      return new Outcome.Replaced(put(put, StoredValue.NEVER, nowMillis, batch));
+      return new Outcome.Replaced(put(put, StoredValue.NEVER, StoredValue.NEVER, nowMillis, batch));
     }
     return apply(command, find(EngineKeys.data(command.key())), nowMillis, batch);
   }
@@ -71,14 +87,15 @@ final class VersionedValues {
     return switch (command) {
       case Command.Put put -> {
         long deadline = deadline(ttlMillis(put), nowMillis);
-        index(put.key(), deadline, stored, batch);
-        long version = put(put, deadline, nowMillis, batch);
+        long indexed = index(put.key(), deadline, stored, nowMillis, batch);
+        long version = put(put, deadline, indexed, nowMillis, batch);
         yield current.isPresent() ? new Outcome.Replaced(version) : new Outcome.Created(version);
       }
       case Command.Delete _ -> {
         if (current.isEmpty()) {
           yield new Outcome.NothingToDelete();
         }
+        index(command.key(), StoredValue.NEVER, stored, nowMillis, batch);
         yield new Outcome.Deleted(delete(command.key(), KeyChange.Type.DELETE, nowMillis, batch));
       }
       case Command.Touch touch -> {
@@ -86,9 +103,12 @@ final class VersionedValues {
           yield new Outcome.PreconditionFailed(current);
         }
         long deadline = deadline(touch.ttlMillis(), nowMillis);
-        index(touch.key(), deadline, stored, batch);
+        long indexed = index(touch.key(), deadline, stored, nowMillis, batch);
         StoredValue before = StoredValue.decode(live.get());
-        write(touch.key(), new StoredValue(before.version(), deadline, before.value()), batch);
+        write(
+            touch.key(),
+            new StoredValue(before.version(), deadline, indexed, before.value()),
+            batch);
         yield new Outcome.Replaced(before.version());
       }
     };
@@ -134,20 +154,38 @@ final class VersionedValues {
     return ttlMillis == 0 ? StoredValue.NEVER : nowMillis + ttlMillis;
   }
 
-  /** Adds a row to the expiry index, unless the key has one that comes early enough. */
-  private void index(byte[] key, long deadline, Optional<byte[]> before, Batch batch) {
-    boolean hasRow =
-        before.map(StoredValue::deadlineOf).filter(earlier -> earlier <= deadline).isPresent();
-    if (deadline != StoredValue.NEVER && !hasRow) {
+  /**
+   * Adds a row to the expiry index, unless the key has one that comes early enough. Returns the
+   * {@link StoredValue#indexedMillis}.
+   */
+  private long index(
+      byte[] key, long deadline, Optional<byte[]> before, long nowMillis, Batch batch) {
+    long deadlineBefore =
+        before.isPresent() ? StoredValue.deadlineOf(before.get()) : StoredValue.NEVER;
+    if (removesRows && deadlineBefore != StoredValue.NEVER) {
+      long indexed = StoredValue.indexedMillisOf(before.orElseThrow());
+      if (nowMillis < indexed && indexed <= deadline && deadline != StoredValue.NEVER) {
+        return indexed;
+      }
+      batch.delete(EngineKeys.expiry(indexed, key));
+      if (indexed != deadlineBefore) { // a row that was due may have moved there
+        batch.delete(EngineKeys.expiry(deadlineBefore, key));
+      }
+    } else if (deadlineBefore <= deadline) {
+      return deadline;
+    }
+    if (deadline != StoredValue.NEVER) {
       ExpiryIndex.add(key, deadline, batch);
       earliestRowMillis = Math.min(earliestRowMillis, deadline);
+      mayHaveRows = true;
     }
+    return deadline;
   }
 
   /** Returns the version. */
-  private long put(Command.Put put, long deadline, long nowMillis, Batch batch) {
+  private long put(Command.Put put, long deadline, long indexed, long nowMillis, Batch batch) {
     long version = changed(put.key(), KeyChange.Type.PUT, nowMillis, batch);
-    write(put.key(), new StoredValue(version, deadline, put.value()), batch);
+    write(put.key(), new StoredValue(version, deadline, indexed, put.value()), batch);
     return version;
   }
 

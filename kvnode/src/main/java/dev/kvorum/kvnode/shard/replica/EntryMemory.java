@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.raft.RaftCore;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory for log entries that all replicas of a node hold. When more than half of it is
@@ -19,15 +19,20 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class EntryMemory {
 
   private final long bytesMax;
-  private final AtomicLong bytes = new AtomicLong();
+  private final HeapAccount account;
 
-  public EntryMemory(long bytesMax) {
+  public EntryMemory(long bytesMax, HeapAccount account) {
+    this.account = account;
     this.bytesMax = bytesMax;
   }
 
   /** Thread-safe. */
   boolean isFull() {
-    return bytes.get() >= bytesMax;
+    return freeBytes() <= 0;
+  }
+
+  private long freeBytes() {
+    return Math.min(account.freeBytes(), bytesMax - account.usedBytes());
   }
 
   /** The memory used by one replica. Used on the replica thread. */
@@ -40,7 +45,7 @@ public final class EntryMemory {
     }
 
     void tick(RaftCore core) {
-      count(core.trimCache(bytes.get() < bytesMax / 2 ? Integer.MAX_VALUE : 0));
+      count(core.trimCache(account.usedBytes() < freeBytes() ? Integer.MAX_VALUE : 0));
     }
 
     /** The replica was closed. */
@@ -49,7 +54,7 @@ public final class EntryMemory {
     }
 
     private void count(long now) {
-      bytes.addAndGet(now - counted);
+      account.add(now - counted);
       counted = now;
     }
   }

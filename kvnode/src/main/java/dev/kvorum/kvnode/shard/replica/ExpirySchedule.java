@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.time.Duration;
@@ -31,19 +34,24 @@ final class ExpirySchedule {
   /** A command may have waited for a majority. */
   private static final long REST_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
+  /** Idempotency records are dropped this late, so that one command drops many. */
+  private static final long CLEANUP_DELAY_MILLIS = 1_000;
+
   private final StateMachine machine;
+  private final ClusterMap map;
   private long begunNanos;
   private long restUntilNanos;
   private boolean isUnderWay;
 
-  ExpirySchedule(StateMachine machine, long nowNanos) {
+  ExpirySchedule(StateMachine machine, ClusterMap map, long nowNanos) {
+    this.map = map;
     this.machine = machine;
     begunNanos = nowNanos;
     restUntilNanos = nowNanos;
   }
 
   boolean hasWork() {
-    return machine.nextRemovalMillis() != StoredValue.NEVER;
+    return nextMillis() != StoredValue.NEVER;
   }
 
   /**
@@ -53,8 +61,22 @@ final class ExpirySchedule {
     return !isUnderWay && nowNanos - dueNanos(stampMillis, nowNanos) >= 0;
   }
 
+  byte[] command(long stampMillis) {
+    int rows = rows(stampMillis);
+    return map.allows(FeatureLevel.CLEANUPS)
+        ? CommandCodec.cleanUp(rows)
+        : CommandCodec.expire(rows);
+  }
+
+  private long nextMillis() {
+    long cleanup = machine.nextCleanupMillis();
+    return cleanup != StoredValue.NEVER && map.allows(FeatureLevel.CLEANUPS)
+        ? Math.min(machine.nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
+        : machine.nextRemovalMillis();
+  }
+
   /** How many rows a command with this stamp looks at. */
-  int rows(long stampMillis) {
+  private int rows(long stampMillis) {
     return stampMillis - LATE_MILLIS > machine.nextRemovalMillis() ? ROWS_WHEN_LATE : ROWS;
   }
 
@@ -80,8 +102,7 @@ final class ExpirySchedule {
             UNLOGGED_MILLIS_MIN,
             HOUR_MILLIS);
     long untilLogged = Math.max(0, begunNanos + unloggedMillis * NANOS_PER_MILLI - nowNanos);
-    long untilExpiry =
-        Math.clamp(machine.nextRemovalMillis() - stampMillis, 0, HOUR_MILLIS) * NANOS_PER_MILLI;
+    long untilExpiry = Math.clamp(nextMillis() - stampMillis, 0, HOUR_MILLIS) * NANOS_PER_MILLI;
     long untilRested = Math.max(0, restUntilNanos - nowNanos);
     return nowNanos + Math.max(untilRested, Math.min(untilLogged, untilExpiry));
   }

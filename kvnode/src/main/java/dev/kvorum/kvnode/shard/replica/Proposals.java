@@ -5,12 +5,12 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.StampClock;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -29,6 +29,7 @@ final class Proposals implements StateMachine.Applied {
   private final StampClock stampClock = new StampClock();
   private final EntryMemory.Part entries;
   private final ExpirySchedule expirySchedule;
+  private final WriteAdmission admission;
   private boolean logIsFull;
   private long openedInTerm;
 
@@ -44,7 +45,8 @@ final class Proposals implements StateMachine.Applied {
     this.machine = machine;
     this.core = core;
     entries = context.entries().new Part();
-    expirySchedule = new ExpirySchedule(machine, context.clock().nanos());
+    admission = new WriteAdmission(options, context.pressure(), machine, core);
+    expirySchedule = new ExpirySchedule(machine, context.map(), context.clock().nanos());
     observeStamp();
   }
 
@@ -75,9 +77,30 @@ final class Proposals implements StateMachine.Applied {
       write.end(
           new Outcome.NoLeader()); // the client timed out, and the write certainly didn't happen
     } else {
-      writes.add(propose(write), write);
-      entries.proposed(write.command().length);
+      admit(write);
     }
+  }
+
+  private void admit(PendingWrite write) {
+    WriteAdmission.Cost cost = admission.cost(write);
+    Optional<Outcome.Refusal> refusal = admission.refusal(write, cost, this::stamp);
+    if (refusal.isPresent()) {
+      write.end(refusal.get());
+      return;
+    }
+    LogPosition position = propose(write);
+    writes.add(position, write);
+    entries.proposed(write.command().length);
+    admission.proposed(position.index(), cost);
+  }
+
+  /** Counts the replica's heap; splits, merges and snapshots change it without an entry. */
+  void countHeap() {
+    admission.count(core.applied());
+  }
+
+  boolean wantsTicks() {
+    return admission.wantsTicks();
   }
 
   /**
@@ -136,7 +159,7 @@ final class Proposals implements StateMachine.Applied {
       expirySchedule.begin(now);
       var write =
           new PendingWrite(
-              CommandCodec.expire(expirySchedule.rows(stamp())),
+              expirySchedule.command(stamp()),
               PendingWrite.DiskSpace.FREED,
               now + EXPIRE_NANOS,
               _ -> expirySchedule.end(context.clock().nanos()));
@@ -177,6 +200,7 @@ final class Proposals implements StateMachine.Applied {
    */
   boolean applied(long last) {
     writes.passed(last);
+    admission.count(last);
     if (isBatchStamped) {
       isBatchStamped = false;
       holdTimeForEarlierTerms();
@@ -209,5 +233,6 @@ final class Proposals implements StateMachine.Applied {
   void endAll() {
     writes.endAll();
     entries.end();
+    admission.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
@@ -16,6 +17,7 @@ import java.util.function.LongPredicate;
  *
  * @param movedBytes counts the bytes of snapshots sent to other nodes, and of keys copied from one
  *     replica here to another
+ * @param pressure the room for writes, here and on other nodes
  * @param room on the disk, for snapshots from node to node
  * @param entries memory for the log entries of all replicas
  * @param runningTime without the pauses of this process
@@ -32,6 +34,7 @@ public record ReplicaContext(
     Wakeup wakeup,
     Limits limits,
     LongAdder movedBytes,
+    NodePressure pressure,
     SnapshotDiskBudget room,
     EntryMemory entries,
     RunningTime runningTime,
@@ -48,7 +51,8 @@ public record ReplicaContext(
       BackgroundQueues background,
       Wakeup wakeup,
       Limits limits,
-      LongAdder movedBytes) {
+      LongAdder movedBytes,
+      NodePressure pressure) {
     this(
         clock,
         disk,
@@ -60,8 +64,9 @@ public record ReplicaContext(
         wakeup,
         limits,
         movedBytes,
+        pressure,
         new SnapshotDiskBudget(disk, limits.freeBytesMin()),
-        new EntryMemory(limits.entryBytesMax()),
+        new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new RunningTime(clock.nanos()),
         new EventLog(clock, map));
   }

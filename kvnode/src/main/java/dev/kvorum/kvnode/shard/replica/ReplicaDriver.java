@@ -130,6 +130,7 @@ final class ReplicaDriver {
     }
     carryOut(now);
     tick(now);
+    proposals.countHeap();
     publish();
     if (!inbox.isEmpty()) {
       inbox.wake();
@@ -165,6 +166,7 @@ final class ReplicaDriver {
         && (!core.isQuiescent()
             || published.pending() > 0
             || hold.isActive()
+            || proposals.wantsTicks()
             || applier.hasWork()
             || outgoing.isBusy()
             || install.isBusy());

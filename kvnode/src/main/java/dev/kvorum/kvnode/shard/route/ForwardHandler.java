@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
@@ -118,7 +119,11 @@ public final class ForwardHandler implements RequestHandler {
    * A missing leader here, as while this node shuts down, is no final outcome: the write was not
    * made, and another node may lead already. The sender tries there.
    */
-  private static WriteResult forSender(WriteResult end) {
+  private WriteResult forSender(WriteResult end) {
+    if (end instanceof WriteResult.Ended(Outcome.MemoryFull _)
+        && !map.allows(FeatureLevel.BUDGETS)) {
+      return new WriteResult.Ended(new Outcome.Busy()); // the sender may not know that outcome
+    }
     return end instanceof WriteResult.Ended(Outcome.NoLeader _)
         ? new WriteResult.NotLeader(OptionalLong.empty())
         : end;

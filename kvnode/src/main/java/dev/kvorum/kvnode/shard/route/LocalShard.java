@@ -74,7 +74,9 @@ public final class LocalShard implements Shard {
 
   /** Accepts a write, or ends it at once if it can't. */
   void offer(PendingWrite write) {
-    if (write.diskSpace() == PendingWrite.DiskSpace.USED && !hasRoom.getAsBoolean()) {
+    if (write.diskSpace() == PendingWrite.DiskSpace.USED
+        && !hasRoom.getAsBoolean()
+        && replica.leads()) {
       write.end(new Outcome.DiskFull());
     } else if (!replica.offer(write)) {
       write.end(new Outcome.Busy());

@@ -89,6 +89,7 @@ final class ReplyCodec {
       case Outcome.ValuesTooLarge _ -> out.u8(22);
       case Outcome.KeyspaceNotReady _ -> out.u8(24);
       case Outcome.QuotaExceeded _ -> out.u8(25);
+      case Outcome.MemoryFull _ -> out.u8(26);
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
           throw new IllegalArgumentException("no replica with a leader answers " + outcome);
     };
@@ -302,6 +303,7 @@ final class ReplyCodec {
       case 22 -> new Outcome.ValuesTooLarge();
       case 24 -> new Outcome.KeyspaceNotReady();
       case 25 -> new Outcome.QuotaExceeded();
+      case 26 -> new Outcome.MemoryFull();
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

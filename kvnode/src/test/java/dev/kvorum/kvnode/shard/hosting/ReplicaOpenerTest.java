@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
@@ -138,7 +139,8 @@ class ReplicaOpenerTest {
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},
             TestGroup.SMALL,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     new ReplicaOpener(context, dev.kvorum.kvnode.raft.RaftOptions.DEFAULT)
         .open(
             new ReplicaOpener.Opening(

@@ -71,7 +71,7 @@ class KeyValueMachineTest {
     assertEquals(OpenEngines.content(machine.engine()), OpenEngines.content(hooked));
   }
 
-  private record Unasked() implements StateMachine.Applied {
+  record Unasked() implements StateMachine.Applied {
     @Override
     public boolean wantsOutcomes() {
       return false;

@@ -117,6 +117,10 @@ public final class ScriptedLog {
     return ends(machine, List.of(appendExpire(rowsMax))).getFirst();
   }
 
+  WriteResult cleanUp(int rowsMax) {
+    return ends(machine, List.of(append(CommandCodec.cleanUp(rowsMax)))).getFirst();
+  }
+
   WriteResult load(BackupRow... rows) {
     return ends(machine, List.of(append(CommandCodec.load(List.of(rows))))).getFirst();
   }

@@ -169,7 +169,8 @@ class RaftReplicaTest {
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> turns.release(),
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     var options =
         new ReplicaOptions(
             1,

@@ -278,7 +278,8 @@ class ReplicaThreadTest {
             new BackgroundQueues(Runnable::run, Runnable::run),
             wakeup,
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     var options =
         new ReplicaOptions(
             1, replica, ReplicaOptions.Keeping.IN_SNAPSHOTS, RaftOptions.DEFAULT, replica);

@@ -191,7 +191,8 @@ class SnapshotRoomTest {
             new BackgroundQueues(Runnable::run, Runnable::run),
             _ -> {},
             TestGroup.SMALL,
-            new LongAdder());
+            new LongAdder(),
+            NodePressure.withoutPeers());
     return new SnapshotMaker(
         SnapshotMaker.Reader.PEERS, 1, context, new SnapshotFiles(disk, 7), Runnable::run);
   }

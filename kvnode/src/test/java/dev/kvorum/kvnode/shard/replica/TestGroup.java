@@ -92,7 +92,8 @@ public final class TestGroup implements AutoCloseable {
                 background,
                 _ -> {},
                 limits,
-                new LongAdder());
+                new LongAdder(),
+                NodePressure.withoutPeers());
         long replicaId = shard.replicaOn(node).orElseThrow();
         store = kind.open(folder.resolve("node-" + node));
         engine = new HookedEngine(store.open(replicaId));

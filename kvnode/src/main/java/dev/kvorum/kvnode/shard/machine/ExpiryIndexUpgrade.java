@@ -1,0 +1,92 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.meta.HashRange;
+import java.util.Optional;
+
+/**
+ * Brings a shard's expiry index to feature level 3, where each key with a deadline has one row and
+ * no other key has any. Below that level a row stays until it is due.
+ *
+ * <p>The upgrade begins at the first {@link CommandCodec#cleanUp} in the shard's log, so all
+ * replicas and replays agree on it. Each such command repairs the next rows. The child of a split
+ * and a shard that has absorbed another one upgrade again.
+ *
+ * <p>In the engine: u8 format, u32 length and the engine key of the next row, which is empty at the
+ * end.
+ */
+final class ExpiryIndexUpgrade {
+  private static final byte FORMAT = 1;
+  private static final byte[] FINISHED = {};
+
+  private final Engine engine;
+  private final ExpiryIndex index;
+  private final VersionedValues values;
+
+  /** Empty until the upgrade has begun. */
+  private Optional<byte[]> nextRow = Optional.empty();
+
+  ExpiryIndexUpgrade(Engine engine, ExpiryIndex index, VersionedValues values) {
+    this.engine = engine;
+    this.index = index;
+    this.values = values;
+  }
+
+  void reload() {
+    setNextRow(
+        engine
+            .get(EngineKeys.EXPIRY_UPGRADE)
+            .map(
+                bytes ->
+                    WireBuffer.read(
+                        bytes, "an expiry upgrade", FORMAT, in -> WireBuffer.bytes(in))));
+  }
+
+  boolean isFinished() {
+    return nextRow.isPresent() && nextRow.get().length == 0;
+  }
+
+  /** Repairs up to so many rows of own keys. */
+  void step(HashRange own, long nowMillis, int rowsMax, Batch batch) {
+    if (!isFinished()) {
+      byte[] next = repair(own, nowMillis, rowsMax, batch);
+      batch.put(EngineKeys.EXPIRY_UPGRADE, new WireBuffer().u8(FORMAT).bytes(next).done());
+      setNextRow(Optional.of(next));
+    }
+  }
+
+  /** The shard takes over rows of another one. {@link #reload} follows. */
+  void reset(Batch batch) {
+    if (nextRow.isPresent()) {
+      batch.delete(EngineKeys.EXPIRY_UPGRADE);
+    }
+  }
+
+  private byte[] repair(HashRange own, long nowMillis, int rowsMax, Batch batch) {
+    var rest =
+        new KeyRange(nextRow.orElse(EngineKeys.ALL_EXPIRY.start()), EngineKeys.ALL_EXPIRY.end());
+    try (View view = engine.view();
+        Cursor rows = view.scan(rest, Direction.FORWARD)) {
+      for (int taken = 0; rows.hasNext(); ) {
+        byte[] row = rows.next().key();
+        if (EngineKeys.belongsTo(own, row)) {
+          if (taken++ == rowsMax) {
+            return row;
+          }
+          index.repair(row, nowMillis, batch);
+        }
+      }
+      return FINISHED;
+    }
+  }
+
+  private void setNextRow(Optional<byte[]> next) {
+    nextRow = next;
+    values.setRemovesRows(next.isPresent());
+  }
+}

@@ -1,0 +1,199 @@
+package dev.kvorum.kvnode.shard.replica;
+
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A share of the heap that a committed write takes on every replica of its shard. A follower can't
+ * refuse such a write, so the leader checks the room of all their nodes. Thread-safe.
+ *
+ * <p>Between two reports another node is assumed to grow as this one does.
+ */
+final class ReplicatedShare {
+  private static final System.Logger LOG = System.getLogger(ReplicatedShare.class.getName());
+  private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** A replica leaves this part of its own size free, so that smaller replicas can still grow. */
+  private static final int HEADROOM_PART = 8;
+
+  /** A report is outdated when this node has grown by this part of the reported room. */
+  private static final int OUTDATED_PART = 8;
+
+  private final HeapShare share;
+  private final HeapBudget budget;
+  private final HeapAccount account;
+  private final ClusterMap map;
+  private final Clock clock;
+  private final Set<Part> parts = ConcurrentHashMap.newKeySet();
+  private final Map<Long, PeerRoom> peers = new ConcurrentHashMap<>();
+  private volatile long nextWarningNanos;
+
+  /**
+   * @param usedHereBytes of this node when the other one had this room
+   */
+  private record PeerRoom(long freeBytes, long limitBytes, long usedHereBytes) {}
+
+  enum Verdict {
+    FITS,
+    /** Requests in flight have borrowed the room. */
+    BUSY,
+    FULL
+  }
+
+  ReplicatedShare(HeapShare share, HeapBudget budget, ClusterMap map, Clock clock) {
+    this.share = share;
+    this.budget = budget;
+    this.map = map;
+    this.clock = clock;
+    account = budget.account(share);
+    nextWarningNanos = clock.nanos();
+  }
+
+  PressureReport.Room room() {
+    return new PressureReport.Room(budget.freeBytesAtRest(share), account.limitBytes());
+  }
+
+  /** A node that lags reports too much room: it will hold all that its shards have here. */
+  void reported(long node, PressureReport.Room room) {
+    long sharedBytes = 0;
+    for (Part part : parts) {
+      if (part.bytes > 0 && part.placements().stream().anyMatch(place -> place.node() == node)) {
+        sharedBytes += part.bytes;
+      }
+    }
+    long free = Math.min(room.freeBytes(), room.limitBytes() - sharedBytes);
+    peers.put(node, new PeerRoom(free, room.limitBytes(), account.usedBytes()));
+  }
+
+  /** Of a node that doesn't answer only the limit counts: it has to catch up when it returns. */
+  void silent(long node) {
+    PeerRoom last = peers.get(node);
+    if (last != null) {
+      reported(node, new PressureReport.Room(last.limitBytes(), last.limitBytes()));
+    }
+  }
+
+  void retain(List<Long> nodes) {
+    peers.keySet().retainAll(nodes);
+  }
+
+  boolean isOutdated(long node) {
+    PeerRoom last = peers.get(node);
+    return last != null && growthSince(last) > Math.max(0, last.freeBytes() / OUTDATED_PART);
+  }
+
+  private long growthSince(PeerRoom room) {
+    return account.usedBytes() - room.usedHereBytes();
+  }
+
+  Part open(long shard) {
+    var part = new Part(shard);
+    parts.add(part);
+    return part;
+  }
+
+  private Verdict full(String where, long limitBytes) {
+    long now = clock.nanos();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARNING_NANOS;
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "writes are refused: the heap share %s (up to %d KiB) is used up on %s"
+              .formatted(share.label(), limitBytes >> 10, where));
+    }
+    return Verdict.FULL;
+  }
+
+  private record Reservation(long index, long bytes) {}
+
+  /** What one replica holds and has proposed. Used on its replica thread. */
+  final class Part {
+    private final long shard;
+    private final Deque<Reservation> reservations = new ArrayDeque<>();
+    private long reservedBytes;
+
+    /** Held and reserved. */
+    private volatile long bytes;
+
+    private Part(long shard) {
+      this.shard = shard;
+    }
+
+    /** Checks the room on this node. */
+    Verdict checkHere(long addedBytes) {
+      long needed = addedBytes + bytes / HEADROOM_PART;
+      if (addedBytes == 0 || needed <= account.freeBytes()) {
+        return Verdict.FITS;
+      }
+      return needed <= budget.freeBytesAtRest(share)
+          ? Verdict.BUSY
+          : full("this node", account.limitBytes());
+    }
+
+    /** Checks the room on all nodes of the shard. */
+    Verdict checkEverywhere(long addedBytes) {
+      Verdict here = checkHere(addedBytes);
+      if (addedBytes == 0 || here == Verdict.FULL) {
+        return here;
+      }
+      for (Placement place : placements()) {
+        PeerRoom room = peers.get(place.node());
+        if (room != null
+            && place.standing() != IntendedRole.LEAVING
+            && addedBytes + bytes / HEADROOM_PART > room.freeBytes() - growthSince(room)) {
+          return full("node %016x".formatted(place.node()), room.limitBytes());
+        }
+      }
+      return here;
+    }
+
+    /** Reserves memory until the entry at this index is applied. */
+    void reserve(long index, long addedBytes) {
+      if (addedBytes > 0) {
+        reservations.add(new Reservation(index, addedBytes));
+        reservedBytes += addedBytes;
+        count(bytes + addedBytes);
+      }
+    }
+
+    boolean hasReservations() {
+      return reservedBytes > 0;
+    }
+
+    /** Counts what the replica holds, and ends the reservations up to an index. */
+    void update(long heldBytes, long index) {
+      while (!reservations.isEmpty() && reservations.getFirst().index() <= index) {
+        reservedBytes -= reservations.removeFirst().bytes();
+      }
+      count(heldBytes + reservedBytes);
+    }
+
+    void close() {
+      update(0, Long.MAX_VALUE);
+      parts.remove(this);
+    }
+
+    private void count(long total) {
+      if (total != bytes) {
+        account.add(total - bytes);
+        bytes = total;
+      }
+    }
+
+    private List<Placement> placements() {
+      return map.shard(shard).map(ShardDescriptor::replicas).orElse(List.of());
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package dev.kvorum.kvnode.sim;
+
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+
+/** The heap of a simulated machine: each start has a new budget. */
+final class SimHeap {
+  private long bytes = 1L << 30;
+  private HeapBudget budget;
+
+  /** From the next start on. */
+  void resize(long budgetBytes) {
+    bytes = budgetBytes;
+  }
+
+  HeapBudget start() {
+    budget = new HeapBudget(bytes);
+    return budget;
+  }
+
+  HeapAccount account(HeapShare share) {
+    return budget.account(share);
+  }
+}

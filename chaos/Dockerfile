@@ -1,5 +1,5 @@
 # The chaos job. From a checkout, with any builder:
-#   mvn -pl chaos -DskipTests package && podman build -t docker.io/kvorum/chaos:0.3.0 chaos
+#   mvn -pl chaos -DskipTests package && podman build -t docker.io/kvorum/chaos:$(.ci/version) chaos
 FROM eclipse-temurin:25-jre AS program
 WORKDIR /opt/kvorum
 COPY target/lib lib/

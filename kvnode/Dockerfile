@@ -1,5 +1,5 @@
 # The node and its command line client. From a checkout, with any builder, for this machine's processor or another (--platform linux/arm64):
-#   mvn -DskipTests package && podman build -t docker.io/kvorum/kvnode:0.3.0 kvnode
+#   mvn -DskipTests package && podman build -t docker.io/kvorum/kvnode:$(.ci/version) kvnode
 FROM eclipse-temurin:25-jre AS program
 WORKDIR /opt/kvorum
 # Without the jars that have something for every platform, but for what of them is needed (.dockerignore).

@@ -1,5 +1,5 @@
 # The operator. From a checkout, with any builder:
-#   mvn -pl operator -am -DskipTests package && podman build -t docker.io/kvorum/operator:0.3.0 operator
+#   mvn -pl operator -am -DskipTests package && podman build -t docker.io/kvorum/operator:$(.ci/version) operator
 FROM eclipse-temurin:25-jre AS program
 WORKDIR /opt/kvorum
 COPY target/lib lib/

@@ -229,7 +229,7 @@ spec:
           value: "9080"
         - name: "KVORUM_PEER_PORT"
           value: "7080"
-        image: "docker.io/kvorum/kvnode:0.3.0"
+        image: "docker.io/kvorum/kvnode:0.2.0"
         lifecycle:
           preStop:
             sleep:
@@ -287,7 +287,7 @@ spec:
         - "sh"
         - "-c"
         - "[ \"$(stat -c %u:%g /data)\" = 65532:65532 ] || chown 65532:65532 /data"
-        image: "docker.io/kvorum/kvnode:0.3.0"
+        image: "docker.io/kvorum/kvnode:0.2.0"
         name: "chown"
         resources:
           limits:

@@ -268,7 +268,7 @@ spec:
           value: "/etc/kvorum/tls/tls.key"
         - name: "KVORUM_CA"
           value: "/etc/kvorum/tls/trust.crt"
-        image: "docker.io/kvorum/kvnode:0.3.0"
+        image: "docker.io/kvorum/kvnode:0.2.0"
         lifecycle:
           preStop:
             sleep:

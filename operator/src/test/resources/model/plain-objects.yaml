@@ -229,7 +229,7 @@ spec:
           value: "9080"
         - name: "KVORUM_PEER_PORT"
           value: "7080"
-        image: "docker.io/kvorum/kvnode:0.3.0"
+        image: "docker.io/kvorum/kvnode:0.2.0"
         lifecycle:
           preStop:
             sleep:

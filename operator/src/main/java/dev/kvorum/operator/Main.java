@@ -1,5 +1,6 @@
 package dev.kvorum.operator;
 
+import dev.kvorum.operator.api.OperatorVersion;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.HealthServer;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kvorum-operator",
     mixinStandardHelpOptions = true,
-    version = "kvorum-operator 0.2.0",
+    version = "kvorum-operator " + OperatorVersion.NUMBER,
     showDefaultValues = true,
     description = "Reconciles the KVCluster resources of a Kubernetes cluster.")
 public final class Main implements Runnable {

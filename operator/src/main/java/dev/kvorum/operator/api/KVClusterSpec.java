@@ -182,7 +182,7 @@ public record KVClusterSpec(
       "^ *([*]|https?://([A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?|[[][0-9A-Fa-f:.]+[]])"
           + "(:[0-9]{1,5})?) *$";
 
-  public static final String DEFAULT_IMAGE = "docker.io/kvorum/kvnode:0.3.0";
+  public static final String DEFAULT_IMAGE = "docker.io/kvorum/kvnode:" + OperatorVersion.NUMBER;
 
   public KVClusterSpec {
     replicas = replicas == null ? Integer.valueOf(3) : replicas;

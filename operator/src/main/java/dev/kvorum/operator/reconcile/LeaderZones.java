@@ -80,7 +80,8 @@ final class LeaderZones {
       wanted.forEach(body.putArray("zones")::add);
       AdminResponse answer = admin.put(contact, "/admin/leader-zones", body.toString());
       if (UNSUPPORTED_STATUSES.contains(answer.status())) {
-        return unmet(Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0: " + answer.why());
+        return unmet(
+            Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0 or later: " + answer.why());
       }
       if (!answer.isSuccess()) {
         throw new IOException(answer.why());

@@ -21,7 +21,7 @@ import picocli.CommandLine;
 class AgreementTest {
 
   private static final List<String> READ =
-      List.of("README.md", "docs", "helm", "manifests", "rbac", "operator/Dockerfile");
+      List.of("README.md", "docs", "helm", "manifests", "rbac", ".ci", "kvnode/Dockerfile.backup");
 
   private static final Pattern IMAGE =
       Pattern.compile("kvorum/(?:kvnode|operator|chaos|backup):(\\d[\\w.-]*\\w)");
@@ -49,7 +49,10 @@ class AgreementTest {
         }
       }
     }
-    assertEquals(List.of(), wrong, "the chart's appVersion is " + version);
+    assertEquals(
+        List.of(),
+        wrong,
+        "the chart's appVersion is " + version + "; .ci/version changes all copies");
     assertTrue(named >= 5, "only " + named + " images were found: is the pattern right?");
   }
 

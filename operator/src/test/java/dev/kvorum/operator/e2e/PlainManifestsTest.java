@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.operator.api.OperatorVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,7 +100,8 @@ class PlainManifestsTest {
   private static void manifestsNameTheseImagesOrSkip(RunSettings runSettings) {
     for (String image : List.of(runSettings.operatorImage(), runSettings.nodeImage())) {
       assumeTrue(
-          image.matches("docker.io/kvorum/(operator|kvnode):0\\.1\\.0"),
+          image.matches(
+              "docker.io/kvorum/(operator|kvnode):" + Pattern.quote(OperatorVersion.NUMBER)),
           () -> "the manifests name other images than " + image);
     }
   }

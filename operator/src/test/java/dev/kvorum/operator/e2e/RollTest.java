@@ -1,6 +1,7 @@
 package dev.kvorum.operator.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -53,8 +54,12 @@ class RollTest {
         cluster.figure(
             "to %s in %d s", image, roll(cluster, "{'image': '%s'}".formatted(image)).toSeconds());
       }
+      String open = cluster.kv(0, "upgrade");
+      assertTrue(open.contains("'kv upgrade finish' does it now"), open);
       cluster.kv(0, "upgrade", "finish");
-      cluster.kv(0, "put", "--ttl=1h", "session", "needs the new formats");
+      String finished = cluster.kv(0, "upgrade");
+      assertTrue(finished.contains("The upgrade is finished"), finished);
+      cluster.kv(0, "put", "--ttl=1h", "session", "uses the new formats");
       clients.judge().nothingFailed("upgraded, back, and upgraded for good");
     }
     keys.areThere(KEYS);

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.e2e;
 
+import dev.kvorum.operator.api.OperatorVersion;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,13 +39,13 @@ record RunSettings(
   static RunSettings given() {
     return new RunSettings(
         URI.create(setting("ingress", "http://127.0.0.1")),
-        setting("kvnode.image", "docker.io/kvorum/kvnode:0.3.0"),
+        setting("kvnode.image", "docker.io/kvorum/kvnode:" + OperatorVersion.NUMBER),
         setting("kvnode.image.other", "docker.io/kvorum/kvnode:other"),
         setting("kvnode.image.released", ""),
-        setting("operator.image", "docker.io/kvorum/operator:0.3.0"),
+        setting("operator.image", "docker.io/kvorum/operator:" + OperatorVersion.NUMBER),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
-        setting("chaos.image", "docker.io/kvorum/chaos:0.3.0"),
-        setting("backup.image", "docker.io/kvorum/backup:0.3.0"),
+        setting("chaos.image", "docker.io/kvorum/chaos:" + OperatorVersion.NUMBER),
+        setting("backup.image", "docker.io/kvorum/backup:" + OperatorVersion.NUMBER),
         setting("host", ""),
         setting("capture", ""),
         !setting("long", "").isEmpty());

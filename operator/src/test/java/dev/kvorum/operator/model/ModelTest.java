@@ -51,23 +51,29 @@ class ModelTest {
   /** The API server has written the default image of that release into each resource. */
   @Test
   void podTemplateNamesAreStableAcrossReleases() throws IOException {
-    assertEquals("0aeddef7ec7b", name(released("plain")), "or all pods roll");
-    assertEquals("efea317b06fa", name(released("chown")), "or all pods roll");
+    assertEquals("0aeddef7ec7b", name(released("plain", "0.1.0")), "or all pods roll");
+    assertEquals("efea317b06fa", name(released("chown", "0.1.0")), "or all pods roll");
     assertEquals("4f994f8536c9", PodTemplateName.of(cluster("full").getSpec()), "or all pods roll");
+    assertEquals("c66cd0dc9b73", name(released("plain", "0.2.0")), "or all pods roll");
+    assertEquals("fbfe9d15c190", name(released("chown", "0.2.0")), "or all pods roll");
+    assertEquals("e4b80fd4f24c", name(released("closed", "0.2.0")), "or all pods roll");
   }
 
   /** A node refuses unknown settings, and a pod of an older image may be replaced at any time. */
   @Test
   void nodeOfTheFirstReleaseIsStartedAsItAlwaysWas() throws IOException {
-    KVCluster cluster = Serialization.unmarshal(released("plain"), KVCluster.class);
+    KVCluster cluster = Serialization.unmarshal(released("plain", "0.1.0"), KVCluster.class);
     assertEquals(
         Files.readString(RESOURCES.resolve("released-set.yaml")),
         Serialization.asYaml(NodeStatefulSet.of(cluster, 3, new Quantity("10Gi"))));
   }
 
-  private static String released(String name) throws IOException {
-    return Files.readString(RESOURCES.resolve(name + ".yaml"))
-        + "  image: docker.io/kvorum/kvnode:0.1.0\n";
+  /** A resource as a release has stored it: with that release's image, unless it names one. */
+  private static String released(String name, String version) throws IOException {
+    String yaml = Files.readString(RESOURCES.resolve(name + ".yaml"));
+    return yaml.contains("\n  image:")
+        ? yaml
+        : yaml + "  image: docker.io/kvorum/kvnode:" + version + "\n";
   }
 
   /** Users can choose a pod's labels but not its namespace's name, so that is checked, too. */
@@ -170,8 +176,8 @@ class ModelTest {
     return objects;
   }
 
+  /** Has a fixed image, so that the golden files don't change with the version. */
   private static KVCluster cluster(String name) throws IOException {
-    return Serialization.unmarshal(
-        Files.readString(RESOURCES.resolve(name + ".yaml")), KVCluster.class);
+    return Serialization.unmarshal(released(name, "0.2.0"), KVCluster.class);
   }
 }

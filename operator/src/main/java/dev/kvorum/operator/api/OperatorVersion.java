@@ -1,0 +1,10 @@
+package dev.kvorum.operator.api;
+
+/** The version of this operator, and of the nodes that it starts by default. */
+public final class OperatorVersion {
+
+  /** A copy of the build's version, as annotations need a constant; {@code .ci/version} sets it. */
+  public static final String NUMBER = "0.3.0";
+
+  private OperatorVersion() {}
+}

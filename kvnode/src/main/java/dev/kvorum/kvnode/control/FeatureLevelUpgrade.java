@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  *   <li>{@link RaiseLevel} is committed in meta. It changes nothing if another node has joined or
  *       come back meanwhile.
  * </ol>
+ *
+ * <p>By itself the level rises to the newest that all nodes know, so it doesn't matter which of two
+ * versions leads meta. A request is always for this node's newest level.
  */
 public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
 
@@ -48,7 +51,10 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private volatile boolean mayBeNew;
 
   private long nextCheckNanos;
-  private boolean isCounting;
+
+  /** The level that all nodes have known since {@link #countedFromNanos}. */
+  private OptionalInt countedLevel = OptionalInt.empty();
+
   private long countedFromNanos;
   private boolean hasTried;
   private volatile boolean isRunning;
@@ -90,25 +96,25 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     }
     nextCheckNanos = now + CHECK_NANOS;
     Optional<ClusterState> state = node.map().state().filter(known -> known.level() < newest);
-    boolean hasOldNode = state.filter(known -> alive(known).anyMatch(this::isOld)).isPresent();
-    if (hasOldNode) {
+    int level = state.map(this::commonLevel).orElse(newest);
+    if (level < newest) {
       mayBeNew = false;
     }
-    if (state.isEmpty() || hasOldNode || !leadsMeta()) {
-      isCounting = false;
+    if (state.isEmpty() || level <= state.get().level() || !leadsMeta()) {
+      countedLevel = OptionalInt.empty();
       return;
     }
-    if (!isCounting) {
-      isCounting = true;
+    if (!countedLevel.equals(OptionalInt.of(level))) {
+      countedLevel = OptionalInt.of(level);
       countedFromNanos = now;
     }
     boolean isDue =
         isNewAndComplete(state.get())
             || now - countedFromNanos >= after.apply(state.get().level()).toNanos();
-    if (isDue && !isRunning && refusal(state.get()).isEmpty()) {
+    if (isDue && !isRunning && refusal(state.get(), level).isEmpty()) {
       isRunning = true;
       hasTried = true;
-      tools.threads().execute(() -> raise(state.get()));
+      tools.threads().execute(() -> raise(state.get(), level));
     }
   }
 
@@ -136,30 +142,42 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
 
   @Override
   public Optional<RequestRefusal> refusal(ClusterState state) {
-    return alive(state).flatMap(member -> obstacle(member).stream()).findFirst();
+    return refusal(state, newest);
+  }
+
+  private Optional<RequestRefusal> refusal(ClusterState state, int level) {
+    return alive(state).flatMap(member -> obstacle(member, level).stream()).findFirst();
   }
 
   @Override
   public Optional<RequestRefusal> prepare(ClusterState state) {
-    return refusal(state)
+    return prepare(state, newest);
+  }
+
+  private Optional<RequestRefusal> prepare(ClusterState state, int level) {
+    return refusal(state, level)
         .or(
             () ->
                 alive(state)
-                    .filter(member -> !isPrepared(member.id()))
+                    .filter(member -> !isPrepared(member.id(), level))
                     .findFirst()
                     .map(silent -> conflict(silent, "didn't answer: try again")));
   }
 
   @Override
   public MetaCommand command(ClusterState state) {
-    return new RaiseLevel(newest, alive(state).map(NodeInfo::id).toList());
+    return command(state, newest);
   }
 
-  private void raise(ClusterState state) {
+  private static MetaCommand command(ClusterState state, int level) {
+    return new RaiseLevel(level, alive(state).map(NodeInfo::id).toList());
+  }
+
+  private void raise(ClusterState state, int level) {
     try {
-      if (prepare(state).isEmpty()) {
+      if (prepare(state, level).isEmpty()) {
         // The outcome is ignored: the next check sees whether the command has to be repeated.
-        tools.meta().commit(command(state), node.clock().nanos() + TIMEOUT_NANOS);
+        tools.meta().commit(command(state, level), node.clock().nanos() + TIMEOUT_NANOS);
       }
     } finally {
       isRunning = false;
@@ -189,11 +207,14 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     return state.nodes().stream().filter(member -> !member.state().isDead());
   }
 
-  private boolean isOld(NodeInfo member) {
-    return levelOf(member.id()).orElse(newest) < newest;
+  /** The newest level that all connected nodes know. */
+  private int commonLevel(ClusterState state) {
+    return alive(state)
+        .mapToInt(member -> levelOf(member.id()).orElse(newest))
+        .reduce(newest, Math::min);
   }
 
-  private Optional<RequestRefusal> obstacle(NodeInfo member) {
+  private Optional<RequestRefusal> obstacle(NodeInfo member, int wanted) {
     OptionalInt level = levelOf(member.id());
     if (level.isEmpty()) {
       return Optional.of(
@@ -201,7 +222,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
               member,
               "isn't connected, and may run an older version: start it, or wait until it counts as dead"));
     }
-    return isOld(member)
+    return level.getAsInt() < wanted
         ? Optional.of(
             conflict(
                 member, "runs " + FeatureLevel.release(level.getAsInt()) + ": upgrade it first"))
@@ -214,13 +235,13 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
         "%s (%s) %s".formatted(member.label(), member.address(), what));
   }
 
-  private boolean isPrepared(long id) {
+  private boolean isPrepared(long id, int level) {
     if (id == node.self()) {
       var prepared = new ResultWaiter<Boolean>();
-      tools.here().prepare(newest, () -> prepared.accept(true));
+      tools.here().prepare(level, () -> prepared.accept(true));
       return prepared.await();
     }
-    byte[] request = new ClusterRequest.PrepareLevel(newest).encode();
+    byte[] request = new ClusterRequest.PrepareLevel(level).encode();
     return tools.watch().await(peers, id, request, node.clock().nanos() + TIMEOUT_NANOS)
         instanceof PeerResponse.Replied;
   }

@@ -2,14 +2,21 @@ package dev.kvorum.kvnode.sim;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.ChangeListener;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Footprint;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
@@ -22,11 +29,6 @@ import java.util.Optional;
 record CheckedStateMachine(
     long shard, long replica, StateMachine machine, SimNode node, SimContext context)
     implements StateMachine {
-
-  /** In the bytes of a command on a key. */
-  private static final int OPERATION_AT = 9;
-
-  private static final int NEWEST_OPERATION_OF_FIRST_LEVEL = 2;
 
   @Override
   public void apply(List<Entry> entries, Applied applied) {
@@ -61,17 +63,52 @@ record CheckedStateMachine(
     }
   }
 
-  /** A node of the first release would halt, and again after each restart. */
+  /**
+   * An older version would halt at a newer entry, and again after each restart. Any node may go
+   * back to one until the cluster's level has risen. Directed tests propose commands without
+   * raising it.
+   */
   private void checkLevel(Entry entry) {
-    boolean isNew =
-        shard != ShardDescriptor.META
-            && entry.kind() == EntryKind.COMMAND
-            && entry.data()[OPERATION_AT] > NEWEST_OPERATION_OF_FIRST_LEVEL;
-    SimFailure.check(
-        !isNew || node.level() > FeatureLevel.FIRST,
-        "no node gets what it doesn't know",
-        replica,
-        entry);
+    int used = context.scenario().isDirected() ? FeatureLevel.NEWEST : context.history().level();
+    if (Math.min(used, node.level()) == FeatureLevel.NEWEST) {
+      return;
+    }
+    int needed = levelOf(entry);
+    SimFailure.check(needed <= node.level(), "no node gets what it doesn't know", replica, entry);
+    SimFailure.check(needed <= used, "no entry is above the cluster's level", replica, entry);
+    if (machine instanceof MetaMachine
+        && entry.kind() == EntryKind.COMMAND
+        && MetaJson.decode(entry.data(), MetaCommand.class) instanceof RaiseLevel raise) {
+      context.history().levelRaised(raise.level());
+    }
+  }
+
+  private int levelOf(Entry entry) {
+    return switch (entry.kind()) {
+      case NOOP, MEMBERSHIP -> FeatureLevel.FIRST;
+      case SHARD -> levelOf(ShardCommandCodec.decode(entry.data()));
+      case COMMAND -> levelOf(entry.data());
+    };
+  }
+
+  /** A machine knows the levels of forwarded commands only, not of a leader's own. */
+  private int levelOf(byte[] command) {
+    if (machine instanceof KeyValueMachine && CommandCodec.isCleanUp(command)) {
+      return FeatureLevel.BUDGETS;
+    }
+    return CommandCodec.isExpire(command) ? FeatureLevel.TTL : machine.featureLevel(command);
+  }
+
+  private static int levelOf(ShardCommand command) {
+    return switch (command) {
+      case ShardCommand.Begin _,
+          ShardCommand.Split _,
+          ShardCommand.Freeze _,
+          ShardCommand.Unfreeze _,
+          ShardCommand.Absorb _ ->
+          FeatureLevel.FIRST;
+      case ShardCommand.Configure _ -> FeatureLevel.KEYSPACES;
+    };
   }
 
   private record Listening(Map<Long, WriteResult> ends, boolean wantsOutcomes) implements Applied {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -51,10 +52,23 @@ final class ClusterHistory {
   private final RegisterHistory registers = new RegisterHistory();
   private final RunTotals runTotals;
   private final KeyHistory keys;
+  private int level = FeatureLevel.FIRST;
 
   ClusterHistory(RunTotals runTotals) {
     this.runTotals = runTotals;
     keys = new KeyHistory(runTotals);
+  }
+
+  /** The highest feature level for which meta has committed a raise. */
+  int level() {
+    return level;
+  }
+
+  void levelRaised(int raised) {
+    if (raised > level) {
+      runTotals.count("level %d to %d".formatted(level, raised));
+      level = raised;
+    }
   }
 
   KeyHistory keys() {

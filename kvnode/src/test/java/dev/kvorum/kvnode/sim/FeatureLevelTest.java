@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters are upgraded node by node, and back until the upgrade is finished. */
 class FeatureLevelTest {
@@ -55,26 +58,45 @@ class FeatureLevelTest {
     }
   }
 
-  @Test
-  void anUpgradeCanBeUndoneUntilItIsFinished() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anUpgradeCanBeUndoneUntilItIsFinished(int old) {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.FIRST));
+      cluster.nodes().forEach(node -> install(cluster, node, old));
       cluster.pass(WAIT_MILLIS);
       cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
       cluster.pass(5_000);
-      assertEquals(FeatureLevel.FIRST, lowest(cluster));
+      assertEquals(old, lowest(cluster));
 
       SimNode back = cluster.node(1);
-      install(cluster, back, FeatureLevel.FIRST);
+      install(cluster, back, old);
       assertEquals(SimNode.State.UP, back.state());
       cluster.pass(WAIT_MILLIS);
-      assertEquals(FeatureLevel.FIRST, lowest(cluster), "one node runs the old version");
+      assertEquals(old, lowest(cluster), "one node runs the old version");
 
       install(cluster, back, FeatureLevel.NEWEST);
       cluster.pass(WAIT_MILLIS);
       assertEquals(FeatureLevel.NEWEST, lowest(cluster));
-      install(cluster, back, FeatureLevel.FIRST);
+      install(cluster, back, old);
       assertEquals(SimNode.State.REFUSED, back.state());
+    }
+  }
+
+  @Test
+  void aClusterOfTwoVersionsRisesToTheLevelOfTheOlderOneThoughTheNewerOneLeads() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      SimNode leader = cluster.leaderOf(ShardDescriptor.META);
+      SimNode older = cluster.node((leader.ordinal() + 1) % 3);
+      install(cluster, older, 2);
+      cluster.pass(5_000);
+      assertEquals(FeatureLevel.FIRST, lowest(cluster));
+      cluster.pass(WAIT_MILLIS);
+      assertEquals(leader, cluster.leaderOf(ShardDescriptor.META));
+      assertEquals(2, lowest(cluster));
+
+      install(cluster, older, FeatureLevel.NEWEST);
+      cluster.pass(5_000);
+      assertEquals(2, lowest(cluster), "the wait begins anew for the next level");
     }
   }
 

@@ -76,7 +76,7 @@ final class Nemesis {
     context.events().after(nanos, () -> start(node));
   }
 
-  private void start(SimNode node) {
+  void start(SimNode node) {
     if (node.wasRemoved()) {
       node.wipe(); // as a node does that sets such data aside
       joining.add(node);

@@ -104,6 +104,10 @@ final class SimNode {
     return level;
   }
 
+  boolean mayGoBackTo(int old) {
+    return process.filter(running -> running.membership.level() <= old).isPresent();
+  }
+
   /** The next start runs a version that supports this feature level. */
   void install(int newest) {
     level = newest;

@@ -59,7 +59,7 @@ final class SimProcess implements SimPlatform.Host {
   private final SimContext context;
   private final SimNode node;
   private final SplittableRandom random;
-  private final DiskMembership membership;
+  final DiskMembership membership;
   private final Map<RaftReplica, RaftStatus> watched = new HashMap<>();
   private final ReplicaTurns replicaTurns = new ReplicaTurns();
   private final Deque<RaftReplica> woken = new ArrayDeque<>();

@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
 import dev.kvorum.chaos.history.Recorder;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -75,7 +74,7 @@ final class Simulation {
       }
     }
     if (scenario.hasLocks()) {
-      upgradeLater(nodes.get(random.nextInt(nodes.size())), record, random);
+      new RollingUpgrade(context, nodes, nemesis, random.split()).begin();
     }
     new MetaClient(context, nodes, formed, random.split()).begin();
     if (scenario.hasAdministrator()) {
@@ -104,20 +103,6 @@ final class Simulation {
 
   private WriteSender sender(String client, SplittableRandom random) {
     return new WriteSender(client, ClusterState.DEFAULT_KEYSPACE, context, nodes, random.split());
-  }
-
-  /** The node begins with the old version, which knows no keys with a TTL. */
-  private void upgradeLater(SimNode node, BootstrapRecord record, SplittableRandom random) {
-    node.install(FeatureLevel.FIRST);
-    context
-        .events()
-        .after(
-            random.nextLong(context.scenario().nanos() / 4),
-            () -> {
-              node.die(node.disk()::kill);
-              node.install(FeatureLevel.NEWEST);
-              node.boot(record);
-            });
   }
 
   /** The totals of a run, and the digest of all its events. */

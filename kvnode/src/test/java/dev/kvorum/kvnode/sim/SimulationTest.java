@@ -132,6 +132,9 @@ class SimulationTest {
           Scenario.Kind.BACKED_UP,
           List.of("cuts checked", "restores checked", "restores that replaced a keyspace"));
 
+  private static final List<String> UPGRADES =
+      List.of("level 1 to 3", "level 2 to 3", "back to level 1", "back to level 2");
+
   private static List<Scenario.Kind> kinds() {
     String only = System.getProperty("sim.kind", "");
     return only.isEmpty() ? List.of(Scenario.Kind.values()) : List.of(Scenario.Kind.valueOf(only));
@@ -141,10 +144,17 @@ class SimulationTest {
     System.out.printf("%s: %d seeds from %d on%n", kind, seeds, from);
     RunTotals runTotals = SeedRunner.run(from, seeds, seed -> Scenario.of(kind, seed, seconds));
     if (seeds >= 10) {
-      for (String change : CHANGES.getOrDefault(kind, List.of())) {
-        assertTrue(
-            runTotals.counted(change) > 0, change + ": none, so the runs prove nothing about them");
-      }
+      assertHappened(CHANGES.getOrDefault(kind, List.of()), runTotals);
+    }
+    if (seeds >= 200 && kind == Scenario.Kind.STEADY) {
+      assertHappened(UPGRADES, runTotals);
+    }
+  }
+
+  private static void assertHappened(List<String> changes, RunTotals runTotals) {
+    for (String change : changes) {
+      assertTrue(
+          runTotals.counted(change) > 0, change + ": none, so the runs prove nothing about them");
     }
   }
 }

@@ -61,14 +61,28 @@ public final class Upgrade implements Callable<Integer> {
     for (JsonNode node : upgrade.path("nodes")) {
       table.row(names.of(node.path("id").asText()), node.path("level").asText("not connected"));
     }
+    return table + "\n" + summary(upgrade) + "\n";
+  }
+
+  /** The node that has answered may run an older version than others, and not know their level. */
+  static String summary(JsonNode upgrade) {
     int level = upgrade.path("level").asInt();
-    int newest = upgrade.path("newestLevel").asInt();
-    String state =
-        level >= newest
-            ? "The upgrade is finished: the cluster uses feature level %d.".formatted(level)
-            : "The cluster uses feature level %d, and %d is the newest.\n%s"
-                .formatted(level, newest, next(upgrade));
-    return table + "\n" + state + "\n";
+    int known = upgrade.path("newestLevel").asInt();
+    int newest =
+        upgrade
+            .path("nodes")
+            .valueStream()
+            .mapToInt(node -> node.path("level").asInt())
+            .reduce(known, Math::max);
+    if (level >= newest) {
+      return "The upgrade is finished: the cluster uses feature level %d.".formatted(level);
+    }
+    String next =
+        known < newest
+            ? "The upgrade can't be finished: upgrade the nodes with a lower level first."
+            : next(upgrade);
+    return "The cluster uses feature level %d, and %d is the newest.\n%s"
+        .formatted(level, newest, next);
   }
 
   private static String next(JsonNode upgrade) {

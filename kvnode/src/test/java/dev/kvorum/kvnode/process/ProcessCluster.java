@@ -91,7 +91,12 @@ final class ProcessCluster implements AutoCloseable {
   /** A cluster of one node that runs another program; doesn't start it. */
   static ProcessCluster of(Function<List<String>, ProcessBuilder> program, Path folder)
       throws IOException {
-    return new ProcessCluster(folder, 1, "rocksdb", List.of(), List.of(), program);
+    return of(program, folder, 1);
+  }
+
+  static ProcessCluster of(Function<List<String>, ProcessBuilder> program, Path folder, int nodes)
+      throws IOException {
+    return new ProcessCluster(folder, nodes, "rocksdb", List.of(), List.of(), program);
   }
 
   /** Forms a cluster whose power can be cut; doesn't start it. */
@@ -246,6 +251,12 @@ final class ProcessCluster implements AutoCloseable {
     start(node);
     await("node " + node + " is ready", () -> isReady(node));
     down.remove(node);
+  }
+
+  /** Stops a node in order; it counts as down until {@link #revive}. */
+  int takeDown(int node) throws InterruptedException {
+    down.add(node);
+    return stop(node);
   }
 
   void killAll() throws InterruptedException {

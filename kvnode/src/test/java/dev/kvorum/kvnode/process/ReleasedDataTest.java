@@ -2,12 +2,15 @@ package dev.kvorum.kvnode.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.kvnode.FreePorts;
+import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.IOException;
@@ -29,19 +32,26 @@ import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * This build opens the data of a release and finds every key. {@code src/test/resources/released}
- * has, for each engine, the data directories of three killed nodes and the rows of an earlier scan.
+ * This build opens the data of each release and finds every key. {@code
+ * src/test/resources/released} has the data directories of three killed nodes and the rows of
+ * earlier scans: of 0.1.0 for each engine, and of 0.2.0 with a keyspace of each kind and two
+ * backups.
  */
 @Timeout(600)
 class ReleasedDataTest {
 
-  private static final String RELEASE = "/released/c50bb3f/";
+  private static final String FIRST_RELEASE = "/released/c50bb3f/";
+  private static final String SECOND_RELEASE = "/released/1c60a9d5/data.zip";
+  private static final List<String> BACKED_UP =
+      List.of("default", "lmdb", "leveldb", "memory", "sessions");
+  private static final String BACKUP_KEY = "0123456789abcdef".repeat(4);
   private static final int NODES = 3;
 
   /** Much longer than needed: three nodes in one process replay a few hundred entries. */
@@ -50,47 +60,144 @@ class ReleasedDataTest {
   @TempDir private Path folder;
 
   private final List<NodeServer> nodes = new ArrayList<>();
+  private int firstPort;
 
   @AfterEach
   void stop() throws IOException {
     for (NodeServer node : nodes) {
       node.stop();
     }
+    nodes.clear();
   }
 
   @ParameterizedTest
   @EnumSource
-  void opensWhole(EngineKind engine) throws Exception {
+  void theFirstReleaseOpensWhole(EngineKind engine) throws Exception {
     String name = engine.name().toLowerCase(Locale.ROOT);
-    unpack(RELEASE + name + ".zip");
-    int first = FreePorts.first(3 * NODES);
-    List<Integer> ports = IntStream.range(first, first + 3 * NODES).boxed().toList();
-    List<Integer> peers = ports.subList(0, NODES);
-    for (int node = 0; node < NODES; node++) {
-      nodes.add(start(node, peers, ports.get(NODES + node), ports.get(2 * NODES + node)));
+    unpack(FIRST_RELEASE + name + ".zip");
+    List<String> rows = rows(FIRST_RELEASE + name + ".jsonl");
+    start(folder);
+    assertRows(rows, "default");
+    assertDiskLevel(FeatureLevel.FIRST, folder);
+
+    kv("upgrade", "finish");
+    assertDiskLevel(FeatureLevel.NEWEST, folder);
+    assertRows(rows, "default");
+  }
+
+  @Test
+  void theSecondReleaseOpensWholeBeforeAndAfterItsUpgradeIsFinished() throws Exception {
+    unpack(SECOND_RELEASE);
+    Path cluster = folder.resolve("cluster");
+    start(cluster);
+    assertWhole();
+    assertDiskLevel(2, cluster);
+
+    kv("upgrade", "finish");
+    assertDiskLevel(FeatureLevel.NEWEST, cluster);
+    assertWhole();
+
+    stop();
+    start(cluster);
+    assertWhole();
+    kv("keyspaces", "undrop", "6");
+    assertRows(expected("dropped"), "dropped");
+  }
+
+  /** TTLs go on by the wall clock in a backup, and those of these backups end in December 2036. */
+  @Test
+  void backupsOfTheSecondReleaseAreRestored() throws Exception {
+    unpack(SECOND_RELEASE);
+    start(folder.resolve("cluster"));
+    assertRestored("backups");
+    kv("upgrade", "finish");
+    Path key = Files.writeString(folder.resolve("backup.key"), BACKUP_KEY);
+    assertRestored("encrypted", "--key-file=" + key);
+  }
+
+  private void assertWhole() throws Exception {
+    for (String keyspace : BACKED_UP) {
+      assertRows(expected(keyspace), keyspace);
     }
-    awaitReady();
+    assertRows(expected("carts"), "carts");
+    String sessions = kv("export", "--keyspace=sessions");
+    assertEquals(
+        expected("sessions").size(), sessions.lines().filter(row -> row.contains("ttlMs")).count());
+    String users = kv("users", "list");
+    assertTrue(users.contains("orders"), users);
+  }
+
+  private void assertRestored(String backups, String... options) throws Exception {
+    for (String keyspace : BACKED_UP) {
+      String copy = backups + "-" + keyspace;
+      var words = new ArrayList<>(List.of("backup", "restore", "latest", "--as=" + copy));
+      words.addAll(List.of("--in=" + folder.resolve(backups), "--keyspace=" + keyspace));
+      words.addAll(List.of(options));
+      kv(words.toArray(String[]::new));
+      assertEquals(expected(keyspace), scan(0, copy), copy);
+    }
+  }
+
+  private void assertRows(List<String> rows, String keyspace) throws Exception {
     for (int node = 0; node < NODES; node++) {
-      assertEquals(rows(RELEASE + name + ".jsonl"), scan(ports.get(NODES + node)));
-      assertFalse(
-          Files.readString(folder.resolve("node" + (node + 1)).resolve("node.json"))
-              .contains("level"),
-          "the release must still open this disk");
+      assertEquals(rows, scan(node, keyspace), keyspace + " on node " + node);
+    }
+  }
+
+  /** A release opens a disk only up to its own level. */
+  private static void assertDiskLevel(int level, Path cluster) throws IOException {
+    for (int node = 0; node < NODES; node++) {
+      JsonNode identity =
+          new ObjectMapper().readTree(data(cluster, node).resolve("node.json").toFile());
+      assertEquals(
+          level == FeatureLevel.FIRST ? "" : Integer.toString(level),
+          identity.path("level").asText());
     }
   }
 
   /** Uses new ports, as other programs may have the old ones, and tells each node all addresses. */
-  private NodeServer start(int node, List<Integer> peers, int clientPort, int adminPort)
-      throws IOException {
-    String all = peers.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-    Map<String, String> flags =
-        Map.of(
-            "data", folder.resolve("node" + (node + 1)).toString(),
-            "join", all,
-            "client-port", Integer.toString(clientPort),
-            "admin-port", Integer.toString(adminPort),
-            "peer-port", peers.get(node).toString());
-    return NodeServer.start(ConfigReader.read(flags, Map.of()));
+  private void start(Path cluster) throws IOException {
+    firstPort = FreePorts.first(3 * NODES);
+    String all =
+        IntStream.range(0, NODES)
+            .mapToObj(node -> "127.0.0.1:" + (firstPort + node))
+            .collect(Collectors.joining(","));
+    for (int node = 0; node < NODES; node++) {
+      Map<String, String> flags =
+          Map.of(
+              "data", data(cluster, node).toString(),
+              "join", all,
+              "client-port", Integer.toString(clientPort(node)),
+              "admin-port", Integer.toString(adminPort(node)),
+              "peer-port", Integer.toString(firstPort + node));
+      nodes.add(NodeServer.start(ConfigReader.read(flags, Map.of())));
+    }
+    awaitReady();
+    ProcessCluster.await("all nodes are connected", () -> !kv("upgrade").contains("not connected"));
+  }
+
+  private static Path data(Path cluster, int node) {
+    return cluster.resolve("node" + (node + 1));
+  }
+
+  private int clientPort(int node) {
+    return firstPort + NODES + node;
+  }
+
+  private int adminPort(int node) {
+    return firstPort + 2 * NODES + node;
+  }
+
+  private String kv(String... words) {
+    Typed typed =
+        Typed.with("KVORUM_ADMIN", "127.0.0.1:" + adminPort(0))
+            .and("KVORUM_ENDPOINTS", "127.0.0.1:" + clientPort(0));
+    assertEquals(0, typed.run(words), typed::err);
+    return typed.out();
+  }
+
+  private List<String> expected(String keyspace) throws IOException {
+    return Files.readAllLines(folder.resolve("expected").resolve(keyspace + ".ndjson"));
   }
 
   private void awaitReady() {
@@ -105,13 +212,17 @@ class ReleasedDataTest {
     return nodes.stream().map(node -> node.control().status()).map(NodeStatus::detail).toList();
   }
 
-  private static List<String> scan(int port) throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + port + "/kv/default?limit=1000&timeout=60s");
+  /** The rows without the time that they have left. */
+  private List<String> scan(int node, String keyspace) throws IOException, InterruptedException {
+    URI uri =
+        URI.create(
+            "http://127.0.0.1:%d/kv/%s?limit=1000&timeout=60s"
+                .formatted(clientPort(node), keyspace));
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpResponse<String> answer =
           client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
       assertEquals(200, answer.statusCode(), answer::body);
-      return answer.body().lines().toList();
+      return answer.body().replaceAll(",\"ttlMs\":\\d+", "").lines().toList();
     }
   }
 

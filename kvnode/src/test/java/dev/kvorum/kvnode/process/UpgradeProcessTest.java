@@ -1,0 +1,199 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.FreePorts;
+import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.tls.KeyFiles;
+import dev.kvorum.kvnode.tls.TestCa;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Real nodes of the last release are upgraded one by one during writes, go back, and are upgraded
+ * for good.
+ */
+@Tag("slow")
+@Tag("process")
+@Timeout(1800)
+@EnabledIfSystemProperty(
+    named = "process.released",
+    matches = ".+",
+    disabledReason = "-Dprocess.released names no bin/kv of the last release")
+class UpgradeProcessTest {
+
+  private static final int NODES = 3;
+  private static final int RELEASED_LEVEL = 2;
+  private static final int KEYS_PER_STEP = 25;
+  private static final List<String> KEYSPACES =
+      List.of("default", "lmdb", "leveldb", "memory", KeyspaceWriter.LEADERLESS);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private final int adminTlsPort = FreePorts.first(1);
+  private Optional<KeyFiles> tls = Optional.empty();
+  private Function<List<String>, ProcessBuilder> version = UpgradeProcessTest::released;
+  private ProcessCluster cluster;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void anOpenClusterIsUpgradedAndCanGoBack() throws Exception {
+    start();
+    upgrade(Map.of());
+  }
+
+  @Test
+  void aClosedClusterIsUpgradedAndCanGoBack() throws Exception {
+    var authority = new TestCa("cluster");
+    tls = Optional.of(authority.write(folder.resolve("tls"), authority.issue()));
+    start();
+    kv("users", "add", "writer", "--grant=*::read,write");
+    upgrade(Map.of("Authorization", "Bearer " + kv("tokens", "create", "writer").strip()));
+  }
+
+  private void start() throws IOException {
+    cluster = ProcessCluster.of(arguments -> version.apply(withSecurity(arguments)), folder, NODES);
+    cluster.startAll();
+    cluster.awaitReady();
+    ProcessCluster.await("the level of the release", () -> usesLevel(RELEASED_LEVEL));
+    kv("keyspaces", "set", "default", "--history=1h");
+    for (String name : KEYSPACES.subList(1, KEYSPACES.size())) {
+      String option = name.equals(KeyspaceWriter.LEADERLESS) ? "--mode" : "--engine";
+      kv("keyspaces", "create", name, option, name, "--shards=1");
+    }
+  }
+
+  private void upgrade(Map<String, String> credentials) throws Exception {
+    try (var writer = new KeyspaceWriter(cluster, KEYSPACES, credentials)) {
+      writer.awaitMore(KEYS_PER_STEP);
+      roll(PackagedNode::command, writer, 8);
+      roll(UpgradeProcessTest::released, writer, 4);
+      roll(PackagedNode::command, writer, 8);
+
+      kv("upgrade", "finish");
+      assertTrue(usesLevel(FeatureLevel.NEWEST));
+      writer.awaitMore(KEYS_PER_STEP);
+      assertNoErrorsLogged();
+      assertReleaseRefusesDisk(1);
+      writer.awaitMore(KEYS_PER_STEP);
+      writer.check();
+      System.out.println("upgraded, back, and upgraded for good: " + writer.summary());
+    }
+  }
+
+  /**
+   * The second node is killed, so that one version replays the log of the other. Both versions take
+   * part in a reshard and in a backup.
+   */
+  private void roll(Function<List<String>, ProcessBuilder> next, KeyspaceWriter writer, int shards)
+      throws Exception {
+    version = next;
+    for (int node = 0; node < NODES; node++) {
+      if (node == 1) {
+        kv("shards", "set", Integer.toString(shards));
+        kv("backup", "create", "--to=" + folder.resolve("backups"));
+        cluster.kill(node);
+      } else {
+        assertEquals(0, cluster.takeDown(node));
+      }
+      cluster.revive(node);
+      writer.awaitMore(KEYS_PER_STEP);
+    }
+    writer.check();
+    assertTrue(usesLevel(RELEASED_LEVEL), "the upgrade stays open");
+  }
+
+  private void assertReleaseRefusesDisk(int node) throws Exception {
+    cluster.kill(node);
+    version = UpgradeProcessTest::released;
+    cluster.start(node);
+    ProcessCluster.await("the release ends", () -> !cluster.isRunning(node));
+    assertNotEquals(0, cluster.exitCode(node));
+    assertTrue(log(node).contains("start the version that the other nodes run"));
+    version = PackagedNode::command;
+    cluster.revive(node);
+  }
+
+  /** A node logs an exception for a request or a document that it doesn't know. */
+  private void assertNoErrorsLogged() throws IOException {
+    for (int node = 0; node < NODES; node++) {
+      assertEquals(
+          List.of(),
+          log(node)
+              .lines()
+              .filter(
+                  line ->
+                      line.matches(
+                          ".*(level=error|IllegalArgumentException|newer version|Unrecognized).*"))
+              .toList());
+    }
+  }
+
+  private String log(int node) throws IOException {
+    return Files.readString(folder.resolve("node" + node + ".log"));
+  }
+
+  private static ProcessBuilder released(List<String> arguments) {
+    var builder = new ProcessBuilder(System.getProperty("process.released"));
+    builder.command().addAll(arguments);
+    builder.environment().put("KVORUM_JAVA_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1");
+    return builder;
+  }
+
+  private List<String> withSecurity(List<String> arguments) {
+    boolean isFirst = arguments.contains("--data=" + cluster.data(0));
+    List<String> all = new ArrayList<>(arguments);
+    tls.ifPresent(
+        files ->
+            all.addAll(
+                List.of(
+                    "--tls-nodes=required",
+                    "--access=enforced",
+                    "--tls-cert=" + files.certificate(),
+                    "--tls-key=" + files.key(),
+                    "--tls-ca=" + files.ca(),
+                    "--tls-name=" + TestCa.NAME,
+                    "--client-tls-port=0",
+                    "--admin-tls-port=" + (isFirst ? adminTlsPort : 0))));
+    return all;
+  }
+
+  private boolean usesLevel(int level) {
+    return kv("upgrade", "--json").startsWith("{\"level\":" + level + ",");
+  }
+
+  /** Runs this build's command line as an administrator, on the first node. */
+  private String kv(String... words) {
+    Typed typed = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(0));
+    tls.ifPresent(
+        files ->
+            typed
+                .and("KVORUM_ADMIN", "https://127.0.0.1:" + adminTlsPort)
+                .and("KVORUM_CA", files.ca().toString())
+                .and("KVORUM_CERT", files.certificate().toString())
+                .and("KVORUM_KEY", files.key().toString()));
+    assertEquals(0, typed.run(words), typed::err);
+    return typed.out();
+  }
+}

@@ -89,7 +89,7 @@ final class FrameWriter {
     take();
     if (request.markSent()) {
       int start = Frame.begin(buffer);
-      buffer.putLong(request.id()).put(request.payload());
+      buffer.putLong(request.id()).put(request.takePayload());
       end(start, FrameType.REQUEST);
       counters.requestsOut.increment();
     }

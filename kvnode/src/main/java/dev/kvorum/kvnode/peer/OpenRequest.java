@@ -15,7 +15,10 @@ final class OpenRequest implements OutgoingMessage {
     ANSWERED
   }
 
-  private final byte[] payload;
+  private static final byte[] WRITTEN = {};
+
+  private final int bytes;
+  private byte[] payload;
   private final PeerResponseHandler handler;
   private final Runnable ended;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
@@ -27,6 +30,7 @@ final class OpenRequest implements OutgoingMessage {
    */
   OpenRequest(byte[] payload, PeerResponseHandler handler, Runnable ended) {
     this.payload = payload;
+    bytes = Frame.HEADER_BYTES + Long.BYTES + payload.length;
     this.handler = handler;
     this.ended = ended;
   }
@@ -71,13 +75,16 @@ final class OpenRequest implements OutgoingMessage {
     return id;
   }
 
-  byte[] payload() {
-    return payload;
+  /** For the writer, once: a request that waits for its reply doesn't keep its value. */
+  byte[] takePayload() {
+    byte[] taken = payload;
+    payload = WRITTEN;
+    return taken;
   }
 
   @Override
   public int bytes() {
-    return Frame.HEADER_BYTES + Long.BYTES + payload.length;
+    return bytes;
   }
 
   /** A handler that throws must not end the lane, which would fail all other requests. */

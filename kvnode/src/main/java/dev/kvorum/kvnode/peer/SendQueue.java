@@ -43,6 +43,9 @@ final class SendQueue {
   /** Each queue may hold this much beside the heap's budget. */
   private static final long UNCOUNTED_BYTES = 128 << 10;
 
+  /** Urgent messages up to this size, as heartbeats, don't wait for the heap's budget. */
+  private static final int SMALL_BYTES = 512;
+
   /** So far below zero that later offers and releases count nothing. */
   private static final long CLOSED_BYTES = Long.MIN_VALUE / 2;
 
@@ -55,8 +58,8 @@ final class SendQueue {
   /**
    * @param bytesMax limit for queued messages. Beyond it the queue takes one message of any size if
    *     it is empty, another tenth of urgent messages, and those that are always accepted
-   * @param heap of all queues. Messages of low priority leave as much of it free as this queue
-   *     holds, so a slow node leaves room for the others
+   * @param heap of all queues. Messages with values leave as much of it free as this queue holds,
+   *     so a slow node leaves room for the others
    */
   SendQueue(long bytesMax, HeapAccount heap) {
     this.heap = heap;
@@ -66,10 +69,10 @@ final class SendQueue {
   Offered offer(OutgoingMessage item) {
     int size = item.bytes();
     long before = add(size);
-    long limit =
-        item.isLowPriority()
-            ? Math.min(bytesMax, size + UNCOUNTED_BYTES + heap.freeBytes())
-            : bytesMax + bytesMax / 10;
+    long limit = item.isLowPriority() ? bytesMax : bytesMax + bytesMax / 10;
+    if (item.isLowPriority() || size > SMALL_BYTES) {
+      limit = Math.min(limit, size + UNCOUNTED_BYTES + heap.freeBytes());
+    }
     if (before > 0 && before + size > limit && !item.isAlwaysTaken()) {
       add(-size);
       return Offered.FULL;

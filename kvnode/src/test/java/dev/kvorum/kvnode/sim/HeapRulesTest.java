@@ -74,6 +74,18 @@ class HeapRulesTest {
   }
 
   @Test
+  void aLeaderlessWriteThatOnlyAMinorityHasRoomForIsUnknownAtOnce() {
+    start(EngineKind.MEMORY, 1);
+    cluster.createKeyspace("cache", 1, KeyspaceMode.LEADERLESS, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing("cache"));
+    cluster.others(cluster.node(0)).forEach(node -> restartWith(node, SMALL));
+    fill("cache", i -> put("k" + i, VALUE));
+    long before = cluster.now();
+    assertEquals(new Outcome.Unknown(), write(cluster.node(0), "cache", put("more", VALUE)));
+    assertTrue(cluster.now() - before < Duration.ofSeconds(1).toNanos());
+  }
+
+  @Test
   void writesThatAreNotAppliedYetCount() {
     start(EngineKind.MEMORY, 1);
     cluster.nodes().forEach(node -> restartWith(node, SMALL));

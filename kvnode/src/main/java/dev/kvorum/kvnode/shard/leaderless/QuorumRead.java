@@ -120,11 +120,7 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
     List<ReplicaReply> failures = context.calls().askAll(round, _ -> store, until);
     boolean isBusy =
         failures.stream()
-            .anyMatch(
-                why ->
-                    why instanceof ReplicaReply.Busy
-                        || why instanceof ReplicaReply.DiskFull
-                        || why instanceof ReplicaReply.MemoryFull);
+            .anyMatch(why -> why instanceof ReplicaReply.Busy || why instanceof ReplicaReply.Full);
     refusal =
         isBusy
             ? new Outcome.Busy()

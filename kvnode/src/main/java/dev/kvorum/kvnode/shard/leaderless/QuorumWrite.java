@@ -101,7 +101,7 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     return failed(stored, nodes, failures);
   }
 
-  /** Ends a write that no replica has, if waiting doesn't help. */
+  /** Ends a write if waiting doesn't help. */
   private Attempt<Outcome.OfWrite> failed(
       Round<ReplicaReply> round, ReplicaNodes nodes, List<ReplicaReply> failures) {
     refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
@@ -114,7 +114,10 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.Busy.class::isInstance)) {
       return new Attempt.Done<>(new Outcome.Busy(), true);
     }
-    return new Attempt.NoLeader<>();
+    long full = failures.stream().filter(ReplicaReply.Full.class::isInstance).count();
+    return nodes.voters().size() - full < round.needed()
+        ? new Attempt.Done<>(new Outcome.Unknown(), false)
+        : new Attempt.NoLeader<>();
   }
 
   @Override

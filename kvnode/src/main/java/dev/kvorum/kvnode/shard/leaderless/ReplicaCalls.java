@@ -40,13 +40,13 @@ public final class ReplicaCalls {
    */
   List<ReplicaReply> ask(
       Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
-    return new Call(round, request, deadlineNanos).await(round.begin());
+    return new Call(round, deadlineNanos).await(round.begin(), request);
   }
 
   /** As {@link #ask}, but asks all replicas at once. */
   List<ReplicaReply> askAll(
       Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
-    return new Call(round, request, deadlineNanos).await(round.hedge());
+    return new Call(round, deadlineNanos).await(round.hedge(), request);
   }
 
   /** Asks the replica here; see {@link ReplicaService#answer}. */
@@ -67,12 +67,14 @@ public final class ReplicaCalls {
 
   private void send(
       long to, ReplicaRequest request, long deadlineNanos, Consumer<ReplicaReply> end) {
+    // The callback must not keep the request: it may outlive the client's reservation of memory.
+    long shard = request.shard();
+    boolean isWrite =
+        request instanceof ReplicaRequest.Store || request instanceof ReplicaRequest.Sweep;
     Consumer<ReplicaReply> noting =
         reply -> {
-          if (isFailure(reply)
-              && (request instanceof ReplicaRequest.Store
-                  || request instanceof ReplicaRequest.Sweep)) {
-            missedWrites.add(request.shard(), to);
+          if (isFailure(reply) && isWrite) {
+            missedWrites.add(shard, to);
           }
           end.accept(reply);
         };
@@ -94,27 +96,26 @@ public final class ReplicaCalls {
   private final class Call {
 
     private final Round<ReplicaReply> round;
-    private final LongFunction<ReplicaRequest> request;
+
     private final long deadlineNanos;
     private final Thread waiting = Thread.currentThread();
     private final Queue<Arrived> arrived = new ConcurrentLinkedQueue<>();
     private final List<ReplicaReply> failures = new ArrayList<>();
     private final AtomicInteger lacking;
 
-    Call(Round<ReplicaReply> round, LongFunction<ReplicaRequest> request, long deadlineNanos) {
+    Call(Round<ReplicaReply> round, long deadlineNanos) {
       this.round = round;
-      this.request = request;
       this.deadlineNanos = deadlineNanos;
       lacking = new AtomicInteger(round.needed());
     }
 
-    List<ReplicaReply> await(List<Long> first) {
+    List<ReplicaReply> await(List<Long> first, LongFunction<ReplicaRequest> request) {
       long hurryNanos = round.hasAskedAll() ? deadlineNanos : node.clock().nanos() + HURRY_NANOS;
-      send(first);
+      send(first, request);
       while (!round.hasEnough() && !round.isOver()) {
         Arrived next = arrived.poll();
         if (next != null) {
-          take(next);
+          take(next, request);
           continue;
         }
         long now = node.clock().nanos();
@@ -123,7 +124,7 @@ public final class ReplicaCalls {
         }
         if (now - hurryNanos >= 0) {
           hurryNanos = deadlineNanos;
-          send(round.hedge());
+          send(round.hedge(), request);
           continue;
         }
         watch.parkUntil(Math.min(hurryNanos, deadlineNanos));
@@ -134,28 +135,28 @@ public final class ReplicaCalls {
       return failures;
     }
 
-    private void take(Arrived next) {
+    private void take(Arrived next, LongFunction<ReplicaRequest> request) {
       if (isFailure(next.reply())) {
         failures.add(next.reply());
-        send(round.failed());
+        send(round.failed(), request);
       } else {
         round.answered(next.node(), next.reply());
       }
     }
 
     /** The replica here comes last, as it answers on this thread. */
-    private void send(List<Long> nodes) {
+    private void send(List<Long> nodes, LongFunction<ReplicaRequest> request) {
       for (long each : nodes) {
         if (each != node.self()) {
-          sendTo(each);
+          sendTo(each, request);
         }
       }
       if (nodes.contains(node.self())) {
-        sendTo(node.self());
+        sendTo(node.self(), request);
       }
     }
 
-    private void sendTo(long to) {
+    private void sendTo(long to, LongFunction<ReplicaRequest> request) {
       ReplicaCalls.this.send(to, request.apply(to), deadlineNanos, reply -> arrived(to, reply));
     }
 

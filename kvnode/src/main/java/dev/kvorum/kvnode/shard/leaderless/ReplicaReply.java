@@ -40,9 +40,12 @@ sealed interface ReplicaReply {
 
   record Busy() implements Rejection {}
 
-  record DiskFull() implements Rejection {}
+  /** The replica has no room for the write. */
+  sealed interface Full extends Rejection {}
 
-  record MemoryFull() implements Rejection {}
+  record DiskFull() implements Full {}
+
+  record MemoryFull() implements Full {}
 
   /** The replica can't be reached, or can't answer in any epoch now. */
   static Rejection unavailable() {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
@@ -25,8 +26,12 @@ public final class KeyValueMachine implements StateMachine {
   /** Rows of the change index that a command removes, for each key that it may expire. */
   private static final int TRIMMED_FOR_EACH = 10;
 
-  /** Commands in a batch that may each hold one of the largest values, or two. */
-  private static final int STORED_VALUES_MAX = 16;
+  /**
+   * Commands in a batch that may each hold one of the largest values, or two. The size of a batch
+   * changes no result.
+   */
+  private static final int STORED_VALUES_MAX =
+      Math.clamp(HeapBudget.ofThisJvm().bytes() / (8 << 20), 1, 16);
 
   private final Engine engine;
   private final ShardLineage shardLineage;

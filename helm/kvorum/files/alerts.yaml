@@ -130,6 +130,19 @@ groups:
       description: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} has {{ humanize1024 $value }}B left. Writes are refused below 256 MiB.
       runbook: docs/operations.md#alerts
 
+  - alert: KvorumHeapShareNearlyFull
+    # The other shares hold work in flight, and empty by themselves.
+    expr: |
+      kvorum_heap_share_used_bytes{share=~"memory-engine|idempotency|connections|watches"}
+        / (kvorum_heap_share_used_bytes + kvorum_heap_share_free_bytes) > 0.8
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: The heap share {{ $labels.share }} of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is nearly full
+      description: '{{ humanizePercentage $value }} of it is used. At its end the node refuses work that needs more.'
+      runbook: docs/operations.md#alerts
+
   - alert: KvorumDiskSlow
     expr: |
       histogram_quantile(0.99,

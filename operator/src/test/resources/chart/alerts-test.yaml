@@ -279,6 +279,26 @@ tests:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 17m
 
+- name: idempotency records fill their share of a heap, and expire
+  interval: 1m
+  input_series:
+  - series: kvorum_heap_share_used_bytes{job="orders", instance="a", share="idempotency"}
+    values: 100x4 900x9 100x9
+  - series: kvorum_heap_share_free_bytes{job="orders", instance="a", share="idempotency"}
+    values: 900x4 100x9 900x9
+  - series: kvorum_heap_share_used_bytes{job="orders", instance="a", share="engine-buffers"}
+    values: 1000x20
+  - series: kvorum_heap_share_free_bytes{job="orders", instance="a", share="engine-buffers"}
+    values: 0x20
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 12m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumHeapShareNearlyFull", alertstate="firing", job="orders", instance="a", share="idempotency", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 17m
+
 - name: the syncs of one node take half a second, and later a millisecond again
   interval: 1m
   input_series:

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Divides the heap of one node among the {@link HeapShare}s. Thread-safe. */
 public final class HeapBudget {
   /** What a replica takes even if it is empty. */
-  public static final long REPLICA_BYTES = 64 << 10;
+  public static final long REPLICA_BYTES = 40 << 10;
 
   /** What a node takes without replicas and clients. */
   private static final long BASE_BYTES = 12 << 20;

@@ -8,7 +8,7 @@ import java.util.Locale;
  */
 public enum HeapShare {
   /** What each replica takes even if it is empty. */
-  REPLICAS(4, 20),
+  REPLICAS(4, 18),
   /** Keys and values of keyspaces with the engine {@code memory}. */
   MEMORY_ENGINE(5, 42),
   /** Outcomes of writes with an idempotency key. */

@@ -37,12 +37,13 @@ final class AtomicBatches {
   /** For answers. Reserved before the write: afterwards it is too late to refuse it. */
   private final ValueMemory answers;
 
-  AtomicBatches(KeyValueStore store, HttpLimits limits, BatchBody batchBody) {
+  AtomicBatches(KeyValueStore store, HttpLimits limits, BatchBody batchBody, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
     this.batchBody = batchBody;
-    bodies = new ValueMemory(limits.requests().largeBytesMax());
-    answers = new ValueMemory(limits.requests().largeBytesMax());
+    // The body, its lines, the command and the message.
+    bodies = memory.stage(limits.requests().largeBytesMax(), 4);
+    answers = memory.stage(limits.requests().largeBytesMax(), 1);
   }
 
   HttpResponse answer(
@@ -71,7 +72,7 @@ final class AtomicBatches {
   private HttpResponse write(String keyspace, Transaction transaction, long deadlineNanos) {
     int bytes = answerBytes(transaction);
     if (!answers.reserve(bytes, deadlineNanos)) {
-      return OutcomeResponses.of(new Outcome.Busy());
+      return Problems.answer(HeapProblems.REQUESTS);
     }
     Outcome outcome;
     try {

@@ -1,10 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,8 +11,6 @@ final class BatchBody {
 
   /** After so many lines other virtual threads get their turn. */
   private static final int LINES_AT_ONCE = 64;
-
-  private static final int DECODED_CHARS = 8 << 10;
 
   private final HttpLimits limits;
 
@@ -112,16 +105,10 @@ final class BatchBody {
 
   /** Strictly, as Jackson isn't: it would store other bytes than were sent. */
   private static void requireUtf8(byte[] body) {
-    CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
-    ByteBuffer bytes = ByteBuffer.wrap(body);
-    CharBuffer ignored = CharBuffer.allocate(DECODED_CHARS);
-    CoderResult result = CoderResult.OVERFLOW;
-    while (result.isOverflow()) {
-      result = utf8.decode(bytes, ignored.clear(), true);
-    }
-    if (result.isError()) {
+    int valid = JsonLines.utf8Length(body);
+    if (valid < body.length) {
       int line = 1;
-      for (int i = 0; i < bytes.position(); i++) {
+      for (int i = 0; i < valid; i++) {
         line += body[i] == '\n' ? 1 : 0;
       }
       throw bad(line, "It is not UTF-8. Give other bytes as key64 and value64, in base64url.");

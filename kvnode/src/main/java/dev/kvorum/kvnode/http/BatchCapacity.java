@@ -1,6 +1,11 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.watch.MemoryQueue;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * Limits the work that all batches of a port have in flight together, so that other clients keep
@@ -9,10 +14,14 @@ import java.util.concurrent.Semaphore;
  */
 final class BatchCapacity {
 
+  /** The thread of a line under way. It is counted, and limited by the number of lines. */
+  private static final int THREAD_BYTES = 4 << 10;
+
+  private final HeapAccount account;
   private final Semaphore lines;
 
   /** For values that are read before their answer is due. */
-  private final Semaphore earlyBytes;
+  private final MemoryQueue earlyBytes;
 
   /** For the others. Early values can't keep it from them, which they themselves wait for. */
   private final ValueMemory dueValues;
@@ -20,12 +29,13 @@ final class BatchCapacity {
   /** A read takes as much until its value is known. */
   private final int valueBytesMax;
 
-  BatchCapacity(HttpLimits limits) {
+  BatchCapacity(HttpLimits limits, RequestMemory memory) {
+    account = memory.account();
     int largeBytesMax = limits.requests().largeBytesMax();
     lines = new Semaphore(Math.max(1, limits.requests().inFlightMax() / 2));
-    earlyBytes = new Semaphore(largeBytesMax);
-    dueValues = new ValueMemory(largeBytesMax);
-    valueBytesMax = Math.min(limits.valueBytesMax(), largeBytesMax);
+    earlyBytes = new MemoryQueue(account, largeBytesMax, new Semaphore(0), Clock.SYSTEM);
+    dueValues = memory.stage(largeBytesMax, 1);
+    valueBytesMax = limits.valueBytesMax();
   }
 
   /** Whether the line may be carried out now; then {@link #end} and {@link #written} follow. */
@@ -33,10 +43,11 @@ final class BatchCapacity {
     if (!lines.tryAcquire()) {
       return false;
     }
-    if (hasValue(line) && !earlyBytes.tryAcquire(valueBytesMax)) {
+    if (hasValue(line) && !earlyBytes.tryReserve(valueBytesMax)) {
       lines.release();
       return false;
     }
+    account.add(THREAD_BYTES);
     return true;
   }
 
@@ -45,6 +56,7 @@ final class BatchCapacity {
     if (hasValue(line)) {
       earlyBytes.release(valueBytesMax - bytes(response));
     }
+    account.release(THREAD_BYTES);
     lines.release();
   }
 
@@ -54,13 +66,33 @@ final class BatchCapacity {
     }
   }
 
-  /** Memory for a response that is written next; {@link #dueWritten} gives it back. */
-  boolean reserveDue(HttpResponse response, long deadlineNanos) {
-    return dueValues.reserve(response.bytes(), deadlineNanos);
+  /**
+   * Carries out a line whose response is written next; {@link #dueWritten} follows. A value without
+   * room is read again when there is some, so that none is held during the wait.
+   */
+  HttpResponse.Whole answerDue(
+      BatchLine line, Supplier<HttpResponse.Whole> answer, long deadlineNanos) {
+    if (!hasValue(line)) {
+      return answer.get();
+    }
+    return Optional.of(answer.get())
+        .filter(response -> dueValues.tryReserve(bytes(response)))
+        .orElseGet(() -> readWithRoom(answer, deadlineNanos));
   }
 
-  void dueWritten(HttpResponse response) {
-    dueValues.release(response.bytes());
+  private HttpResponse.Whole readWithRoom(Supplier<HttpResponse.Whole> read, long deadlineNanos) {
+    if (!dueValues.reserve(valueBytesMax, deadlineNanos)) {
+      return Problems.answer(HeapProblems.REQUESTS);
+    }
+    HttpResponse.Whole response = read.get();
+    dueValues.releaseExcess(bytes(response), valueBytesMax);
+    return response;
+  }
+
+  void dueWritten(BatchLine line, HttpResponse response) {
+    if (hasValue(line)) {
+      dueValues.release(bytes(response));
+    }
   }
 
   private int bytes(HttpResponse response) {

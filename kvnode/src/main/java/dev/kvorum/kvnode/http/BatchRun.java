@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -162,10 +161,13 @@ final class BatchRun implements HttpResponse.Body {
 
   /** Without a share of the capacity, so that each batch gets on. */
   private Ended carryOutDue(int line) {
-    HttpResponse.Whole response = operations.answer(lines.get(line), lineDeadlineNanos());
-    return capacity.reserveDue(response, deadlines.batchNanos())
-        ? new Ended(line, response, () -> capacity.dueWritten(response))
-        : answered(line, OutcomeResponses.of(new Outcome.Busy()));
+    BatchLine operation = lines.get(line);
+    HttpResponse.Whole response =
+        capacity.answerDue(
+            operation,
+            () -> operations.answer(operation, lineDeadlineNanos()),
+            deadlines.batchNanos());
+    return new Ended(line, response, () -> capacity.dueWritten(operation, response));
   }
 
   private long lineDeadlineNanos() {

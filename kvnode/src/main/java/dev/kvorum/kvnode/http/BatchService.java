@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
@@ -29,8 +28,8 @@ final class BatchService {
 
   private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "timeout");
 
-  /** The memory that a parsed line takes beside its key and value. */
-  private static final int LINE_BYTES = 200;
+  /** The memory that a parsed line takes beyond the length of its text. */
+  private static final int LINE_BYTES = 100;
 
   private final KeyValueStore store;
   private final HttpLimits limits;
@@ -44,15 +43,15 @@ final class BatchService {
   /** For parsed lines, until their batch has ended. */
   private final ValueMemory lines;
 
-  BatchService(KeyValueStore store, HttpLimits limits) {
+  BatchService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
     body = new BatchBody(limits);
-    capacity = new BatchCapacity(limits);
+    capacity = new BatchCapacity(limits, memory);
     int largeBytesMax = limits.requests().largeBytesMax();
-    bodies = new ValueMemory(largeBytesMax);
-    atomicBatches = new AtomicBatches(store, limits, body);
-    lines = new ValueMemory(Math.min(largeBytesMax, Integer.MAX_VALUE / 2) * 2);
+    bodies = memory.stage(largeBytesMax, 1);
+    atomicBatches = new AtomicBatches(store, limits, body, memory);
+    lines = memory.stage(2L * largeBytesMax, 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
@@ -70,18 +69,25 @@ final class BatchService {
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
       int bytes = parsedBytes(read.value());
       if (!lines.reserve(bytes, deadlineNanos)) {
-        return OutcomeResponses.of(new Outcome.Busy());
+        return Problems.answer(HeapProblems.REQUESTS);
       }
       try {
-        var run =
-            new BatchRun(
-                permitted(body.parse(read.value(), HttpLimits.BATCH_LINES_MAX), keyspace, caller),
-                new BatchOperations(store, keyspace, request),
-                capacity,
-                deadlines(deadlineNanos),
-                () -> lines.release(bytes));
+        List<BatchLine> parsed =
+            permitted(body.parse(read.value(), HttpLimits.BATCH_LINES_MAX), keyspace, caller);
+        var operations = new BatchOperations(store, keyspace, request);
+        // The run orders the lines when the body is garbage: that takes as much memory for a
+        // moment.
         return new HttpResponse.Streamed(
-            Status.OK_200, List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE), run);
+            Status.OK_200,
+            List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE),
+            out ->
+                new BatchRun(
+                        parsed,
+                        operations,
+                        capacity,
+                        deadlines(deadlineNanos),
+                        () -> lines.release(bytes))
+                    .writeTo(out));
       } catch (RuntimeException | Error e) {
         lines.release(bytes);
         throw e;

@@ -4,10 +4,11 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
+import java.io.SequenceInputStream;
 import java.util.Optional;
 
 /** Reads complete bodies up to a limit. An incomplete body never leaves this class. */
@@ -75,15 +76,15 @@ final class BodyReader {
 
   /**
    * Skips a body that has no meaning and refuses what {@link #read} refuses: a request after a
-   * malformed body must not be carried out.
+   * malformed body must not be carried out. Returns its length.
    */
-  static void discard(ServerRequest request, int bytesMax) {
-    if (length(request, bytesMax) > 0 || isChunked(request)) {
-      InputStream content = request.content().inputStream();
-      if (discard(content) > bytesMax) {
-        throw tooLarge(bytesMax);
-      }
+  static long discard(ServerRequest request, int bytesMax) {
+    boolean hasBody = length(request, bytesMax) > 0 || isChunked(request);
+    long bytes = hasBody ? discard(request.content().inputStream()) : 0;
+    if (bytes > bytesMax) {
+      throw tooLarge(bytesMax);
     }
+    return bytes;
   }
 
   /** The declared length of the body, or {@code bytesMax} if it is chunked. */
@@ -118,8 +119,8 @@ final class BodyReader {
     }
     InputStream content = request.content().inputStream();
     // Reading to the exact length spares the copies of readAllBytes.
-    byte[] body = read(content, in -> in.readNBytes(length));
-    if (body.length < length) {
+    byte[] body = new byte[length];
+    if (read(content, in -> in.readNBytes(body, 0, length)) < length) {
       throw new CloseConnectionException("the client left in the middle of a body");
     }
     return body;
@@ -127,17 +128,9 @@ final class BodyReader {
 
   /** The complete chunked body, whose first bytes have been read; empty if it is too large. */
   private static Optional<byte[]> chunks(byte[] first, InputStream content, int bytesMax) {
-    byte[] rest = read(content, in -> in.readNBytes(bytesMax - first.length + 1));
-    int length = first.length + rest.length;
-    if (length > bytesMax) {
-      return Optional.empty();
-    }
-    if (first.length == 0) {
-      return Optional.of(rest);
-    }
-    byte[] body = Arrays.copyOf(first, length);
-    System.arraycopy(rest, 0, body, first.length, rest.length);
-    return Optional.of(body);
+    var all = new SequenceInputStream(new ByteArrayInputStream(first), content);
+    byte[] body = read(all, in -> in.readNBytes(bytesMax + 1));
+    return body.length > bytesMax ? Optional.empty() : Optional.of(body);
   }
 
   private interface Reading<T> {
@@ -156,8 +149,7 @@ final class BodyReader {
 
   private static void await(int bytes, ValueMemory memory, long deadlineNanos) {
     if (!memory.reserve(bytes, deadlineNanos)) {
-      throw Problem.of(ProblemType.BUSY, "Nothing was done. Send the request again a little later.")
-          .asException();
+      throw HeapProblems.REQUESTS.asException();
     }
   }
 

@@ -17,6 +17,11 @@ sealed interface ClientSocket permits ClientSocket.Plain, TlsClientSocket {
 
   void write(BufferData bytes);
 
+  /** Answers without Helidon, before the connection is closed. */
+  default void refuse(Problem problem) {
+    write(BufferData.create(Problems.lastResponse(problem)));
+  }
+
   /** Comes after the last response. */
   void finish();
 

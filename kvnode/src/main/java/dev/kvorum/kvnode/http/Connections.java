@@ -19,12 +19,18 @@ final class Connections implements ServerConnectionSelector {
   /** A client is given up after it was found stalled in so many checks. */
   private static final int STALL_CHECKS_MAX = 8;
 
+  /** A connection in a spare place must send its request soon. */
+  private static final ClientStallTimer.WaitLimits SPARE_LIMITS =
+      new ClientStallTimer.WaitLimits(2, STALL_CHECKS_MAX);
+
+  private final ConnectionMemory memory;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
   private final ClientStallTimer.WaitLimits waitLimits;
   private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger watches = new AtomicInteger();
   private volatile boolean draining;
   private volatile boolean closed;
 
@@ -38,7 +44,11 @@ final class Connections implements ServerConnectionSelector {
   /**
    * @param sockets adds TLS to a socket, or nothing
    */
-  Connections(HttpLimits.Timeouts timeouts, Function<HelidonSocket, ClientSocket> sockets) {
+  Connections(
+      HttpLimits.Timeouts timeouts,
+      Function<HelidonSocket, ClientSocket> sockets,
+      ConnectionMemory memory) {
+    this.memory = memory;
     this.sockets = sockets;
     this.timeouts = timeouts;
     waitLimits =
@@ -48,10 +58,15 @@ final class Connections implements ServerConnectionSelector {
 
   @Override
   public ServerConnection connection(ConnectionContext context) {
-    var wait = new ClientStallTimer(() -> stallChecks, waitLimits);
+    ConnectionMemory.Place place = memory.take();
+    var wait =
+        new ClientStallTimer(
+            () -> stallChecks,
+            place.kind() == ConnectionMemory.Kind.LASTING ? waitLimits : SPARE_LIMITS);
     ClientSocket socket = sockets.apply(context.serverSocket());
-    var watched = TrackedContext.of(context, socket, wait);
-    return new TrackedConnection(this, http1.connection(watched), watched.requests(), wait, socket);
+    var watched = TrackedContext.of(context, socket, wait, place);
+    return new TrackedConnection(
+        this, http1.connection(watched), watched.requests(), wait, socket, place);
   }
 
   /** From now on each response closes its connection, with {@code Connection: close}. */
@@ -91,6 +106,19 @@ final class Connections implements ServerConnectionSelector {
 
   int inFlight() {
     return inFlight.get();
+  }
+
+  /** Those in flight that are no watches. */
+  int requests() {
+    return inFlight.get() - watches.get();
+  }
+
+  void watchBegan() {
+    watches.incrementAndGet();
+  }
+
+  void watchEnded() {
+    watches.decrementAndGet();
   }
 
   int open() {

@@ -8,7 +8,6 @@ import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +30,14 @@ final class EventWriter implements WatchClient {
   /** Tells nginx to pass each event on at once. */
   static final Header NOT_BUFFERED = HeaderValues.createCached("X-Accel-Buffering", "no");
 
+  /** Helidon gathers smaller writes into one chunk, and copies larger ones whole. */
+  private static final int PIECE_BYTES = 4 << 10;
+
   private final OutputStream out;
   private final Runnable onHistoryGone;
-  private final JsonLines lines = new JsonLines();
 
   EventWriter(OutputStream out, Runnable onHistoryGone) {
-    this.out = new BufferedOutputStream(out); // otherwise each piece is a chunk
+    this.out = out;
     this.onHistoryGone = onHistoryGone;
   }
 
@@ -65,7 +66,24 @@ final class EventWriter implements WatchClient {
     if (cursor.isPresent()) {
       id(cursor.get());
     }
-    write("data: ");
+    encode(change, out);
+  }
+
+  @Override
+  public void encodedChange(KeyChange change, byte[] encoded, Optional<WatchCursor> cursor)
+      throws IOException {
+    if (cursor.isPresent()) {
+      id(cursor.get());
+    }
+    for (int from = 0; from < encoded.length; from += PIECE_BYTES) {
+      out.write(encoded, from, Math.min(PIECE_BYTES, encoded.length - from));
+    }
+  }
+
+  /** An event without its id. */
+  static void encode(KeyChange change, OutputStream out) throws IOException {
+    var lines = new JsonLines();
+    out.write(bytes("data: "));
     try (JsonGenerator json = lines.open(out)) {
       json.writeStartObject();
       json.writeStringField("type", change.type().name().toLowerCase(Locale.ROOT));
@@ -76,7 +94,7 @@ final class EventWriter implements WatchClient {
       }
       json.writeEndObject();
     }
-    write("\n\n");
+    out.write(bytes("\n\n"));
   }
 
   @Override

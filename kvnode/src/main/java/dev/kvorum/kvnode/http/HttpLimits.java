@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import java.time.Duration;
 
 /**
@@ -19,10 +21,11 @@ public record HttpLimits(
       new HttpLimits(1 << 10, 1 << 20, 10_000, Concurrency.DEFAULT, Timeouts.DEFAULT);
 
   /**
-   * Beyond any of them but the first, requests get 503.
+   * Beyond any of them but the first, requests get 503. The heap budget limits their sum; the sizes
+   * here keep one kind of request from taking all of it.
    *
    * @param connectionsMax per listener; further ones wait in the kernel's backlog
-   * @param inFlightMax requests per listener
+   * @param inFlightMax requests per listener, without watches
    * @param largeBytesMax memory for large values in request bodies; as much again for responses,
    *     and for pages of scans
    * @param gatheredBytesMax memory for the rows that several shards return to a scan, until they
@@ -31,15 +34,11 @@ public record HttpLimits(
   public record Concurrency(
       int connectionsMax, int inFlightMax, int largeBytesMax, int gatheredBytesMax) {
 
-    public static final Concurrency DEFAULT =
-        new Concurrency(
-            10_000,
-            2_048,
-            ofHeap(16), // up to four copies of a body exist while it is read and sent
-            ofHeap(4));
+    public static final Concurrency DEFAULT = of(HeapBudget.ofThisJvm());
 
-    private static int ofHeap(int share) {
-      return Math.clamp(Runtime.getRuntime().maxMemory() / share, 1, Integer.MAX_VALUE);
+    public static Concurrency of(HeapBudget heap) {
+      int share = Math.clamp(heap.account(HeapShare.REQUESTS).limitBytes(), 1, Integer.MAX_VALUE);
+      return new Concurrency(10_000, 2_048, share / 5, share / 2);
     }
   }
 
@@ -89,23 +88,4 @@ public record HttpLimits(
 
   /** For a body on the admin port. */
   static final int ADMIN_BODY_BYTES_MAX = 4 << 10;
-
-  /** Connections to the client port with TLS: at 80 KiB each they take a third of the heap. */
-  static final int TLS_CLIENTS_MAX = Concurrency.ofHeap(3 * (80 << 10));
-
-  /** Connections to the admin port with TLS. */
-  static final int TLS_ADMINS_MAX = 256;
-
-  HttpLimits withConnectionsUpTo(int max) {
-    return new HttpLimits(
-        keyBytesMax,
-        valueBytesMax,
-        scanRowsMax,
-        new Concurrency(
-            Math.min(max, requests.connectionsMax()),
-            requests.inFlightMax(),
-            requests.largeBytesMax(),
-            requests.gatheredBytesMax()),
-        timeouts);
-  }
 }

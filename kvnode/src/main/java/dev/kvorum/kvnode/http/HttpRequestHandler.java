@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import io.helidon.http.HttpException;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
@@ -28,13 +27,14 @@ final class HttpRequestHandler implements Handler {
       Service service,
       Connections connections,
       Metrics metrics,
-      HttpLimits.Concurrency limits) {
+      Listener.Resources resources) {
     this.guard = guard;
     this.service = service;
     this.connections = connections;
     this.metrics = metrics;
+    HttpLimits.Concurrency limits = resources.limits().requests();
     inFlightMax = limits.inFlightMax();
-    values = new ValueMemory(limits.largeBytesMax());
+    values = resources.memory().stage(limits.largeBytesMax(), 2); // Helidon copies a body
   }
 
   @Override
@@ -46,7 +46,7 @@ final class HttpRequestHandler implements Handler {
     HttpResponse httpResponse = answer(request);
     int bytes = httpResponse.bytes();
     if (!values.tryReserve(bytes)) {
-      httpResponse = OutcomeResponses.of(new Outcome.Busy());
+      httpResponse = Problems.answer(HeapProblems.REQUESTS);
       bytes = 0;
     }
     try {
@@ -66,7 +66,7 @@ final class HttpRequestHandler implements Handler {
   }
 
   private HttpResponse answer(ServerRequest request) {
-    if (connections.inFlight() > inFlightMax) {
+    if (connections.requests() > inFlightMax) {
       return Problems.answer(
           ProblemType.BUSY,
           "The node answers "

@@ -61,37 +61,27 @@ public final class HttpServers implements AutoCloseable {
 
   private void open(HttpOptions options, Metrics metrics) {
     metrics.watch(options.heap());
-    HttpLimits limits = options.limits();
+    Listener.Resources forClients = services.clientResources();
+    // With an overdraft of their own the admin ports answer whatever clients hold.
+    var forAdmins = Listener.Resources.of(options);
     CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
     CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites(), services.audit());
     var client =
         new ListenAddress("client", options.host(), options.clientPort(), Optional.empty());
-    clients.add(Listener.start(client, ofClients, services.plainClient(), limits, metrics));
+    clients.add(Listener.start(client, ofClients, services.plainClient(), forClients, metrics));
     if (options.security().tls().isPresent()) {
       HttpSecurity.TlsPorts ports = options.security().tls().get();
       Optional<Function<HelidonSocket, ClientSocket>> tls =
           Optional.of(
               socket -> new TlsClientSocket(socket, ports.certificates(), services.audit()));
       var tlsClient = new ListenAddress("client-tls", options.host(), ports.clientPort(), tls);
-      clients.add(
-          Listener.start(
-              tlsClient,
-              ofClients,
-              services.tlsClient(),
-              limits.withConnectionsUpTo(HttpLimits.TLS_CLIENTS_MAX),
-              metrics));
+      clients.add(Listener.start(tlsClient, ofClients, services.tlsClient(), forClients, metrics));
       var tlsAdmin = new ListenAddress("admin-tls", options.host(), ports.adminPort(), tls);
-      admins.add(
-          Listener.start(
-              tlsAdmin,
-              ofAdmin,
-              services.tlsAdmin(),
-              limits.withConnectionsUpTo(HttpLimits.TLS_ADMINS_MAX),
-              metrics));
+      admins.add(Listener.start(tlsAdmin, ofAdmin, services.tlsAdmin(), forAdmins, metrics));
       metrics.watch(ports.certificates());
     }
     var admin = new ListenAddress("admin", options.host(), options.adminPort(), Optional.empty());
-    admins.addFirst(Listener.start(admin, ofAdmin, services.plainAdmin(), limits, metrics));
+    admins.addFirst(Listener.start(admin, ofAdmin, services.plainAdmin(), forAdmins, metrics));
   }
 
   /** The actual client port. */

@@ -40,13 +40,13 @@ final class KvService implements Gate.Guarded {
   private final ScanService scans;
   private final BatchService batches;
 
-  KvService(KeyValueStore store, HttpLimits limits) {
+  KvService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
-    bodies = new ValueMemory(limits.requests().largeBytesMax());
-    scans = new ScanService(store, limits);
-    batches = new BatchService(store, limits);
+    bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
+    scans = new ScanService(store, limits, memory);
+    batches = new BatchService(store, limits, memory);
   }
 
   @Override
@@ -134,7 +134,7 @@ final class KvService implements Gate.Guarded {
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
     Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
-    if (BodyReader.read(request, limits.valueBytesMax()).length > 0) {
+    if (BodyReader.discard(request, limits.valueBytesMax()) > 0) {
       throw Problem.of(
               ProblemType.BAD_BODY,
               "PATCH takes no body: it sets how long a key lives. PUT writes a value.")

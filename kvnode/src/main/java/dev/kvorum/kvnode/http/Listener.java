@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapShare;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.ErrorHandling;
@@ -52,17 +54,36 @@ final class Listener {
   record ListenAddress(
       String name, String host, int port, Optional<Function<HelidonSocket, ClientSocket>> tls) {}
 
+  /** The limits of a port, and the memory that it shares with others. */
+  record Resources(HttpLimits limits, HeapAccount connections, RequestMemory memory) {
+    static Resources of(HttpOptions options) {
+      return new Resources(
+          options.limits(),
+          options.heap().account(HeapShare.CONNECTIONS),
+          new RequestMemory(options.heap()));
+    }
+  }
+
   static Listener start(
       ListenAddress listenAddress,
       CrossSiteFilter guard,
       Service service,
-      HttpLimits limits,
+      Resources resources,
       Metrics metrics) {
     refuseTaken(listenAddress);
+    HttpLimits limits = resources.limits();
+    var memory =
+        new ConnectionMemory(
+            resources.connections(),
+            listenAddress.tls().isPresent()
+                ? ConnectionMemory.TLS_BYTES
+                : ConnectionMemory.PLAIN_BYTES,
+            limits.requests().connectionsMax());
     var connections =
-        new Connections(limits.timeouts(), listenAddress.tls().orElse(ClientSocket.Plain::new));
+        new Connections(
+            limits.timeouts(), listenAddress.tls().orElse(ClientSocket.Plain::new), memory);
     var httpRequestHandler =
-        new HttpRequestHandler(guard, service, connections, metrics, limits.requests());
+        new HttpRequestHandler(guard, service, connections, metrics, resources);
     var server =
         WebServer.builder()
             .host(listenAddress.host())
@@ -72,8 +93,10 @@ final class Listener {
             .protocolsDiscoverServices(
                 false) // with one selector a connection is known before its first byte
             .addConnectionSelector(connections)
-            .connectionOptions(SocketOptions.builder().tcpNoDelay(true).build())
-            .maxTcpConnections(limits.requests().connectionsMax())
+            .useNio(false) // its socket has one buffer of 8 KiB instead of two
+            .connectionOptions(
+                SocketOptions.builder().tcpNoDelay(true).readTimeout(Duration.ZERO).build())
+            .maxTcpConnections(memory.connectionsMax())
             .maxPayloadSize(HttpLimits.DISCARD_BYTES_MAX)
             .idleConnectionTimeout(NO_END)
             .directHandlers(new MalformedRequests(guard, limits, metrics).forAllEvents())

@@ -180,7 +180,7 @@ public final class Metrics {
   }
 
   void watch(Connections connections, String listener) {
-    inFlight.setChild(reading(connections::inFlight), listener);
+    inFlight.setChild(reading(connections::requests), listener);
     open.setChild(reading(connections::open), listener);
   }
 

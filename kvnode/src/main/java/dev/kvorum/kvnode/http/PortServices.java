@@ -27,6 +27,7 @@ final class PortServices {
   private final AuditLog audit = new AuditLog();
   private final HttpSecurity security;
   private final Gate gate;
+  private final Listener.Resources clientResources;
   private final Service keys;
   private final Service watches;
   private final AdminService admin;
@@ -44,12 +45,20 @@ final class PortServices {
     var authenticator =
         new Authenticator(cluster::state, security.certificates(), InstantSource.system());
     gate = new Gate(security.access(), authenticator, audit, metrics);
-    keys = gate.guard(new KvService(new MeteredStore(store, metrics), options.limits()));
-    watches = gate.guard(new WatchService(store, options.limits(), draining::get, metrics));
+    clientResources = Listener.Resources.of(options);
+    keys =
+        gate.guard(
+            new KvService(
+                new MeteredStore(store, metrics), options.limits(), clientResources.memory()));
+    watches = gate.guard(new WatchService(store, options.heap(), draining::get, metrics));
     admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
+  }
+
+  Listener.Resources clientResources() {
+    return clientResources;
   }
 
   AuditLog audit() {

@@ -55,6 +55,16 @@ final class Problems {
     return answer(Problem.of(type, detail));
   }
 
+  /** A complete response that ends its connection, as bytes. */
+  static byte[] lastResponse(Problem problem) {
+    HttpResponse.Whole answer = answer(problem);
+    var text = new StringBuilder("HTTP/1.1 " + answer.status() + "\r\n");
+    answer.headers().forEach(header -> text.append(header.name() + ": " + header.get() + "\r\n"));
+    text.append("Content-Length: " + answer.bytes() + "\r\nConnection: close\r\n\r\n");
+    return (text + new String(answer.body(), StandardCharsets.UTF_8))
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
   /** 405 with the allowed methods in {@code Allow}. */
   static HttpResponse.Whole methodNotAllowed(String method, String allowed) {
     return answer(

@@ -4,6 +4,7 @@ import io.helidon.common.buffers.DataReader;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class RequestStream {
   }
 
   private final Client client;
+  private final IntConsumer holdHead;
   private final DataReader reader = DataReader.create(this::next);
 
   private Part part = Part.REQUEST_LINE;
@@ -51,7 +53,14 @@ final class RequestStream {
   @SuppressWarnings("NullAway.Init") // headersEnd sets it before the first chunk
   private ChunkDecoder chunks;
 
-  RequestStream(Client client) {
+  /** What Helidon has got of the current request up to the end of its headers. */
+  private int headBytes;
+
+  /**
+   * @param holdHead is told how long the request line and headers are so far, and may throw
+   */
+  RequestStream(Client client, IntConsumer holdHead) {
+    this.holdHead = holdHead;
     this.client = client;
   }
 
@@ -68,6 +77,8 @@ final class RequestStream {
   /** Helidon has read the headers of a request. */
   void headersEnd(BodyFraming bodyFraming) {
     int given = reader.available();
+    holdHead.accept(headBytes - given);
+    headBytes = 0;
     switch (bodyFraming) {
       case BodyFraming.Length(long bytes) -> {
         if (given > bytes) {
@@ -87,11 +98,19 @@ final class RequestStream {
 
   private byte @Nullable [] next() {
     return switch (part) {
-      case REQUEST_LINE -> requestLine();
-      case HEADERS -> more();
+      case REQUEST_LINE -> countHead(requestLine());
+      case HEADERS -> {
+        holdHead.accept(headBytes);
+        yield countHead(more());
+      }
       case BODY -> body();
       case CHUNKS -> chunk();
     };
+  }
+
+  private byte @Nullable [] countHead(byte @Nullable [] bytes) {
+    headBytes += bytes == null ? 0 : bytes.length;
+    return bytes;
   }
 
   /** At least the complete first line of a request, unless the client stops before. */

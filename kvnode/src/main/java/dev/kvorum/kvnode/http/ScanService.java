@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -36,7 +35,10 @@ final class ScanService {
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   /** Memory for a page while the rows of several shards are merged. */
-  private static final int GATHERED_BYTES = 8 << 20;
+  private static final int GATHERED_BYTES = 6 << 20;
+
+  /** Of the objects of one row. */
+  private static final int ROW_BYTES = 64;
 
   /** Per response: then it ends with a cursor. */
   private static final int ANSWER_BYTES_MAX = 32 << 20;
@@ -46,11 +48,11 @@ final class ScanService {
   private final ValueMemory gathering;
   private final ValueMemory pages;
 
-  ScanService(KeyValueStore store, HttpLimits limits) {
+  ScanService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
-    gathering = new ValueMemory(limits.requests().gatheredBytesMax());
-    pages = new ValueMemory(limits.requests().largeBytesMax());
+    gathering = memory.stage(limits.requests().gatheredBytesMax(), 1);
+    pages = memory.stage(limits.requests().largeBytesMax(), 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
@@ -66,16 +68,21 @@ final class ScanService {
             keyspace,
             ScanParameters.of(keyspace, queryParameters, limits, store, caller),
             deadlineNanos);
-    return switch (pagedScan.read()) {
+    return switch (pagedScan.read().orElseThrow(HeapProblems.REQUESTS::asException)) {
       case ScanResult.Refused refused -> OutcomeResponses.of(refused.why());
-      case ScanResult.Page first when !pages.hasRoom(first.bytes()) ->
-          OutcomeResponses.of(new Outcome.Busy());
+      case ScanResult.Page first when !pages.hasRoom(heapBytes(first)) ->
+          Problems.answer(HeapProblems.REQUESTS);
       case ScanResult.Page _ ->
           new HttpResponse.Streamed(
               Status.OK_200,
               List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE),
               pagedScan::write);
     };
+  }
+
+  private static int heapBytes(ScanResult.Page page) {
+    int bytes = page.bytes();
+    return bytes <= ValueMemory.SMALL_BYTES_MAX ? bytes : bytes + page.rows().size() * ROW_BYTES;
   }
 
   /** One scan, page by page. */
@@ -99,26 +106,26 @@ final class ScanService {
       rowsLeft = parameters.rowsMax();
     }
 
-    /** Reads the next page. */
-    ScanResult read() {
+    /** Reads the next page; empty if there is no memory for that in time. */
+    Optional<ScanResult> read() {
       int rows = Math.min(rowsLeft, PAGE_ROWS_MAX);
       var request =
           new ScanRequest(
               rest, parameters.from().direction(), parameters.consistency(), rows, PAGE_BYTES_MAX);
       if (!gathering.reserve(GATHERED_BYTES, deadlineNanos)) {
-        return new ScanResult.Refused(new Outcome.Busy());
+        return Optional.empty();
       }
       try {
         ScanResult result = store.scan(keyspace, request, deadlineNanos);
         due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
-        return result;
+        return Optional.of(result);
       } finally {
         gathering.release(GATHERED_BYTES);
       }
     }
 
     void write(OutputStream out) throws IOException {
-      while (due.isPresent() && pages.tryReserve(due.get().bytes())) {
+      while (due.isPresent() && pages.tryReserve(heapBytes(due.get()))) {
         Optional<KeyRange> more = writeDue(out);
         if (more.isEmpty()) {
           return;
@@ -142,7 +149,7 @@ final class ScanService {
           out.flush(); // Helidon buffers the first part of a response until there is a second
         }
       } finally {
-        pages.release(page.bytes());
+        pages.release(heapBytes(page));
       }
       rowsLeft -= page.rows().size();
       written += page.bytes();

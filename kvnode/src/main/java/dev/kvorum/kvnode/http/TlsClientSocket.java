@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +48,10 @@ final class TlsClientSocket implements ClientSocket {
       }
       if (transport.pending.get(0) != TlsChannel.HANDSHAKE) {
         audit.handshakeFailed(socket.remotePeer().address(), "the client speaks without TLS");
-        socket.write(BufferData.create(plainRefusal()));
+        socket.write(
+            BufferData.create(
+                Problems.lastResponse(
+                    Problem.of(ProblemType.TLS_REQUIRED, "This port speaks TLS: use https://."))));
         return false;
       }
       var tls = new TlsChannel(certificates.acceptClient(), transport, 1);
@@ -102,16 +104,12 @@ final class TlsClientSocket implements ClientSocket {
     return channel.map(TlsChannel::peerCertificates).orElse(List.of());
   }
 
-  private static byte[] plainRefusal() {
-    byte[] body =
-        Problems.body(Problem.of(ProblemType.TLS_REQUIRED, "This port speaks TLS: use https://."));
-    return "HTTP/1.1 %s\r\nContent-Type: %s\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
-        .formatted(
-            ProblemType.TLS_REQUIRED.status(),
-            Problems.CONTENT_TYPE.get(),
-            body.length,
-            new String(body, StandardCharsets.UTF_8))
-        .getBytes(StandardCharsets.UTF_8);
+  /** Says nothing before the handshake, which would take the memory that is missing. */
+  @Override
+  public void refuse(Problem problem) {
+    if (channel.isPresent()) {
+      ClientSocket.super.refuse(problem);
+    }
   }
 
   /** Helidon's socket as a channel. Helidon closes it. */

@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that can be closed without losing a request. Helidon interrupts any thread that
@@ -40,7 +42,11 @@ final class TrackedConnection implements ServerConnection {
   private final ClientStallTimer wait;
   private final ClientSocket socket;
   private final ClientSession session;
+  private final ConnectionMemory.Place place;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
+
+  /** That of the current request; for the connection's thread. */
+  private @Nullable ChangeStream watch;
 
   /**
    * @param requests the bytes that {@code http} reads
@@ -51,7 +57,9 @@ final class TrackedConnection implements ServerConnection {
       ServerConnection http,
       RequestStream requests,
       ClientStallTimer wait,
-      ClientSocket socket) {
+      ClientSocket socket,
+      ConnectionMemory.Place place) {
+    this.place = place;
     this.socket = socket;
     session = new ClientSession(socket::certificates);
     this.owner = owner;
@@ -67,10 +75,14 @@ final class TrackedConnection implements ServerConnection {
 
   @Override
   public void handle(Limit limit) throws InterruptedException {
-    if (!owner.opened(this)) {
-      return;
-    }
     try {
+      if (!owner.opened(this)) {
+        return;
+      }
+      if (place.kind() == ConnectionMemory.Kind.REFUSED) {
+        socket.refuse(HeapProblems.CONNECTIONS);
+        return;
+      }
       ScopedValue.where(CURRENT, this)
           .call(
               () -> {
@@ -82,6 +94,7 @@ final class TrackedConnection implements ServerConnection {
     } finally {
       leave(state.getAndSet(State.CLOSED));
       owner.closed(this);
+      place.release();
     }
   }
 
@@ -97,6 +110,19 @@ final class TrackedConnection implements ServerConnection {
     owner.requestBegan();
   }
 
+  boolean hasRoomForWatch() {
+    return place.hasRoomForWatch();
+  }
+
+  /**
+   * The request gives its place among those in flight to others. The watch is closed however the
+   * request ends.
+   */
+  void beginWatch(ChangeStream stream) {
+    watch = stream;
+    owner.watchBegan();
+  }
+
   /** Whether no request has begun since the last response: an error is then in the request line. */
   boolean idle() {
     return state.get() == State.IDLE;
@@ -104,7 +130,9 @@ final class TrackedConnection implements ServerConnection {
 
   /** Whether the current response is to carry {@code Connection: close}. */
   boolean closesNext() {
-    return owner.draining() || state.get() == State.LAST;
+    return owner.draining()
+        || place.kind() == ConnectionMemory.Kind.SPARE
+        || state.get() == State.LAST;
   }
 
   /** Whether the current request is HTTP/1.0. */
@@ -116,7 +144,7 @@ final class TrackedConnection implements ServerConnection {
   void responseSent() {
     wait.reset();
     if (state.compareAndSet(State.BUSY, State.IDLE)) {
-      owner.requestEnded();
+      endRequest();
     } else {
       lastResponseSent();
     }
@@ -161,7 +189,16 @@ final class TrackedConnection implements ServerConnection {
 
   private void leave(State left) {
     if (left == State.BUSY || left == State.LAST) {
-      owner.requestEnded();
+      endRequest();
+    }
+  }
+
+  private void endRequest() {
+    owner.requestEnded();
+    if (watch != null) {
+      watch.close();
+      watch = null;
+      owner.watchEnded();
     }
   }
 }

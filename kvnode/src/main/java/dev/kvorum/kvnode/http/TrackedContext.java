@@ -5,6 +5,7 @@ import io.helidon.common.buffers.DataReader;
 import io.helidon.common.buffers.DataWriter;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.PeerInfo;
+import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.ListenerContext;
 import io.helidon.webserver.ProxyProtocolData;
@@ -13,6 +14,7 @@ import io.helidon.webserver.ServerConnectionException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +26,22 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
     implements ConnectionContext {
 
   static TrackedContext of(
-      ConnectionContext context, ClientSocket socket, ClientStallTimer client) {
+      ConnectionContext context,
+      ClientSocket socket,
+      ClientStallTimer client,
+      ConnectionMemory.Place place) {
+    IntConsumer holdHead =
+        bytes -> {
+          if (!place.tryHoldHead(bytes)) {
+            client.begin();
+            socket.refuse(HeapProblems.CONNECTIONS);
+            throw new CloseConnectionException("the heap has no room for the headers of a request");
+          }
+        };
     return new TrackedContext(
-        context, new RequestStream(new Reader(socket, client)), new Writer(socket, client));
+        context,
+        new RequestStream(new Reader(socket, client), holdHead),
+        new Writer(socket, client));
   }
 
   @Override

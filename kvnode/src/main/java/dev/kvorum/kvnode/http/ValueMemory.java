@@ -1,17 +1,14 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.watch.PageMemory;
+import dev.kvorum.kvnode.watch.MemoryQueue;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the memory of large values, for request bodies or for responses. Small values are free and
- * never wait: all that can be in flight take little memory together. Any thread.
+ * Limits the memory of large values, in one stage of requests. Small values never wait: they count
+ * as part of their connection. Any thread.
  */
-final class ValueMemory implements PageMemory {
+final class ValueMemory {
 
-  /** With the maximum of two thousand requests in flight, small values take 8 MiB. */
   static final int SMALL_BYTES_MAX = 4 << 10;
 
   /**
@@ -20,26 +17,26 @@ final class ValueMemory implements PageMemory {
    */
   private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-  private final int bytesMax;
-  private final Semaphore free;
+  private final MemoryQueue queue;
+  private final long copies;
 
-  /**
-   * @param bytesMax for all values together; a single value of any size is admitted
-   */
-  ValueMemory(int bytesMax) {
-    this.bytesMax = bytesMax;
-    free = new Semaphore(bytesMax, true);
+  ValueMemory(MemoryQueue queue, int copies) {
+    this.queue = queue;
+    this.copies = copies;
   }
 
   /** Whether there is room now; another request may still take it first. */
   boolean hasRoom(int bytes) {
-    return bytes <= SMALL_BYTES_MAX || free.availablePermits() >= counted(bytes);
+    boolean hasRoom = tryReserve(bytes);
+    if (hasRoom) {
+      release(bytes);
+    }
+    return hasRoom;
   }
 
   /** Reserves memory if there is room now; the caller then gives it back. */
-  @Override
-  public boolean tryReserve(int bytes) {
-    return bytes <= SMALL_BYTES_MAX || free.tryAcquire(counted(bytes));
+  boolean tryReserve(int bytes) {
+    return bytes <= SMALL_BYTES_MAX || queue.tryReserve(counted(bytes));
   }
 
   /**
@@ -47,29 +44,25 @@ final class ValueMemory implements PageMemory {
    * yet.
    */
   boolean reserve(int bytes, long deadlineNanos) {
-    try {
-      long waitNanos = Math.min(WAIT_MAX.toNanos(), deadlineNanos - System.nanoTime());
-      return bytes <= SMALL_BYTES_MAX
-          || free.tryAcquire(counted(bytes), waitNanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the connection is cut off
-      return false;
+    if (bytes <= SMALL_BYTES_MAX) {
+      return true;
     }
+    long now = System.nanoTime();
+    return queue.reserve(counted(bytes), now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
   }
 
-  @Override
-  public void release(int bytes) {
-    if (bytes > SMALL_BYTES_MAX) {
-      free.release(counted(bytes));
-    }
+  void release(int bytes) {
+    releaseExcess(0, bytes);
   }
 
-  /** Gives back the excess of a value that turned out to be smaller, but may still be large. */
+  /** Gives back the excess of a value that turned out to be smaller. */
   void releaseExcess(int kept, int bytes) {
-    free.release(counted(bytes) - counted(kept));
+    if (bytes > SMALL_BYTES_MAX) {
+      queue.release(counted(bytes) - counted(kept));
+    }
   }
 
-  private int counted(int bytes) {
-    return Math.min(bytes, bytesMax);
+  private long counted(int bytes) {
+    return bytes <= SMALL_BYTES_MAX ? 0 : bytes * copies;
   }
 }

@@ -1,21 +1,26 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.watch.ChangeStream;
+import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
+import dev.kvorum.kvnode.watch.Watches;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,25 +38,25 @@ import java.util.function.BooleanSupplier;
 final class WatchService implements Gate.Guarded {
   static final String ROOT = "/watch/";
 
-  private static final int WATCHES_MAX = 1000;
-  private static final int ROWS_MAX = 256;
   private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from");
   private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
   private static final byte[] ANY = {};
 
-  private final KeyValueStore store;
+  private final Watches watches;
   private final BooleanSupplier draining;
   private final Metrics metrics;
-  private final Executor threads = task -> Thread.ofVirtual().name("watch-shard").start(task);
-  private final Semaphore room = new Semaphore(WATCHES_MAX);
-  private final ValueMemory pages;
 
   /**
    * @param draining whether watches are to end, so that their clients go to other nodes
    */
-  WatchService(KeyValueStore store, HttpLimits limits, BooleanSupplier draining, Metrics metrics) {
-    this.store = store;
-    pages = new ValueMemory(limits.requests().largeBytesMax());
+  WatchService(KeyValueStore store, HeapBudget heap, BooleanSupplier draining, Metrics metrics) {
+    HeapAccount account = heap.account(HeapShare.WATCHES);
+    Executor threads = task -> Thread.ofVirtual().name("watch-reader").start(task);
+    watches =
+        new Watches(
+            new WatchContext(
+                store, threads, Clock.SYSTEM, EventWriter::encode, WatchContext.Limits.of(account)),
+            account);
     this.draining = draining;
     this.metrics = metrics;
   }
@@ -70,7 +75,8 @@ final class WatchService implements Gate.Guarded {
 
   private HttpResponse begin(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters parameters = QueryParameters.of(request.prologue(), PARAMETERS);
-    KeyRange keys = KeyRange.prefix(parameters.bytesOr64("prefix").orElse(ANY));
+    byte[] prefix = parameters.bytesOr64("prefix").orElse(ANY);
+    KeyRange keys = KeyRange.prefix(prefix);
     caller.requireRead(keyspace, keys);
     // A browser sends the URL of the first request again, with the last cursor that it got.
     String from =
@@ -84,20 +90,32 @@ final class WatchService implements Gate.Guarded {
       return refusal(
           Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one."), request);
     }
-    var stream =
-        new ChangeStream(
-            store,
-            threads,
-            Clock.SYSTEM,
-            new ChangeStream.Options(keyspace, keys, ROWS_MAX, pages),
+    TrackedConnection connection = TrackedConnection.current();
+    if (!connection.hasRoomForWatch()) {
+      return refusal(Problems.answer(HeapProblems.CONNECTIONS), request);
+    }
+    Optional<ChangeStream> stream =
+        watches.open(
+            keyspace,
+            prefix,
             () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
+    if (stream.isEmpty()) {
+      return refusal(Problems.answer(HeapProblems.WATCHES), request);
+    }
+    connection.beginWatch(stream.get());
+    return begin(stream.get(), keyspace, from, request);
+  }
+
+  private HttpResponse begin(
+      ChangeStream stream, String keyspace, String from, ServerRequest request) {
     ChangesResult begun =
         switch (from) {
           case "now", "start" -> stream.beginNow();
           case String text -> stream.beginAfter(cursor(text));
         };
     return switch (begun) {
-      case ChangesResult.Page _ -> answer(stream, from.equals("start"), request);
+      case ChangesResult.Page _ ->
+          EventWriter.stream(out -> run(stream, from.equals("start"), out));
       case ChangesResult.Refused(Outcome.Refusal why) -> refusal(OutcomeResponses.of(why), request);
       case ChangesResult.HistoryOff _ ->
           Problems.answer(
@@ -146,27 +164,16 @@ final class WatchService implements Gate.Guarded {
                     .asException());
   }
 
-  private HttpResponse answer(ChangeStream stream, boolean lists, ServerRequest request) {
-    if (!room.tryAcquire()) {
-      return refusal(
-          Problems.answer(
-              ProblemType.BUSY,
-              "The node serves %d watches: ask another one.".formatted(WATCHES_MAX)),
-          request);
-    }
-    return EventWriter.stream(out -> run(stream, lists, out));
-  }
-
   private void run(ChangeStream stream, boolean lists, OutputStream out) throws IOException {
     metrics.watchBegan();
     try {
       var events = new EventWriter(out, metrics::watchHistoryGone);
       if (lists) {
-        stream.list(events);
+        stream.listAndRun(events);
+      } else {
+        stream.run(events);
       }
-      stream.run(events);
     } finally {
-      room.release();
       metrics.watchEnded();
     }
   }

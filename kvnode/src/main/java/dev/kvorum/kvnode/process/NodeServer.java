@@ -128,7 +128,7 @@ public final class NodeServer {
             limits.keyBytesMax(),
             limits.valueBytesMax(),
             limits.scanRowsMax(),
-            limits.requests(),
+            HttpLimits.Concurrency.of(node.heap()),
             timeouts),
         security(config.security(), node.tls()),
         node.heap());

@@ -12,6 +12,12 @@ public interface WatchClient {
    */
   void change(KeyChange change, Optional<WatchCursor> cursor) throws IOException;
 
+  /** As {@link #change}, with the bytes that the {@link WatchContext.Format} has made of it. */
+  default void encodedChange(KeyChange change, byte[] encoded, Optional<WatchCursor> cursor)
+      throws IOException {
+    change(change, cursor);
+  }
+
   /** All keys that were there when the watch began are told; changes follow. */
   void listed(WatchCursor cursor) throws IOException;
 

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -9,19 +11,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a watch has come, in all hashes of a keyspace.
  *
  * <p>As text it is opaque: base64url of a version byte, the keyspace, each position, and a
  * checksum. Numbers have 7 bits in each byte.
- *
- * @param keyspace its id: another one of the same name has other keys
- * @param positions in the order of their hashes, of which they have all
  */
-public record WatchCursor(long keyspace, List<WatchPosition> positions) {
+public final class WatchCursor {
   private static final byte VERSION = 1;
 
   /** Of one position: its end, and two numbers of 64 bits. */
@@ -29,8 +31,27 @@ public record WatchCursor(long keyspace, List<WatchPosition> positions) {
 
   private static final int HEAD_BYTES_MAX = 11;
 
-  public WatchCursor {
-    positions = joined(positions);
+  private final long keyspace;
+  private final List<WatchPosition> positions;
+
+  /** Made once, as many watches send the same cursor. Threads that race make equal ones. */
+  private @Nullable String text;
+
+  /**
+   * @param keyspace its id: another one of the same name has other keys
+   * @param positions in the order of their hashes, of which they have all
+   */
+  public WatchCursor(long keyspace, List<WatchPosition> positions) {
+    this.keyspace = keyspace;
+    this.positions = joined(positions);
+  }
+
+  public long keyspace() {
+    return keyspace;
+  }
+
+  public List<WatchPosition> positions() {
+    return positions;
   }
 
   /** For changes from now on. */
@@ -52,15 +73,81 @@ public record WatchCursor(long keyspace, List<WatchPosition> positions) {
 
   /** The same, when the client may have seen all states that another cursor tells of. */
   WatchCursor havingSeen(WatchCursor other) {
-    List<WatchPosition> seen = new ArrayList<>();
-    for (WatchPosition theirs : other.positions) {
-      in(theirs.range()).forEach(own -> seen.add(own.havingSeen(theirs.seen())));
+    return combine(other, (own, theirs) -> own.havingSeen(theirs.seen()));
+  }
+
+  /** For each hash the further one of two cursors. */
+  WatchCursor furthest(WatchCursor other) {
+    return combine(
+        other, (own, theirs) -> own.advancedTo(theirs.version()).havingSeen(theirs.seen()));
+  }
+
+  /** The cursor after all that the client may have seen. */
+  WatchCursor atSeen() {
+    return new WatchCursor(
+        keyspace, positions.stream().map(own -> own.advancedTo(own.seen())).toList());
+  }
+
+  /** Whether it is further than another cursor in some hash of a range. */
+  boolean isAheadOf(WatchCursor other, HashRange range) {
+    return !furthest(other).in(range).equals(other.in(range));
+  }
+
+  /** The first hashes from one on in which the client may have seen more than it was told. */
+  Optional<HashRange> firstBehind(long from) {
+    return positions.stream()
+        .filter(own -> own.range().to() > from && own.version() < own.seen())
+        .findFirst()
+        .map(own -> new HashRange(Math.max(from, own.range().from()), own.range().to()));
+  }
+
+  boolean hasPassed(KeyChange change) {
+    int hash = PartitionKey.hash(change.key());
+    return positions.stream()
+        .anyMatch(own -> own.range().contains(hash) && change.version() <= own.version());
+  }
+
+  private WatchCursor combine(WatchCursor other, BinaryOperator<WatchPosition> both) {
+    List<WatchPosition> combined = new ArrayList<>();
+    for (int i = 0, j = 0; i < positions.size(); ) {
+      WatchPosition own = positions.get(i);
+      WatchPosition theirs = other.positions.get(j);
+      WatchPosition part = both.apply(own.within(theirs.range()), theirs);
+      combined.add(part.equals(own) ? own : part); // cursors share what they can
+      i += own.range().to() == part.range().to() ? 1 : 0;
+      j += theirs.range().to() == part.range().to() ? 1 : 0;
     }
-    return new WatchCursor(keyspace, seen);
+    return new WatchCursor(keyspace, combined);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof WatchCursor cursor
+        && keyspace == cursor.keyspace
+        && positions.equals(cursor.positions);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(keyspace, positions);
+  }
+
+  @Override
+  public String toString() {
+    return keyspace + " " + positions;
   }
 
   /** The text that {@link #parse} reads. */
   public String text() {
+    String known = text;
+    if (known == null) {
+      known = encode();
+      text = known;
+    }
+    return known;
+  }
+
+  private String encode() {
     ByteBuffer out =
         ByteBuffer.allocate(HEAD_BYTES_MAX + positions.size() * POSITION_BYTES_MAX + Integer.BYTES);
     out.put(VERSION);

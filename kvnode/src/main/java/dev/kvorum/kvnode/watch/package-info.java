@@ -1,11 +1,12 @@
 /**
  * Tells clients of the changes of a keyspace's keys.
  *
- * <p>Each shard keeps which keys were changed last, in the order of their versions. A {@link
- * dev.kvorum.kvnode.watch.ChangeStream} has a thread for each shard, which waits for the next
- * changes, and one that passes them on to the client: a slow client keeps one page a shard waiting,
- * and no more. The {@link dev.kvorum.kvnode.watch.WatchCursor} says how far it has come, by hashes
- * and not by shards, so that any node can go on from it after splits, merges and moves.
+ * <p>Each shard keeps which keys were changed last, in the order of their versions. For each
+ * watched keyspace a node has one {@code ChangeFeed}, with a thread for each shard and one that
+ * follows splits and merges. A {@link dev.kvorum.kvnode.watch.ChangeStream} runs on the thread of
+ * its connection. It takes pages from the feed, and reads for itself only while it is behind. The
+ * {@link dev.kvorum.kvnode.watch.WatchCursor} says how far it has come, by hashes and not by
+ * shards, so that any node can go on from it after splits, merges and moves.
  */
 @NullMarked
 package dev.kvorum.kvnode.watch;

@@ -101,7 +101,7 @@ class RequestStreamTest {
 
   /** Parses all requests with Helidon's own classes, in the order of its connection. */
   private static List<String> read(Queue<byte[]> pieces) {
-    var requests = new RequestStream(new Pieces(pieces));
+    var requests = new RequestStream(new Pieces(pieces), _ -> {});
     DataReader reader = requests.reader();
     List<String> read = new ArrayList<>();
     while (true) {

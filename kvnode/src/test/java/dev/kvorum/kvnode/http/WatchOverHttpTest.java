@@ -13,6 +13,8 @@ import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -121,15 +123,26 @@ class WatchOverHttpTest {
             .map(line -> line.substring("id: ".length()))
             .toList();
     assertEquals(3, ids.size(), "one at once, and one with each change");
+    servers.store.changes =
+        request -> {
+          requests.add(request);
+          return request.waits() ? new ChangesResult.Gone() : page(NOW);
+        };
+    List<ChangesRequest> asked = new ArrayList<>();
     for (String id : ids) {
-      results.add(new ChangesResult.Gone());
+      requests.clear();
       assertEquals(
           200, servers.client("GET /watch/default?from=start\r\nLast-Event-ID: " + id).status());
+      // The shared reader asks for what follows the watch's own read.
+      asked.add(
+          requests.stream()
+              .filter(ChangesRequest::waits)
+              .min(Comparator.comparingLong(request -> request.positions().getFirst().version()))
+              .orElseThrow());
     }
-    List<ChangesRequest> asked = requests.stream().toList();
     assertEquals(
         List.of("100 100", "100 102", "102 102"),
-        asked.subList(asked.size() - 3, asked.size()).stream()
+        asked.stream()
             .map(request -> request.positions().getFirst())
             .map(position -> position.version() + " " + position.seen())
             .toList(),

@@ -3,20 +3,23 @@ package dev.kvorum.kvnode.sim;
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.watch.ChangeStream;
-import dev.kvorum.kvnode.watch.PageMemory;
 import dev.kvorum.kvnode.watch.WatchClient;
+import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
+import dev.kvorum.kvnode.watch.Watches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,12 @@ final class WatchingClient {
 
   /** Between two messages, so that connections break within groups of them. */
   private static final long LATENCY_NANOS_MAX = 10 * MILLI;
+
+  /** So few that the feed drops some watches. */
+  private static final int QUEUED_BYTES_MAX = 1000;
+
+  /** Those of each run of a node. */
+  private final IdentityHashMap<KeyValueStore, Watches> watches = new IdentityHashMap<>();
 
   private final SimContext context;
   private final List<SimNode> nodes;
@@ -106,15 +115,34 @@ final class WatchingClient {
 
   /** Runs on a thread of the node. */
   private void watch(KeyValueStore store, SimNode node, long number) {
-    var options =
-        new ChangeStream.Options(
-            ClusterState.DEFAULT_KEYSPACE,
-            KeyRange.ALL,
-            random.nextInt(1, ROWS_MAX),
-            PageMemory.UNLIMITED);
-    var stream =
-        new ChangeStream(
-            store, node.requestThreads(), node.clock(), options, () -> number != connection);
+    try (ChangeStream stream =
+        watchesOf(node, store)
+            .open(ClusterState.DEFAULT_KEYSPACE, new byte[0], () -> number != connection)
+            .orElseThrow()) {
+      watch(stream, number);
+    }
+  }
+
+  /** A feed outlasts a connection, so the next one finds it ahead of its cursor or behind it. */
+  private Watches watchesOf(SimNode node, KeyValueStore store) {
+    return watches.computeIfAbsent(
+        store,
+        _ -> {
+          var limits =
+              new WatchContext.Limits(
+                  random.nextInt(1, ROWS_MAX), random.nextInt(QUEUED_BYTES_MAX));
+          return new Watches(
+              new WatchContext(
+                  store,
+                  node.requestThreads(),
+                  node.clock(),
+                  (change, out) -> out.write(change.key()),
+                  limits),
+              new HeapBudget(1L << 30).account(HeapShare.WATCHES));
+        });
+  }
+
+  private void watch(ChangeStream stream, long number) {
     Optional<WatchCursor> from = cursor;
     ChangesResult begun = from.map(stream::beginAfter).orElseGet(stream::beginNow);
     if (begun instanceof ChangesResult.Page) {
@@ -129,9 +157,10 @@ final class WatchingClient {
     var receiver = new Receiver(number);
     try {
       if (lists) {
-        stream.list(receiver);
+        stream.listAndRun(receiver);
+      } else {
+        stream.run(receiver);
       }
-      stream.run(receiver);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -63,8 +62,6 @@ final class ChangeIndex {
   /** Of the current batch. */
   private List<IndexedChange> changes = new ArrayList<>();
 
-  private final RecentChanges recentChanges = new RecentChanges();
-
   ChangeIndex(Engine engine) {
     this.engine = engine;
   }
@@ -73,7 +70,6 @@ final class ChangeIndex {
   void reload(long history) {
     historyMillis = history;
     searchFrom = FIRST_ROW;
-    recentChanges.clear();
     try (View view = engine.view()) {
       watermarks = watermarks(view);
     }
@@ -114,13 +110,7 @@ final class ChangeIndex {
     }
     List<IndexedChange> published = changes;
     changes = new ArrayList<>();
-    recentChanges.add(published);
     return published.stream().map(change -> change.row().key()).toList();
-  }
-
-  /** All changes after a version, if they are still on the heap. Any thread. */
-  Optional<List<IndexedChange>> recentAfter(long version) {
-    return recentChanges.after(version);
   }
 
   private boolean isTooLarge(long version) {

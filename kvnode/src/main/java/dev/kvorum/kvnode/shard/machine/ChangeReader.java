@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -47,11 +46,10 @@ final class ChangeReader {
       return answered(new ChangesResult.HistoryOff());
     }
     var covered = new HashRange(first, Math.min(request.range().to(), shard.get().range().to()));
-    var reader = new PageReader(covered, request, true);
+    var reader = new PageReader(covered, request);
     Optional<ShardChanges> page = reader.read();
-    if (reader.isOvertaken) {
-      reader = new PageReader(covered, request, false);
-      page = reader.read();
+    if (!request.hasRoomFor(reader.bytes)) {
+      return answered(new ChangesResult.Refused(new Outcome.Busy()));
     }
     return machine.shardState().equals(shard) && reader.isValidWith(index.watermarks())
         ? page
@@ -62,15 +60,10 @@ final class ChangeReader {
     return Optional.of(new ShardChanges.Answered(result));
   }
 
-  private static long versionIn(Function<byte[], Optional<byte[]>> rows) {
-    return Counters.decode(rows.apply(EngineKeys.COUNTERS)).version();
-  }
-
-  /** Reads one page: from the newest changes on the heap, or from one view of the engine. */
+  /** Reads one page from one view of the engine. */
   private final class PageReader {
     private final HashRange covered;
     private final ChangesRequest request;
-    private final boolean mayUseHeap;
     private final long stampMillis = machine.stampMillis();
 
     /** A version up to which the engine has everything; it may have later changes. */
@@ -88,16 +81,9 @@ final class ChangeReader {
     /** The version as of which keys are found absent. */
     private long absentAt = applied;
 
-    /**
-     * The engine was newer than the changes on the heap, so that the page doesn't tell a value, or
-     * can't say as of when a key is absent. A key that is written all the time needs a view.
-     */
-    private boolean isOvertaken;
-
-    PageReader(HashRange covered, ChangesRequest request, boolean mayUseHeap) {
+    PageReader(HashRange covered, ChangesRequest request) {
       this.covered = covered;
       this.request = request;
-      this.mayUseHeap = mayUseHeap;
     }
 
     Optional<ShardChanges> read() {
@@ -163,44 +149,18 @@ final class ChangeReader {
     private ChangesResult.Page rows(List<Part> parts) {
       long reached =
           parts.stream().mapToLong(part -> part.position().version()).min().orElseThrow();
-      Optional<List<IndexedChange>> recent =
-          mayUseHeap ? index.recentAfter(reached) : Optional.empty();
-      return recent
-          .map(rows -> recent(rows, reached, parts))
-          .orElseGet(() -> stored(reached, parts));
-    }
-
-    private ChangesResult.Page recent(List<IndexedChange> rows, long reached, List<Part> parts) {
-      long end = Math.max(applied, rows.isEmpty() ? reached : rows.getLast().version());
-      ChangesResult.Page page = read(rows.iterator(), reached, end, parts, key -> get(key, end));
-      isOvertaken |= !deleted.isEmpty() && versionIn(machine.engine()::get) > absentAt;
-      return page;
-    }
-
-    private Optional<byte[]> get(byte[] key, long end) {
-      Optional<byte[]> stored = machine.engine().get(key);
-      isOvertaken |= stored.filter(bytes -> StoredValue.versionOf(bytes) > end).isPresent();
-      return stored;
-    }
-
-    private ChangesResult.Page stored(long reached, List<Part> parts) {
       try (View view = machine.engine().view();
           Cursor rows = view.scan(EngineKeys.changesAfter(reached), Direction.FORWARD)) {
-        absentAt = versionIn(view::get);
-        return read(IndexedChange.decode(rows), reached, applied, parts, view::get);
+        absentAt = Counters.decode(view.get(EngineKeys.COUNTERS)).version();
+        return read(IndexedChange.decode(rows), reached, parts, view);
       }
     }
 
     /**
      * @param after the version that all parts have reached
-     * @param end that they have reached at least after all rows
      */
     private ChangesResult.Page read(
-        Iterator<IndexedChange> rows,
-        long after,
-        long end,
-        List<Part> parts,
-        Function<byte[], Optional<byte[]>> values) {
+        Iterator<IndexedChange> rows, long after, List<Part> parts, View view) {
       long reached = after;
       long readTo = parts.stream().mapToLong(Part::readTo).min().orElseThrow();
       for (int read = 0; rows.hasNext(); read++) {
@@ -214,10 +174,10 @@ final class ChangeReader {
         }
         reached = version;
         if (isWanted(change, parts)) {
-          add(change.row(), version, values.apply(EngineKeys.data(change.row().key())));
+          add(change.row(), version, view.get(EngineKeys.data(change.row().key())));
         }
       }
-      return page(Math.max(end, reached), ShardScan.Rest.NOTHING);
+      return page(Math.max(applied, reached), ShardScan.Rest.NOTHING);
     }
 
     private boolean isWanted(IndexedChange change, List<Part> parts) {

@@ -15,6 +15,12 @@ import java.util.stream.IntStream;
  */
 public record ChangesRequest(
     List<WatchPosition> positions, KeyRange keys, int rowsMax, int bytesMax) {
+  /**
+   * The {@code bytesMax} of a reader without room for a large value. It gets {@code Busy} instead
+   * of a page of more than twice this size; nodes of 0.2.0 send the page.
+   */
+  public static final int SMALL_PAGE_BYTES = 4 << 10;
+
   public ChangesRequest {
     positions = List.copyOf(positions);
     if (positions.isEmpty() || !follow(positions) || rowsMax < 0 || bytesMax < 1) {
@@ -31,6 +37,11 @@ public record ChangesRequest(
   /** Whether the answer may wait until there is a change. */
   public boolean waits() {
     return rowsMax > 0;
+  }
+
+  /** Whether the reader has room for a page with so many bytes of keys and values. */
+  boolean hasRoomFor(int bytes) {
+    return bytesMax != SMALL_PAGE_BYTES || bytes <= 2 * SMALL_PAGE_BYTES;
   }
 
   public HashRange range() {

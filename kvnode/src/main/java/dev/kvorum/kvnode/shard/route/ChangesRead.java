@@ -6,39 +6,23 @@ import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
  * Asks for changes at any replica of a shard.
  *
- * @param remote how many may wait at other nodes
  * @param withoutShard the outcome if the map has no shard for the first hash
  */
 record ChangesRead(
-    ChangesRequest request,
-    ReplicaSelector replicas,
-    Semaphore remote,
-    Supplier<Outcome.Refusal> withoutShard)
+    ChangesRequest request, ReplicaSelector replicas, Supplier<Outcome.Refusal> withoutShard)
     implements RequestRetry.Request<ShardDescriptor, ChangesResult> {
 
   @Override
   public Attempt<ChangesResult> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
     Shard replica = replicas.selectAny(shard, attempt);
-    boolean waitsElsewhere = request.waits() && replica instanceof RemoteShard;
-    if (waitsElsewhere && !remote.tryAcquire()) {
-      return new Attempt.Done<>(new ChangesResult.Refused(new Outcome.Busy()), true);
-    }
-    ShardChanges end;
-    try {
-      // One that waits for a change may take all the time; if it fails, the next request avoids it.
-      long until = request.waits() ? deadlineNanos : replicas.attemptUntil(deadlineNanos, attempt);
-      end = replica.changes(request, until);
-    } finally {
-      if (waitsElsewhere) {
-        remote.release();
-      }
-    }
+    // One that waits for a change may take all the time; if it fails, the next request avoids it.
+    long until = request.waits() ? deadlineNanos : replicas.attemptUntil(deadlineNanos, attempt);
+    ShardChanges end = replica.changes(request, until);
     boolean noLeader =
         end instanceof ShardChanges.Answered(ChangesResult.Refused(Outcome.NoLeader _));
     replicas.answered(shard, replica, !noLeader);

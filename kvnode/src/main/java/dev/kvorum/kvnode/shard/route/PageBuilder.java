@@ -56,9 +56,9 @@ final class PageBuilder {
 
   /**
    * Rows are complete only up to the nearest end of an answer that has more: beyond it that shard's
-   * keys are unknown.
+   * keys are unknown. Several threads may merge at once.
    */
-  void merge(List<ShardScan.Page> answers) {
+  synchronized void merge(List<ShardScan.Page> answers) {
     Optional<byte[]> horizon = nearestEnd(answers);
     List<Row> certain =
         Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))

@@ -25,16 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 
 /** Finds the shard of a key and a replica that can serve it, and retries within the deadline. */
 public final class Router implements KeyValueStore {
 
-  /** Requests for changes that wait at other nodes: those of clients need room beside them. */
-  private static final int REMOTE_WATCHES_MAX = 1024;
-
   private final ClusterMap map;
-  private final Semaphore remoteWatches = new Semaphore(REMOTE_WATCHES_MAX);
   private final ReplicaSelector replicas;
   private final Scanner scanner;
   private final RequestRetry.Shared shared;
@@ -142,9 +137,7 @@ public final class Router implements KeyValueStore {
     }
     ChangesResult result =
         RequestRetry.ofKey(uncounted, keyspace, (int) request.range().from())
-            .run(
-                new ChangesRead(request, replicas, remoteWatches, () -> notFound(keyspace)),
-                deadlineNanos);
+            .run(new ChangesRead(request, replicas, () -> notFound(keyspace)), deadlineNanos);
     return result instanceof ChangesResult.Refused(Outcome.Refusal why) && isClosed(keyspace, why)
         ? new ChangesResult.Refused(new Outcome.KeyspaceNotReady())
         : result;

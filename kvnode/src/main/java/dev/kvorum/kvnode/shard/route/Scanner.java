@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 
 /**
  * Merges the shards' pages of a range into one page in key order.
@@ -93,14 +95,18 @@ public final class Scanner {
     int wave = WAVE_SHARDS;
     for (int from = 0; from < shards.size(); ) {
       int to = Math.min(shards.size(), from + wave);
+      var read = new AtomicLong();
       List<ShardScan> scans =
-          inParallel(shards.subList(from, to), share.within(draft.remainingRange()), shardScanner);
+          inParallel(
+              shards.subList(from, to),
+              share.within(draft.remainingRange()),
+              (shard, part) -> mergeIfLarge(shardScanner.scan(shard, part), part, draft, read));
       Optional<ScanResult> refusal = add(scans, draft);
       if (refusal.isPresent()) {
         return refusal;
       }
-      long bytes = bytes(scans);
-      if (bytes > 2L * share.bytesMax() * scans.size()) {
+      long bytes = read.get();
+      if (bytes > 2L * share.bytesMax() * (to - from)) {
         wave = WAVE_SHARDS;
       } else {
         wave = bytes > 0 ? shards.size() : wave * WAVE_GROWTH;
@@ -127,24 +133,36 @@ public final class Scanner {
         .toList();
   }
 
-  private static long bytes(List<ShardScan> scans) {
-    return pages(scans).stream()
-        .flatMap(answer -> answer.rows().stream())
-        .mapToLong(ScanResult.Row::bytes)
-        .sum();
+  /**
+   * Merges an answer with a large row at once, and returns any other. Otherwise a wide wave holds a
+   * large value of each shard until the slowest one has answered.
+   *
+   * @param read counts the bytes of all answers
+   */
+  private static Optional<ShardScan> mergeIfLarge(
+      ShardScan scan, ScanRequest share, PageBuilder draft, AtomicLong read) {
+    if (scan instanceof ShardScan.Page page) {
+      long bytes = page.rows().stream().mapToLong(ScanResult.Row::bytes).sum();
+      read.addAndGet(bytes);
+      if (bytes > 2L * share.bytesMax()) {
+        draft.merge(List.of(page));
+        return Optional.empty();
+      }
+    }
+    return Optional.of(scan);
   }
 
   private List<ShardScan> inParallel(
-      List<ShardDescriptor> shards, ScanRequest request, ShardScanner shardScanner) {
-    List<CompletableFuture<ShardScan>> others =
+      List<ShardDescriptor> shards,
+      ScanRequest request,
+      BiFunction<ShardDescriptor, ScanRequest, Optional<ShardScan>> scan) {
+    List<CompletableFuture<Optional<ShardScan>>> others =
         shards.subList(1, shards.size()).stream()
-            .map(
-                shard ->
-                    CompletableFuture.supplyAsync(() -> shardScanner.scan(shard, request), threads))
+            .map(shard -> CompletableFuture.supplyAsync(() -> scan.apply(shard, request), threads))
             .toList();
     List<ShardScan> scans = new ArrayList<>();
-    scans.add(shardScanner.scan(shards.getFirst(), request));
-    others.forEach(other -> scans.add(other.join()));
+    scan.apply(shards.getFirst(), request).ifPresent(scans::add);
+    others.forEach(other -> other.join().ifPresent(scans::add));
     return scans;
   }
 }

@@ -10,8 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -27,7 +30,15 @@ import org.junit.jupiter.api.Test;
 class ChangesTest {
   private static final long HISTORY = 60_000;
 
-  private final HookedEngine engine = new HookedEngine(new MemoryStore().open(1));
+  private Runnable beforeView = () -> {};
+  private final Engine engine =
+      new DelegatingEngine(new MemoryStore().open(1)) {
+        @Override
+        public View view() {
+          beforeView.run();
+          return super.view();
+        }
+      };
   private final KeyValueMachine machine = ScriptedLog.machine(engine);
   private final ScriptedLog log = new ScriptedLog(machine);
   private long epoch = 1;
@@ -54,7 +65,7 @@ class ChangesTest {
     return ((ShardChanges.Answered) ask(rowsMax, at(version, version)).orElseThrow()).result();
   }
 
-  /** The same comes from the heap and, by a machine that has just begun, from the engine. */
+  /** A machine that has just begun tells the same. */
   private ChangesResult.Page page(long version) {
     var page = assertInstanceOf(ChangesResult.Page.class, after(version, 100));
     var begun = new KeyValueMachine(engine, new NoLineage(), Optional.empty());
@@ -69,15 +80,26 @@ class ChangesTest {
     return page;
   }
 
+  @Test
+  void aReaderOfSmallPagesGetsNoLargeValue() {
+    long before = machine.version();
+    log.apply(put("large", "v".repeat(10_000)));
+    var small =
+        new ChangesRequest(
+            List.of(at(before, before)), KeyRange.ALL, 100, ChangesRequest.SMALL_PAGE_BYTES);
+    assertEquals(Optional.of(ShardChanges.refused(new Outcome.Busy())), machine.changes(small));
+    assertEquals(1, page(before).changes().size());
+  }
+
   /** Otherwise a key that is written all the time is never told. */
   @Test
   void aKeyThatIsWrittenDuringTheReadIsTold() {
     long before = machine.version();
     log.apply(put("a", "1"));
     log.apply(put("b", "2"));
-    engine.afterGet =
+    beforeView =
         () -> {
-          engine.afterGet = () -> {};
+          beforeView = () -> {};
           log.apply(put("b", "3"));
         };
     var request = new ChangesRequest(List.of(at(before, before)), KeyRange.ALL, 100, 1 << 20);
@@ -86,7 +108,7 @@ class ChangesTest {
   }
 
   @Test
-  void hasMoreChangesThanTheHeap() {
+  void keepsThousandsOfChanges() {
     for (int i = 0; i < 3000; i++) {
       log.apply(put("k" + i, "v"));
     }
@@ -188,9 +210,9 @@ class ChangesTest {
   @Test
   void aKeyThatIsDeletedDuringTheReadIsToldAsOfThatDeletion() {
     log.applyAll(put("a", "1"), put("k", "1"), delete("k"), put("k", "2"));
-    engine.afterGet =
+    beforeView =
         () -> {
-          engine.afterGet = () -> {};
+          beforeView = () -> {};
           log.apply(delete("k"));
         };
     var page = assertInstanceOf(ChangesResult.Page.class, after(1, 2));

@@ -1,0 +1,23 @@
+package dev.kvorum.kvnode.http;
+
+import dev.kvorum.kvnode.heap.HeapShare;
+
+/** The refusals at the end of a share of the heap. */
+final class HeapProblems {
+  static final Problem REQUESTS =
+      of(
+          HeapShare.REQUESTS,
+          "Send the request again a little later, send fewer or smaller values and batches at a time");
+  static final Problem CONNECTIONS =
+      of(HeapShare.CONNECTIONS, "Ask another node, close idle connections and watches");
+  static final Problem WATCHES = of(HeapShare.WATCHES, "Ask another node, end some watches");
+
+  private HeapProblems() {}
+
+  private static Problem of(HeapShare share, String remedy) {
+    return Problem.of(
+        ProblemType.BUSY,
+        "Nothing was done: the node's memory for %s is used up. %s, or give the node more memory."
+            .formatted(share.label(), remedy));
+  }
+}

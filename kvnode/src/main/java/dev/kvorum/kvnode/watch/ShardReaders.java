@@ -1,0 +1,135 @@
+package dev.kvorum.kvnode.watch;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.shard.machine.WatchPosition;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Keeps one thread for each shard of a keyspace, which reads its changes into a {@link ChangeFeed}.
+ */
+final class ShardReaders {
+  /** Between two requests: a page may have the changes of many writes. */
+  private static final long PAUSE_NANOS = Duration.ofMillis(25).toNanos();
+
+  private final WatchedKeyspace keyspace;
+  private final ChangeFeed feed;
+  private final WatchMemory memory;
+  private final Clock clock;
+  private List<Reader> readers = List.of();
+
+  ShardReaders(WatchedKeyspace keyspace, ChangeFeed feed, WatchMemory memory) {
+    this.keyspace = keyspace;
+    this.feed = feed;
+    this.memory = memory;
+    clock = keyspace.context().clock();
+  }
+
+  /**
+   * Returns when the feed has ended. That outlasts its last watch by one poll, so that short
+   * watches don't pile up waiting readers.
+   */
+  void run() {
+    long usedNanos = clock.nanos();
+    try {
+      while (feed.head().end().isEmpty()) {
+        followShards();
+        clock.parkNanos(this, WatchedKeyspace.CHECK_INTERVAL_NANOS);
+        List<Subscription> subscriptions = feed.subscriptions();
+        subscriptions.forEach(Subscription::wake);
+        if (!subscriptions.isEmpty()) {
+          usedNanos = clock.nanos();
+        } else if (clock.nanos() - usedNanos > WatchedKeyspace.POLL_NANOS) {
+          feed.endIfUnused();
+        }
+      }
+    } catch (RuntimeException e) {
+      feed.end(new FeedEnd.Failed(e));
+    }
+  }
+
+  private void followShards() {
+    List<HashRange> shards = keyspace.shards();
+    if (shards.isEmpty()) {
+      feed.end(new FeedEnd.Gone(WatchClient.Gone.KEYSPACE_NOT_FOUND, HashRange.ALL));
+    } else if (!shards.equals(readers.stream().map(reader -> reader.range).toList())
+        || !feed.isCurrent(readers.getFirst().generation)) {
+      ChangeFeed.Generation generation = feed.nextGeneration();
+      readers = shards.stream().map(range -> new Reader(range, generation)).toList();
+      readers.forEach(keyspace.context().threads()::execute);
+    } else if (readers.stream().anyMatch(Reader::isSilent)) {
+      feed.end(new FeedEnd.Stopped());
+    }
+  }
+
+  /**
+   * Waits only for small pages, and reserves memory for a large one when it knows that there is
+   * one. Otherwise each idle shard needs room for the largest value.
+   */
+  private final class Reader implements Runnable {
+    private final HashRange range;
+    private final ChangeFeed.Generation generation;
+    private volatile long heardNanos = clock.nanos();
+    private boolean expectsLargePage;
+
+    Reader(HashRange range, ChangeFeed.Generation generation) {
+      this.range = range;
+      this.generation = generation;
+    }
+
+    @Override
+    public void run() {
+      memory.account().add(WatchMemory.READER_BYTES); // a split can't be refused here
+      try {
+        while (feed.isCurrent(generation)) {
+          long begun = clock.nanos();
+          long pause =
+              expectsLargePage
+                  ? readLargePage()
+                  : take(keyspace.awaitChanges(positions(), generation.keys()));
+          clock.parkNanos(this, begun + pause - clock.nanos());
+        }
+      } catch (RuntimeException e) {
+        feed.end(new FeedEnd.Failed(e));
+      } finally {
+        memory.account().release(WatchMemory.READER_BYTES);
+      }
+    }
+
+    boolean isSilent() {
+      return clock.nanos() - heardNanos > WatchedKeyspace.SILENCE_NANOS_MAX;
+    }
+
+    private List<WatchPosition> positions() {
+      return feed.head().cursor().in(range);
+    }
+
+    private long readLargePage() {
+      try (var turn = memory.sharedPages().enqueue(WatchMemory.READ_BYTES)) {
+        return turn.await(clock.nanos() + WatchedKeyspace.SILENCE_NANOS_MAX)
+            ? take(keyspace.readChanges(positions(), generation.keys()))
+            : 0;
+      }
+    }
+
+    /** Returns the time from this request to the next. */
+    private long take(ChangesResult result) {
+      if (result instanceof ChangesResult.Page page) {
+        heardNanos = clock.nanos();
+        if (!keyspace.shards().isEmpty()) { // otherwise another keyspace may have answered
+          feed.publish(generation, page);
+        }
+        expectsLargePage = page.rest() == ShardScan.Rest.MORE;
+        return expectsLargePage ? 0 : PAUSE_NANOS;
+      }
+      FeedEnd.of(result, range).ifPresent(why -> feed.endIfCurrent(generation, why));
+      expectsLargePage =
+          !expectsLargePage && result instanceof ChangesResult.Refused(Outcome.Busy _);
+      return expectsLargePage ? 0 : WatchedKeyspace.REFUSED_PAUSE_NANOS;
+    }
+  }
+}

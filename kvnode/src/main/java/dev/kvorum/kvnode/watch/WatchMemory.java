@@ -1,0 +1,54 @@
+package dev.kvorum.kvnode.watch;
+
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+/**
+ * What the parts of watches cost, and where they wait for it.
+ *
+ * @param ownPages for watches that read for themselves; a slow client may hold its page for long
+ * @param sharedPages for shared readers, which so never wait for a client
+ * @param cursorChecks for watches that ask whether the history still has their cursor
+ */
+record WatchMemory(
+    HeapAccount account, MemoryQueue ownPages, MemoryQueue sharedPages, MemoryQueue cursorChecks) {
+  /** What a watch adds to its connection: the request, the response and a deeper stack. */
+  static final int WATCH_BYTES = 8 << 10;
+
+  /** Of a cursor, for each shard. */
+  static final int POSITION_BYTES = 72;
+
+  /** A thread that waits for a shard, and a small page. */
+  static final int READER_BYTES = 24 << 10;
+
+  /** Keys and values at which a page is cut off. */
+  static final int PAGE_BYTES_MAX = 64 << 10;
+
+  /** A page while it is read: it may end with the largest value, which is copied twice. */
+  static final int READ_BYTES = 3 << 20;
+
+  /** Of the objects of one change. */
+  private static final int CHANGE_BYTES = 100;
+
+  private static final int CURSOR_CHECKS_MAX = 32;
+
+  /** Keeps the requests to other nodes few, however large the heap is. */
+  private static final int READS_MAX = 64;
+
+  static WatchMemory of(HeapAccount account, Clock clock) {
+    long bytes = Math.min(account.limitBytes() / 2, (long) READS_MAX * READ_BYTES);
+    return new WatchMemory(
+        account,
+        new MemoryQueue(account, bytes, new Semaphore(READ_BYTES), clock),
+        new MemoryQueue(account, bytes / 2, new Semaphore(READ_BYTES), clock),
+        new MemoryQueue(
+            account, (long) CURSOR_CHECKS_MAX * READER_BYTES, new Semaphore(READER_BYTES), clock));
+  }
+
+  static long bytesOf(List<KeyChange> changes) {
+    return changes.stream().mapToLong(change -> change.bytes() + CHANGE_BYTES).sum();
+  }
+}

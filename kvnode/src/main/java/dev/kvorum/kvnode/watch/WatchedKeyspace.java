@@ -1,0 +1,100 @@
+package dev.kvorum.kvnode.watch;
+
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.WatchPosition;
+import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import java.time.Duration;
+import java.util.List;
+
+/** The reads of watches in one keyspace. Another keyspace may get its name, but not its id. */
+record WatchedKeyspace(WatchContext context, String name, long id) {
+  static final long REQUEST_NANOS = Duration.ofSeconds(5).toNanos();
+  static final long REFUSED_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** How often it is checked whether shards were split or merged, or a watch is over. */
+  static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** A client whose node can't hear a shard for so long tries another one. */
+  static final long SILENCE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+
+  static final long POLL_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** A shard keeps so much time to confirm its answer, and so doesn't wait for a change. */
+  private static final long NO_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final int SMALL_ROWS_MAX = 64;
+
+  /**
+   * @param result a page if all shards have answered; only then the cursor counts
+   */
+  record Probe(ChangesResult result, WatchCursor cursor) {}
+
+  /** The ranges of its shards; none if it was dropped. */
+  List<HashRange> shards() {
+    return context
+        .store()
+        .layout(name)
+        .filter(layout -> layout.id() == id)
+        .map(KeyspaceLayout::shards)
+        .orElse(List.of());
+  }
+
+  /** Moves a cursor to the present in a range, unless a shard can't go on from it. */
+  Probe probe(WatchCursor from, HashRange range, long deadlineNanos) {
+    WatchCursor cursor = from;
+    HashRange rest = range;
+    while (true) {
+      var request = new ChangesRequest(from.in(rest), KeyRange.ALL, 0, 1);
+      ChangesResult result = context.store().changes(name, request, deadlineNanos);
+      if (!(result instanceof ChangesResult.Page page)) {
+        return new Probe(result, from);
+      }
+      cursor = cursor.after(page);
+      if (page.covered().to() >= range.to()) {
+        return new Probe(page, cursor);
+      }
+      rest = new HashRange(page.covered().to(), range.to());
+    }
+  }
+
+  Probe probePresent() {
+    return probe(WatchCursor.now(id), HashRange.ALL, after(REQUEST_NANOS));
+  }
+
+  /** Waits for a small page; {@code Busy} if the next one is larger. */
+  ChangesResult awaitChanges(List<WatchPosition> positions, KeyRange keys) {
+    int rows = Math.min(SMALL_ROWS_MAX, context.limits().rowsMax());
+    var request = new ChangesRequest(positions, keys, rows, ChangesRequest.SMALL_PAGE_BYTES);
+    return context.store().changes(name, request, after(POLL_NANOS));
+  }
+
+  /** The changes that are there. The caller has reserved {@link WatchMemory#READ_BYTES}. */
+  ChangesResult readChanges(List<WatchPosition> positions, KeyRange keys) {
+    var request =
+        new ChangesRequest(positions, keys, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX);
+    return context.store().changes(name, request, after(NO_WAIT_NANOS));
+  }
+
+  /** The first keys of a range. The caller has reserved {@link WatchMemory#READ_BYTES}. */
+  ScanResult readKeys(KeyRange keys) {
+    var request =
+        new ScanRequest(
+            keys,
+            Direction.FORWARD,
+            Consistency.LINEARIZABLE,
+            context.limits().rowsMax(),
+            WatchMemory.PAGE_BYTES_MAX);
+    return context.store().scan(name, request, after(REQUEST_NANOS));
+  }
+
+  private long after(long nanos) {
+    return context.clock().nanos() + nanos;
+  }
+}

@@ -1,0 +1,123 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.ShardScan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** HTTP with the heap budget of the smallest pod. */
+class HeapSharesTest {
+  private static final int IN_FLIGHT_MAX = 4;
+  private static final String VALUE = "v".repeat(1 << 20);
+
+  private final HeapBudget heap = HeapBudget.ofHeap(52 << 20);
+  private final TestServers servers =
+      new TestServers(HttpOptions.onAnyPort().with(heap).with(limits()));
+  private final List<RawConnection> open = new ArrayList<>();
+
+  private HttpLimits limits() {
+    var usual = HttpLimits.Concurrency.of(heap);
+    var few =
+        new HttpLimits.Concurrency(
+            usual.connectionsMax(), IN_FLIGHT_MAX, usual.largeBytesMax(), usual.gatheredBytesMax());
+    return new HttpLimits(1 << 10, 1 << 20, 10_000, few, HttpLimits.Timeouts.DEFAULT);
+  }
+
+  @AfterEach
+  void allMemoryIsGivenBack() throws IOException {
+    for (RawConnection connection : open) {
+      connection.close();
+    }
+    assertEquals(0, servers.servers.drain(Duration.ofSeconds(30)).cutOff());
+    assertEquals(0, heap.account(HeapShare.REQUESTS).usedBytes());
+  }
+
+  @Test
+  void theLargestRequestsWorkAlone() throws IOException {
+    RawConnection client = connect();
+    assertEquals(
+        201, client.exchange("PUT /kv/default/a HTTP/1.1", RawConnection.latin1(VALUE)).status());
+    assertEquals(VALUE, ask(client, "GET /kv/default/a").text());
+    assertTrue(ask(client, "GET /kv/default").text().contains(VALUE));
+    Response batch =
+        client.exchange("POST /kv/default HTTP/1.1", RawConnection.latin1(largestBatch()));
+    assertTrue(batch.text().endsWith("{\"lines\":65536,\"failed\":0}\n"));
+  }
+
+  @Test
+  void atTheEndOfTheShareForRequestsSmallOnesGoOn() throws IOException {
+    HeapAccount account = heap.account(HeapShare.REQUESTS);
+    account.add(account.limitBytes());
+    assertRefused("requests", servers.client("POST /kv/default?timeout=1ms", largestBatch()));
+    assertOthersGoOn();
+    account.release(account.limitBytes());
+  }
+
+  @Test
+  void atTheEndOfTheShareForConnectionsEachServesOneRequest() throws IOException {
+    HeapAccount account = heap.account(HeapShare.CONNECTIONS);
+    account.add(account.limitBytes());
+    assertOthersGoOn();
+    assertTrue(servers.client("GET /kv/default/a").closes());
+    assertRefused("connections", servers.client("GET /watch/default"));
+    assertRefused(
+        "connections", servers.client("GET /kv/default/a\r\nCookie: " + "c".repeat(6000)));
+    account.release(account.limitBytes());
+    assertFalse(servers.client("GET /kv/default/a").closes());
+  }
+
+  @Test
+  void watchesLeaveRoomForOtherRequests() throws IOException {
+    servers.store.changes =
+        _ -> new ChangesResult.Page(HashRange.ALL, 1, List.of(), ShardScan.Rest.NOTHING);
+    String status;
+    do {
+      RawConnection watch = connect();
+      watch.send(RawConnection.latin1("GET /watch/default HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+      status = watch.line();
+    } while (status.contains("200") && open.size() < 1000);
+    assertTrue(status.contains("503") && open.size() > 300, status + " for watch " + open.size());
+    assertOthersGoOn();
+    assertFalse(servers.client("GET /kv/default/a").closes());
+  }
+
+  private static String largestBatch() {
+    String put = "{\"key\":\"b\",\"value\":\"" + "v".repeat(105) + "\"}\n";
+    return "{\"op\":\"get\",\"key\":\"a\"}\n" + put.repeat(HttpLimits.BATCH_LINES_MAX - 1);
+  }
+
+  private void assertOthersGoOn() throws IOException {
+    assertEquals(201, servers.client("PUT /kv/default/small", "v").status());
+    assertEquals(200, servers.client("GET /kv/default?limit=1").status());
+    assertEquals(204, servers.client("DELETE /kv/default/small").status());
+    assertEquals(200, servers.admin("GET /metrics").status());
+  }
+
+  private static void assertRefused(String share, Response response) {
+    assertEquals(503, response.status());
+    assertEquals("1", response.header("retry-after"));
+    assertTrue(response.text().contains("memory for " + share), response::text);
+  }
+
+  private static Response ask(RawConnection client, String head) throws IOException {
+    return client.exchange(head + " HTTP/1.1", new byte[0]);
+  }
+
+  private RawConnection connect() throws IOException {
+    open.add(servers.connect());
+    return open.getLast();
+  }
+}

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
@@ -26,14 +26,18 @@ public final class CachedEngine extends DelegatingEngine {
   /** For each row, beside key and value: array headers, map entry, queue slot. */
   private static final int ROW_OVERHEAD_BYTES = 128;
 
-  private final LongSupplier bytesMax;
+  private final MemoryShare memory;
   private final Predicate<byte[]> isReadByKey;
   private final Map<Key, Row> rows = new ConcurrentHashMap<>();
 
   /** Each of the {@code rows} once, in the order of insertion. */
   private final Queue<Row> oldestFirst = new ArrayDeque<>();
 
+  /** Guards {@code oldestFirst} and the counts of bytes. */
+  private final ReentrantLock writer = new ReentrantLock();
+
   private long bytes;
+  private long accountedBytes;
 
   /**
    * Changed in place, so that a batch looks each key up only once: a lookup costs as much as a
@@ -94,17 +98,17 @@ public final class CachedEngine extends DelegatingEngine {
   }
 
   public CachedEngine(Engine engine, long bytesMax) {
-    this(engine, () -> bytesMax, _ -> true);
+    this(engine, MemoryShare.of(bytesMax), _ -> true);
   }
 
   /**
-   * @param bytesMax limit of all rows; may change, and is read when a batch is applied
+   * @param memory for the rows of this engine
    * @param isReadByKey whether a key is ever looked up; others are found by scans, and only take
    *     the room
    */
-  public CachedEngine(Engine engine, LongSupplier bytesMax, Predicate<byte[]> isReadByKey) {
+  public CachedEngine(Engine engine, MemoryShare memory, Predicate<byte[]> isReadByKey) {
     super(engine);
-    this.bytesMax = bytesMax;
+    this.memory = memory;
     this.isReadByKey = isReadByKey;
   }
 
@@ -126,6 +130,16 @@ public final class CachedEngine extends DelegatingEngine {
    */
   @Override
   public void apply(Batch batch) {
+    writer.lock();
+    try {
+      applyAndCache(batch);
+    } finally {
+      evictTo(memory.limitBytes());
+      writer.unlock();
+    }
+  }
+
+  private void applyAndCache(Batch batch) {
     List<Row> changing = new ArrayList<>(batch.changes().size());
     for (Batch.Change change : batch.changes()) {
       if (!isReadByKey.test(change.key())) {
@@ -149,29 +163,47 @@ public final class CachedEngine extends DelegatingEngine {
     }
     super.apply(batch);
     changing.forEach(Row::end);
-    evict();
+  }
+
+  /** Follows a limit that has shrunk, unless a batch is about to do so. Any thread. */
+  public void trim() {
+    if (writer.tryLock()) {
+      try {
+        evictTo(memory.limitBytes());
+      } finally {
+        writer.unlock();
+      }
+    }
   }
 
   @Override
   public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
-    rows.clear();
-    oldestFirst.clear();
-    bytes = 0;
+    clear();
     super.restore(pairs, appliedIndex);
   }
 
   @Override
   public void close() {
     super.close();
-    rows.clear();
+    clear();
   }
 
-  private void evict() {
-    long most = bytesMax.getAsLong();
-    while (bytes > most) {
+  private void clear() {
+    writer.lock();
+    try {
+      evictTo(0);
+    } finally {
+      writer.unlock();
+    }
+  }
+
+  private void evictTo(long bytesMax) {
+    while (bytes > bytesMax) {
       Row oldest = oldestFirst.remove();
       rows.remove(oldest.key);
       bytes -= oldest.bytes();
     }
+    memory.add(bytes - accountedBytes);
+    accountedBytes = bytes;
   }
 }

@@ -43,7 +43,8 @@ public interface Engine extends AutoCloseable {
 
   /**
    * Whether {@link #apply} would not block. If false, the engine is flushing to make room and the
-   * caller asks again later. Throws the error of that flush if it failed.
+   * caller asks again later. It stays false while the disk is full; other errors of that flush are
+   * thrown.
    */
   default boolean hasRoom() {
     return true;
@@ -96,7 +97,7 @@ public interface Engine extends AutoCloseable {
 
   /**
    * A cheap estimate of {@link #allocatedBytes} after {@link #compact}, and so of the free space
-   * that a compaction needs.
+   * that a compaction needs. It may miss what was deleted before the store was opened.
    */
   default long liveBytes() {
     return sizeBytes();

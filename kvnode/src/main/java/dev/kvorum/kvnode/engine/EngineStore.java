@@ -22,6 +22,12 @@ public interface EngineStore extends AutoCloseable {
    */
   void drop(long replica);
 
+  /**
+   * Adapts to the free memory and disk space. One thread calls it about once a second, but not
+   * beside {@link #close}.
+   */
+  default void maintain() {}
+
   @Override
   void close();
 }

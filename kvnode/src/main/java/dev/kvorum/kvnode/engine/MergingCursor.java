@@ -35,7 +35,8 @@ public final class MergingCursor implements Cursor {
 
   private final List<Head> heads;
   private final Direction direction;
-  private Optional<KeyValue> next;
+  private Optional<KeyValue> next = Optional.empty();
+  private long skippedDeletions;
 
   /**
    * @param layers the uppermost first; closed with this cursor
@@ -43,7 +44,6 @@ public final class MergingCursor implements Cursor {
   public MergingCursor(List<Cursor> layers, Direction direction) {
     this.direction = direction;
     heads = layers.stream().map(Head::new).toList();
-    next = findNext();
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -51,10 +51,18 @@ public final class MergingCursor implements Cursor {
     return value == DELETED;
   }
 
+  /** The change that a pair of a layer stands for. */
+  public static Batch.Change changeOf(KeyValue pair) {
+    return isDeleted(pair.value())
+        ? new Batch.Delete(pair.key())
+        : new Batch.Put(pair.key(), pair.value());
+  }
+
   @Override
   public boolean hasNext() {
-    if (next.isPresent()) {
-      var _ = heads.getLast().layer.hasNext(); // throws if the scan is closed
+    var _ = heads.getLast().layer.hasNext(); // throws if the scan is closed
+    if (next.isEmpty()) {
+      next = findNext();
     }
     return next.isPresent();
   }
@@ -65,8 +73,13 @@ public final class MergingCursor implements Cursor {
       throw new NoSuchElementException();
     }
     KeyValue found = next.orElseThrow();
-    next = findNext();
+    next = Optional.empty();
     return found;
+  }
+
+  @Override
+  public long skippedDeletions() {
+    return skippedDeletions;
   }
 
   @Override
@@ -89,6 +102,7 @@ public final class MergingCursor implements Cursor {
       if (!isDeleted(first.get().value())) {
         return first;
       }
+      skippedDeletions++;
     }
   }
 

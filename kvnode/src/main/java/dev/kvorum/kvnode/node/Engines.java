@@ -3,11 +3,13 @@ package dev.kvorum.kvnode.node;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.engine.CachedEngine;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import dev.kvorum.kvnode.engine.leveldb.LevelDbTables;
 import dev.kvorum.kvnode.engine.lmdb.LmdbTables;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
@@ -19,38 +21,51 @@ import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** The node's engine stores; each is opened with the first replica that uses it. */
 final class Engines implements AutoCloseable {
 
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-  /** For all replicas together, on the heap. */
-  private static final long ROW_CACHE_BYTES = 16 << 20;
-
-  /** LevelDB's own memtables and blocks get the heap divided by this. */
-  private static final int LEVELDB_SHARE = 8;
+  private static final System.Logger LOG = System.getLogger(Engines.class.getName());
 
   /** Memory is divided among at least this many replicas, since more may come. */
   private static final int REPLICAS_EXPECTED = 8;
 
-  private final Set<Long> openReplicas = ConcurrentHashMap.newKeySet();
+  private record Caches(CachedEngine rows, GapSkippingEngine gaps) {}
+
+  private final Map<Long, Caches> openReplicas = new ConcurrentHashMap<>();
+  private final EngineMemory memory;
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private final ExecutorService maintenance;
   private final Path directory;
   private final long blockCacheBytes;
   private final long writeBufferBytes;
   private final NodeThreads nodeThreads;
-  private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
+  private final Map<EngineKind, EngineStore> stores = new ConcurrentSkipListMap<>();
 
   Engines(NodeConfig config, HeapBudget heap, NodeThreads nodeThreads) throws IOException {
-    this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), nodeThreads);
+    this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), heap, nodeThreads);
   }
 
   Engines(Path data, long blockCacheBytes, long writeBufferBytes, NodeThreads nodeThreads)
+      throws IOException {
+    this(data, blockCacheBytes, writeBufferBytes, HeapBudget.ofThisJvm(), nodeThreads);
+  }
+
+  Engines(
+      Path data,
+      long blockCacheBytes,
+      long writeBufferBytes,
+      HeapBudget heap,
+      NodeThreads nodeThreads)
       throws IOException {
     directory = data.resolve("shards");
     // The log drops entries that an engine has made durable, so a power cut must not remove the
@@ -59,17 +74,51 @@ final class Engines implements AutoCloseable {
     this.blockCacheBytes = blockCacheBytes;
     this.writeBufferBytes = writeBufferBytes;
     this.nodeThreads = nodeThreads;
+    memory = new EngineMemory(heap, writeBufferBytes);
+    maintenance = Executors.newSingleThreadExecutor(nodeThreads.factory("engines"));
+    maintenance.execute(this::maintainUntilClosed);
   }
 
   synchronized Engine open(EngineKind kind, long replica) {
-    openReplicas.add(replica);
     Engine engine = stores.computeIfAbsent(kind, this::store).open(replica);
     return switch (kind) {
-      case MEMORY -> engine; // its gets are hash lookups already
-      case ROCKSDB, LMDB, LEVELDB ->
-          new CachedEngine(
-              engine, () -> ROW_CACHE_BYTES / replicasExpected(), EngineKeys::isReadByKey);
+      case MEMORY -> engine; // its gets are hash lookups already, and it keeps no deletions
+      case ROCKSDB, LMDB, LEVELDB -> {
+        var gaps = new GapSkippingEngine(engine, memory.gaps(this::replicasExpected));
+        var rows =
+            new CachedEngine(gaps, memory.rows(this::replicasExpected), EngineKeys::isReadByKey);
+        openReplicas.put(replica, new Caches(rows, gaps));
+        yield rows;
+      }
     };
+  }
+
+  /** Lets idle replicas, too, follow the free memory and disk space. */
+  void maintain() {
+    for (Caches caches : openReplicas.values()) {
+      caches.rows().trim();
+      caches.gaps().trim();
+    }
+    for (EngineStore store : stores.values()) {
+      try {
+        store.maintain();
+      } catch (EngineException e) {
+        if (!e.isDiskFull()) {
+          throw e;
+        }
+        LOG.log(System.Logger.Level.WARNING, String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void maintainUntilClosed() {
+    try {
+      while (!closing.await(1, TimeUnit.SECONDS)) {
+        maintain();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("nobody interrupts this thread", e);
+    }
   }
 
   /** Deletes a replica's engine, if there is one. It must be closed. */
@@ -93,10 +142,7 @@ final class Engines implements AutoCloseable {
     }
   }
 
-  /**
-   * The number of replicas that share the memory for caches. When a replica's share shrinks, its
-   * cache does so at the next write.
-   */
+  /** The number of replicas that share the memory for caches. */
   private int replicasExpected() {
     return Math.max(REPLICAS_EXPECTED, openReplicas.size());
   }
@@ -114,6 +160,8 @@ final class Engines implements AutoCloseable {
 
   @Override
   public void close() {
+    closing.countDown();
+    maintenance.close();
     stores.values().forEach(EngineStore::close);
   }
 
@@ -124,19 +172,29 @@ final class Engines implements AutoCloseable {
           RocksDbStore.open(
               directoryOf(kind),
               RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes));
-      case LMDB -> buffered(kind, new LmdbTables());
-      case LEVELDB ->
-          buffered(kind, LevelDbTables.within(HEAP_BYTES / LEVELDB_SHARE, this::replicasExpected));
+      case LMDB -> buffered(kind, new LmdbTables(this::dirtyPageBytes));
+      case LEVELDB -> buffered(kind, new LevelDbTables(memory.levelDb()));
     };
   }
 
-  /** These engines' write buffers are on the heap, and may take a quarter of it at most. */
+  /**
+   * The native memory of one LMDB replica. RocksDB may take all of it, so beside it LMDB gets
+   * little.
+   */
+  private long dirtyPageBytes() {
+    long bytes =
+        stores.containsKey(EngineKind.ROCKSDB)
+            ? writeBufferBytes / 2
+            : blockCacheBytes + writeBufferBytes;
+    return bytes / replicasExpected();
+  }
+
   private EngineStore buffered(EngineKind kind, TableLibrary tableLibrary) {
-    long bytesMax = Math.min(writeBufferBytes, HEAP_BYTES / 4);
+
     return BufferedStore.open(
         directoryOf(kind),
         tableLibrary,
-        bytesMax,
+        memory.addBufferedStore(),
         nodeThreads.factory(kind.name().toLowerCase(Locale.ROOT) + "-flush"));
   }
 }

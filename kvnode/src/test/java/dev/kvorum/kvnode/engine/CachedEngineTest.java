@@ -56,7 +56,7 @@ class CachedEngineTest {
 
   @Test
   void keysThatNobodyLooksUpTakeNoRoom() {
-    var engine = new CachedEngine(behind, () -> 10_000, key -> key[0] == 'a');
+    var engine = new CachedEngine(behind, MemoryShare.of(10_000), key -> key[0] == 'a');
     engine.apply(new Batch(1).put(bytes("a"), bytes("1")).put(bytes("b"), bytes("2")));
     assertEquals(Optional.of("1"), read(engine, "a"));
     assertEquals(0, behind.gets);

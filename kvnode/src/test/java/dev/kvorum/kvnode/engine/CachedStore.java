@@ -1,13 +1,15 @@
 package dev.kvorum.kvnode.engine;
 
+import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import java.util.Set;
 
-/** Wraps each engine of another store with a row cache. */
+/** Wraps each engine of another store with a row cache and gaps. */
 record CachedStore(EngineStore behind, long cacheBytesMax) implements EngineStore {
 
   @Override
   public Engine open(long replica) {
-    return new CachedEngine(behind.open(replica), cacheBytesMax);
+    return new CachedEngine(
+        new GapSkippingEngine(behind.open(replica), MemoryShare.of(cacheBytesMax)), cacheBytesMax);
   }
 
   @Override

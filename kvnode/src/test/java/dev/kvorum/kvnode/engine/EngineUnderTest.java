@@ -36,7 +36,7 @@ public enum EngineUnderTest implements EngineSubject {
   LMDB {
     @Override
     public EngineStore open(Path directory) {
-      return BufferedStore.open(directory, new LmdbTables(), BUFFER_BYTES, FLUSHER);
+      return BufferedStore.open(directory, new LmdbTables(), MemoryShare.of(BUFFER_BYTES), FLUSHER);
     }
 
     @Override
@@ -47,7 +47,8 @@ public enum EngineUnderTest implements EngineSubject {
   LEVELDB {
     @Override
     public EngineStore open(Path directory) {
-      return BufferedStore.open(directory, LevelDbUnderTest.small(), BUFFER_BYTES, FLUSHER);
+      return BufferedStore.open(
+          directory, LevelDbUnderTest.small(), MemoryShare.of(BUFFER_BYTES), FLUSHER);
     }
 
     @Override

@@ -54,7 +54,7 @@ final class BufferedEngine implements Engine {
 
   @Override
   public void compact(BooleanSupplier isCancelled) {
-    open().compact();
+    open().compact(isCancelled);
   }
 
   @Override
@@ -70,6 +70,16 @@ final class BufferedEngine implements Engine {
   @Override
   public long sizeBytes() {
     return open().sizeBytes();
+  }
+
+  @Override
+  public long allocatedBytes() {
+    return open().allocatedBytes();
+  }
+
+  @Override
+  public long liveBytes() {
+    return open().liveBytes();
   }
 
   @Override

@@ -3,11 +3,15 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.engine.disk.GarbageEstimate;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The state of one replica: a table on disk and the changes in memory that are not flushed yet. It
@@ -17,6 +21,12 @@ final class BufferedReplica {
 
   private static final System.Logger LOG = System.getLogger(BufferedReplica.class.getName());
 
+  /** A table is copied if that frees more than its size divided by this. */
+  private static final int UNUSED_SHARE = 16;
+
+  /** Even a new table has some unused pages. */
+  private static final long UNUSED_BYTES_MIN = 128 << 10;
+
   private final StoreDirectory storeDirectory;
   private final TableLibrary tableLibrary;
   private final WriteBufferLimit buffers;
@@ -24,8 +34,19 @@ final class BufferedReplica {
   /** The next batch must not block, even if another replica's thread has taken the room since. */
   private volatile boolean isRoomPromised;
 
-  /** Held during a commit to the table and while the table is replaced. */
-  private final ReentrantLock commits = new ReentrantLock();
+  /**
+   * Held during a commit to the table and while the table is replaced. Fair, so that flushes get
+   * their turn between the slices of a copy.
+   */
+  private final ReentrantLock commits = new ReentrantLock(true);
+
+  /** Held during a compaction. */
+  private final ReentrantLock compactions = new ReentrantLock();
+
+  /** The copy that a compaction is making. Guarded by {@code commits}. */
+  private Optional<TableCopy> copy = Optional.empty();
+
+  private final GarbageEstimate garbage;
 
   /** Only the applying and the flushing thread replace it, under this object's monitor. */
   private volatile BufferedState bufferedState;
@@ -41,6 +62,7 @@ final class BufferedReplica {
     this.tableLibrary = tableLibrary;
     this.buffers = buffers;
     bufferedState = BufferedState.of(generation);
+    garbage = new GarbageEstimate(generation.sizeBytes());
     buffers.add(this);
   }
 
@@ -54,6 +76,12 @@ final class BufferedReplica {
 
   long bufferedBytes() {
     return bufferedState.bufferedBytes();
+  }
+
+  /** The {@link Table#commitLoad} of the changes that no flush has taken yet. */
+  double commitLoad() {
+    BufferedState seen = bufferedState;
+    return seen.generation().table().commitLoad(seen.active().count(), seen.active().bytes());
   }
 
   /**
@@ -89,16 +117,17 @@ final class BufferedReplica {
   }
 
   boolean hasRoom() {
-    boolean hasRoom = buffers.hasRoom();
+    boolean hasRoom = buffers.hasRoom(this);
     isRoomPromised = hasRoom;
     return hasRoom;
   }
 
   void apply(Batch batch) {
     if (!isRoomPromised) {
-      buffers.awaitRoom();
+      buffers.awaitRoom(this);
     }
     isRoomPromised = false;
+    GarbageEstimate.Sample sample = garbage.sample(batch, this::get);
     long added;
     synchronized (this) {
       checkOpen();
@@ -115,7 +144,9 @@ final class BufferedReplica {
       added = after.bufferedBytes() - before.bufferedBytes();
       bufferedState = after;
     }
+    garbage.add(sample);
     buffers.changed(added);
+    buffers.flushIfDue(this);
   }
 
   void flush() {
@@ -155,7 +186,7 @@ final class BufferedReplica {
     GenerationDirectory generationDirectory =
         storeDirectory.next(bufferedState.generation().home().name().replica());
     generationDirectory.make(tableLibrary, pairs, appliedIndex);
-    Generation restored = generationDirectory.open(tableLibrary);
+    Generation restored = generationDirectory.openNew(tableLibrary);
     Generation old;
     long forgotten;
     commits.lock();
@@ -169,23 +200,50 @@ final class BufferedReplica {
       commits.unlock();
     }
     buffers.changed(-forgotten);
+    garbage.reclaimed(garbage.mark(), restored.sizeBytes());
     forget(old);
   }
 
-  void compact() {
-    flush();
-    Generation generation = acquire().generation();
+  void compact(BooleanSupplier isCancelled) {
+    compactions.lock();
     try {
-      generation.compact();
+      long mark = garbage.mark();
+      flush();
+      Generation generation = acquire().generation();
+      try {
+        Table table = generation.table();
+        table.compact(isCancelled);
+        if (table.unusedBytes() > Math.max(UNUSED_BYTES_MIN, table.sizeBytes() / UNUSED_SHARE)) {
+          replaceByCopy(generation.home().name().replica(), isCancelled);
+        }
+      } finally {
+        generation.release();
+      }
+      if (!isCancelled.getAsBoolean()) {
+        garbage.reclaimed(mark, sizeBytes());
+      }
     } finally {
-      generation.release();
+      compactions.unlock();
     }
   }
 
   long sizeBytes() {
+    return measure(Table::sizeBytes);
+  }
+
+  long allocatedBytes() {
+    return measure(table -> table.sizeBytes() + table.unusedBytes());
+  }
+
+  long liveBytes() {
+    long size = sizeBytes();
+    return size - garbage.garbageBytes(size);
+  }
+
+  private long measure(ToLongFunction<Table> tableBytes) {
     BufferedState seen = acquire();
     try {
-      return seen.generation().sizeBytes() + seen.bufferedBytes();
+      return tableBytes.applyAsLong(seen.generation().table()) + seen.bufferedBytes();
     } finally {
       seen.generation().release();
     }
@@ -224,27 +282,73 @@ final class BufferedReplica {
     }
   }
 
+  private void replaceByCopy(long replica, BooleanSupplier isCancelled) {
+    try (var running = new TableCopy(tableLibrary, storeDirectory.next(replica))) {
+      try {
+        boolean isReplaced = false;
+        while (!isReplaced && !isCancelled.getAsBoolean()) {
+          isReplaced = copySlice(running);
+        }
+      } finally {
+        commits.lock();
+        try {
+          copy = Optional.empty();
+        } finally {
+          commits.unlock();
+        }
+      }
+    }
+  }
+
+  /** Returns whether the copy is complete and has replaced the table. */
+  private boolean copySlice(TableCopy running) {
+    Generation old;
+    commits.lock();
+    try {
+      checkOpen();
+      copy = Optional.of(running);
+      old = bufferedState.generation();
+      if (!running.copySlice(old)) {
+        return false;
+      }
+      copy = Optional.empty();
+      Generation finished = running.finish();
+      synchronized (this) {
+        bufferedState = new BufferedState(finished, bufferedState.frozen(), bufferedState.active());
+      }
+    } finally {
+      commits.unlock();
+    }
+    forget(old);
+    return true;
+  }
+
   private void commitFrozen() {
+    long mark = garbage.mark();
     BufferedState frozen;
     synchronized (this) {
       frozen = bufferedState.freeze();
       bufferedState = frozen;
     }
-    frozen.generation().commit(frozen.frozen().inOrder(), frozen.frozen().position());
+    frozen.generation().commit(frozen.frozen().inOrder(KeyRange.ALL), frozen.frozen().position());
+    copy.ifPresent(running -> running.follow(frozen.frozen()));
     synchronized (this) {
       bufferedState = bufferedState.withoutFrozen();
     }
     buffers.changed(-frozen.frozen().bytes());
+    if (!frozen.generation().table().keepsGarbage()) {
+      garbage.reclaimed(mark, sizeBytes());
+    }
   }
 
-  /** Only logs a failure: the restored state is already in place, so the restore has succeeded. */
+  /** Only logs a failure: the next generation is already in place. */
   private static void forget(Generation old) {
     try {
       old.discard();
     } catch (EngineException e) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the state before a restore can't be deleted before the next start: " + e.getMessage());
+          "an old state can't be deleted before the next start: " + e.getMessage());
     }
   }
 

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.EngineStore;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,22 +36,22 @@ public final class BufferedStore implements EngineStore {
   private BufferedStore(
       TableLibrary tableLibrary,
       StoreDirectory storeDirectory,
-      long bufferBytesMax,
+      MemoryShare memory,
       ThreadFactory flusher) {
     this.tableLibrary = tableLibrary;
     this.storeDirectory = storeDirectory;
-    buffers = new WriteBufferLimit(tableLibrary.name(), bufferBytesMax, flusher);
+    buffers = new WriteBufferLimit(tableLibrary.name(), memory, flusher);
     unopened = storeDirectory.currentGenerations();
   }
 
   /**
-   * @param bufferBytesMax limit for all replicas together
+   * @param memory for the buffered changes of all replicas together
    * @param flusher creates the flushing thread; its uncaught exception handler gets unexpected
    *     errors
    */
   public static BufferedStore open(
-      Path directory, TableLibrary tableLibrary, long bufferBytesMax, ThreadFactory flusher) {
-    return new BufferedStore(tableLibrary, StoreDirectory.open(directory), bufferBytesMax, flusher);
+      Path directory, TableLibrary tableLibrary, MemoryShare memory, ThreadFactory flusher) {
+    return new BufferedStore(tableLibrary, StoreDirectory.open(directory), memory, flusher);
   }
 
   @Override
@@ -94,6 +95,12 @@ public final class BufferedStore implements EngineStore {
     if (replicas.containsKey(replica)) {
       replicas.remove(replica).drop();
     }
+  }
+
+  @Override
+  public void maintain() {
+    buffers.maintain();
+    tableLibrary.trim();
   }
 
   /** Flushes all buffered changes, so that the next start has little to replay from the log. */
@@ -143,7 +150,7 @@ public final class BufferedStore implements EngineStore {
     }
     GenerationDirectory generationDirectory = storeDirectory.next(replica);
     generationDirectory.make(tableLibrary, Collections.emptyIterator(), 0);
-    return generationDirectory.open(tableLibrary);
+    return generationDirectory.openNew(tableLibrary);
   }
 
   private synchronized void closed(long replica) {

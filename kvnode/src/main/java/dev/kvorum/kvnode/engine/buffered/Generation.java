@@ -55,8 +55,8 @@ final class Generation {
     durable = appliedPosition;
   }
 
-  void compact() {
-    table.compact();
+  Table table() {
+    return table;
   }
 
   long sizeBytes() {

@@ -40,6 +40,16 @@ final class GenerationDirectory {
    * mark is removed only when the whole table is on the disk.
    */
   void make(TableLibrary tableLibrary, Iterator<KeyValue> pairs, long appliedIndex) {
+    makeVoid(tableLibrary, pairs, appliedIndex);
+    try {
+      markValid();
+    } catch (IOException e) {
+      throw abandoned(FileErrors.of("making " + this, e));
+    }
+  }
+
+  /** Creates a table that no start opens before {@link #markValid}. */
+  void makeVoid(TableLibrary tableLibrary, Iterator<KeyValue> pairs, long appliedIndex) {
     try {
       markVoid();
       Files.createDirectory(path);
@@ -48,10 +58,25 @@ final class GenerationDirectory {
         tableBuilder.complete(new AppliedPosition(0, appliedIndex));
       }
       Directories.force(storeDirectory.root());
-      Files.delete(mark());
-      Directories.force(storeDirectory.root());
     } catch (IOException e) {
       throw abandoned(FileErrors.of("making " + this, e));
+    } catch (RuntimeException e) {
+      throw abandoned(e);
+    }
+  }
+
+  void markValid() throws IOException {
+    Files.delete(mark());
+    Directories.force(storeDirectory.root());
+  }
+
+  /**
+   * Opens the table that was just made, and deletes it if that fails: the next start would prefer
+   * it to the generation that stays in use.
+   */
+  Generation openNew(TableLibrary tableLibrary) {
+    try {
+      return open(tableLibrary);
     } catch (RuntimeException e) {
       throw abandoned(e);
     }

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.engine.Batch.Put;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MergingCursor;
 import dev.kvorum.kvnode.engine.tree.SortedChanges;
 import dev.kvorum.kvnode.engine.tree.Tree;
@@ -21,14 +20,15 @@ import java.util.List;
  * @param changes the last change of each key; {@link MergingCursor#DELETED} for a deletion
  * @param position the position after these changes
  * @param bytes approximate heap size
+ * @param count the number of changes
  */
-record MemtableLayer(Tree changes, AppliedPosition position, long bytes) {
+record MemtableLayer(Tree changes, AppliedPosition position, long bytes, long count) {
 
   /** Heap for each change beside its bytes: headers of both arrays and the slots in a leaf. */
   private static final int CHANGE_OVERHEAD_BYTES = 64;
 
   static MemtableLayer emptyAt(AppliedPosition appliedPosition) {
-    return new MemtableLayer(Tree.EMPTY, appliedPosition, 0);
+    return new MemtableLayer(Tree.EMPTY, appliedPosition, 0, 0);
   }
 
   /** Counts a key again each time it changes, so the layer is flushed a little early. */
@@ -45,12 +45,15 @@ record MemtableLayer(Tree changes, AppliedPosition position, long bytes) {
       added += CHANGE_OVERHEAD_BYTES + put.key().length + put.value().length;
     }
     return new MemtableLayer(
-        changes.with(SortedChanges.of(marked)), position.next(batch.appliedIndex()), bytes + added);
+        changes.with(SortedChanges.of(marked)),
+        position.next(batch.appliedIndex()),
+        bytes + added,
+        count + marked.size());
   }
 
   /** The changes in key order, for a commit to the table. */
-  Iterator<Change> inOrder() {
-    Cursor pairs = changes.scan(KeyRange.ALL, Direction.FORWARD);
+  Iterator<Change> inOrder(KeyRange range) {
+    Cursor pairs = changes.scan(range, Direction.FORWARD);
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -59,10 +62,7 @@ record MemtableLayer(Tree changes, AppliedPosition position, long bytes) {
 
       @Override
       public Change next() {
-        KeyValue pair = pairs.next();
-        return MergingCursor.isDeleted(pair.value())
-            ? new Delete(pair.key())
-            : new Put(pair.key(), pair.value());
+        return MergingCursor.changeOf(pairs.next());
       }
     };
   }

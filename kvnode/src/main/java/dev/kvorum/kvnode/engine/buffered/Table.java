@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.Batch.Change;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * An ordered map in its own directory that changes only by atomic, synced commits.
@@ -26,10 +27,27 @@ public interface Table extends AutoCloseable {
    */
   void commit(Iterator<Change> changes, AppliedPosition appliedPosition);
 
-  /** Gives the space of replaced and deleted pairs back, if that needs a call. */
-  default void compact() {}
+  /**
+   * The share of the library's memory that a commit of this size would take; 1 is all of it. Cheap.
+   */
+  default double commitLoad(long changes, long bytes) {
+    return 0;
+  }
+
+  /** Whether {@link #sizeBytes} includes replaced and deleted pairs until they are compacted. */
+  default boolean keepsGarbage() {
+    return false;
+  }
+
+  /** Drops replaced and deleted pairs, if that needs a call. May be called beside a commit. */
+  default void compact(BooleanSupplier isCancelled) {}
 
   long sizeBytes();
+
+  /** Space in the files beside {@link #sizeBytes}, which only a copy of the table gives back. */
+  default long unusedBytes() {
+    return 0;
+  }
 
   @Override
   void close();

@@ -13,4 +13,7 @@ public interface TableLibrary {
 
   /** Creates a table in an empty directory. */
   TableBuilder create(Path directory);
+
+  /** Shrinks the caches to their limits. */
+  default void trim() {}
 }

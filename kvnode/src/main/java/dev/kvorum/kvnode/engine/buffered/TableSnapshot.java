@@ -12,7 +12,10 @@ public interface TableSnapshot extends AutoCloseable {
 
   Optional<byte[]> get(byte[] key);
 
-  /** The caller closes the cursor before the snapshot. */
+  /**
+   * The caller closes the cursor before the snapshot. The cursor may return deleted keys, with the
+   * value {@link dev.kvorum.kvnode.engine.MergingCursor#DELETED}.
+   */
   Cursor scan(KeyRange range, Direction direction);
 
   @Override

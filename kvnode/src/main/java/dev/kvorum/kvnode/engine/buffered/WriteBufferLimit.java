@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.engine.buffered;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
+import dev.kvorum.kvnode.engine.MemoryShare;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -14,14 +16,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the unflushed changes of all replicas of a store. At half of the limit the store's thread
- * flushes the largest replica; at the limit writes wait until that flush is done.
+ * flushes the largest replica; at the limit writes wait until that flush is done. A replica is also
+ * flushed, and waits, before its commit would take too much of the library's memory.
  */
 final class WriteBufferLimit implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(WriteBufferLimit.class.getName());
 
+  /** The {@link Table#commitLoad} at which a replica is flushed. */
+  private static final double FLUSH_LOAD = 0.75;
+
+  /** The pause after a flush that has met a full disk. */
+  private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
+
   private final String library;
-  private final long bytesMax;
+  private final MemoryShare memory;
   private final AtomicLong bytes = new AtomicLong();
   private final Set<BufferedReplica> replicas = ConcurrentHashMap.newKeySet();
   private final ExecutorService flusher;
@@ -29,15 +38,14 @@ final class WriteBufferLimit implements AutoCloseable {
   /** Whether a flush is queued or running. Guarded by this object. */
   private boolean flushing;
 
-  /**
-   * The error of the last flush, if it failed and the limit is still reached. Guarded by this
-   * object.
-   */
+  /** The error of the last flush, if it failed. Guarded by this object. */
   private Optional<EngineException> failure = Optional.empty();
 
-  WriteBufferLimit(String library, long bytesMax, ThreadFactory thread) {
+  private long flushedNanos;
+
+  WriteBufferLimit(String library, MemoryShare memory, ThreadFactory thread) {
     this.library = library;
-    this.bytesMax = bytesMax;
+    this.memory = memory;
     flusher = Executors.newSingleThreadExecutor(thread);
   }
 
@@ -49,18 +57,20 @@ final class WriteBufferLimit implements AutoCloseable {
     replicas.remove(bufferedReplica);
   }
 
-  long heldBytes() {
-    return bytes.get();
-  }
-
-  /** Whether the limit allows more changes. If not, a flush is queued or running. */
-  boolean hasRoom() {
-    return bytes.get() < bytesMax || makesRoom();
+  /**
+   * Whether the limits allow more changes. If not, a flush is queued or running, or the disk is
+   * full.
+   */
+  boolean hasRoom(BufferedReplica replica) {
+    return (bytes.get() < memory.limitBytes() && replica.commitLoad() < 1) || makesRoom();
   }
 
   /** Waits until the limit allows more changes; throws the error of the flush if it fails. */
-  synchronized void awaitRoom() {
-    while (!hasRoom()) {
+  synchronized void awaitRoom(BufferedReplica replica) {
+    while (!hasRoom(replica)) {
+      if (!flushing) {
+        throw again(failure.orElseThrow());
+      }
       try {
         wait();
       } catch (InterruptedException e) {
@@ -75,8 +85,19 @@ final class WriteBufferLimit implements AutoCloseable {
    * @param added bytes that were buffered; negative after a flush
    */
   void changed(long added) {
-    long held = bytes.addAndGet(added);
-    if (added > 0 && held >= bytesMax / 2) {
+    bytes.addAndGet(added);
+    memory.add(added);
+  }
+
+  void flushIfDue(BufferedReplica changed) {
+    if (isHalfFull() || changed.commitLoad() >= FLUSH_LOAD) {
+      flushSoon();
+    }
+  }
+
+  /** Gives memory back if the limit has shrunk. */
+  void maintain() {
+    if (isHalfFull()) {
       flushSoon();
     }
   }
@@ -87,36 +108,52 @@ final class WriteBufferLimit implements AutoCloseable {
     flusher.close();
   }
 
+  private boolean isHalfFull() {
+    return bytes.get() >= memory.limitBytes() / 2;
+  }
+
+  private synchronized boolean isDiskFull() {
+    return failure.filter(EngineException::isDiskFull).isPresent();
+  }
+
   private synchronized boolean makesRoom() {
-    if (failure.isPresent()) {
+    if (failure.isPresent() && !isDiskFull()) {
       EngineException why = failure.get();
       failure = Optional.empty();
-      throw new EngineException(why.reason(), String.valueOf(why.getMessage()), why);
+      throw again(why);
     }
     flushSoon();
     return false;
   }
 
+  private static EngineException again(EngineException why) {
+    return new EngineException(why.reason(), String.valueOf(why.getMessage()), why);
+  }
+
   private synchronized void flushSoon() {
-    if (flushing) {
+    if (flushing || (isDiskFull() && System.nanoTime() - flushedNanos < RETRY_NANOS)) {
       return;
     }
     try {
-      flusher.execute(this::flushLargest);
+      flusher.execute(this::flushOne);
       flushing = true;
     } catch (RejectedExecutionException e) {
       throw new EngineException(Reason.CLOSED, "the engines of " + library + " are closed", e);
     }
   }
 
-  private void flushLargest() {
+  private void flushOne() {
     Optional<EngineException> failed = Optional.empty();
     try {
       replicas.stream()
-          .max(Comparator.comparingLong(BufferedReplica::bufferedBytes))
+          .max(Comparator.comparingDouble(BufferedReplica::commitLoad))
+          .filter(replica -> replica.commitLoad() >= FLUSH_LOAD)
+          .or(() -> replicas.stream().max(Comparator.comparingLong(BufferedReplica::bufferedBytes)))
           .ifPresent(BufferedReplica::flushUnlessClosed);
     } catch (EngineException e) {
-      LOG.log(System.Logger.Level.WARNING, "a write buffer can't be flushed: " + e.getMessage());
+      if (!e.isDiskFull() || !isDiskFull()) {
+        LOG.log(System.Logger.Level.WARNING, "a write buffer can't be flushed: " + e.getMessage());
+      }
       failed = Optional.of(e);
     } finally {
       flushed(failed);
@@ -125,7 +162,8 @@ final class WriteBufferLimit implements AutoCloseable {
 
   private synchronized void flushed(Optional<EngineException> failed) {
     flushing = false;
-    failure = bytes.get() < bytesMax ? Optional.empty() : failed;
+    failure = failed;
+    flushedNanos = System.nanoTime();
     notifyAll();
   }
 }

@@ -21,9 +21,13 @@ public final class FileErrors {
    */
   public static EngineException of(String deed, Throwable cause) {
     return isNoSpace(cause)
-        ? new EngineException(
-            Reason.DISK_FULL, deed + ": " + NO_SPACE + Reason.DISK_FULL.advice(), cause)
+        ? diskFull(deed, cause)
         : new EngineException(Reason.FAILED, deed + ": " + cause, cause);
+  }
+
+  public static EngineException diskFull(String deed, Throwable cause) {
+    return new EngineException(
+        Reason.DISK_FULL, deed + ": " + NO_SPACE + Reason.DISK_FULL.advice(), cause);
   }
 
   public static boolean isNoSpace(Throwable failure) {

@@ -7,19 +7,7 @@ import java.util.concurrent.CountDownLatch;
 final class CompactionGate {
 
   private final Thread maker = Thread.currentThread();
-  private final CountDownLatch closed;
-
-  private CompactionGate(CountDownLatch closed) {
-    this.closed = closed;
-  }
-
-  static CompactionGate open() {
-    return new CompactionGate(new CountDownLatch(0));
-  }
-
-  static CompactionGate closed() {
-    return new CompactionGate(new CountDownLatch(1));
-  }
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   void release() {
     closed.countDown();

@@ -3,16 +3,21 @@ package dev.kvorum.kvnode.engine.leveldb;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.MergingCursor;
 import dev.kvorum.kvnode.engine.disk.LibraryCursor;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.util.Arrays;
-import java.util.Map.Entry;
 import java.util.Optional;
-import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.impl.InternalKey;
+import org.iq80.leveldb.impl.SequenceNumber;
+import org.iq80.leveldb.impl.ValueType;
+import org.iq80.leveldb.iterator.InternalIterator;
+import org.iq80.leveldb.util.Slice;
 
 /**
- * Scans a range with the iterator of its snapshot, at most one pair beyond the range. If a get or
- * another cursor has moved the iterator, it seeks its position again.
+ * Scans a range with the iterator of its snapshot, and returns deletions, too. The library's public
+ * iterator would walk over them up to the next pair, however far beyond the range that is. If a get
+ * or another cursor has moved the iterator, this one seeks its position again.
  */
 final class LevelDbCursor extends LibraryCursor {
 
@@ -26,13 +31,18 @@ final class LevelDbCursor extends LibraryCursor {
     this.view = view;
     this.range = range;
     this.direction = direction;
-    if (!range.isEmpty()) {
-      next =
-          switch (direction) {
-            case FORWARD -> first(view.iteratorFor(this));
-            case REVERSE -> last(view.iteratorFor(this));
-          };
+    if (range.isEmpty()) {
+      return;
     }
+    InternalIterator entries = view.iteratorFor(this);
+    if (direction == Direction.FORWARD) {
+      entries.seek(before(range.start()));
+    } else if (range.openEnded()) {
+      entries.seekToLast();
+    } else {
+      seekBehind(entries, range.end());
+    }
+    next = read(entries);
   }
 
   @Override
@@ -44,7 +54,10 @@ final class LevelDbCursor extends LibraryCursor {
   protected KeyValue take() {
     KeyValue pair = next.orElseThrow();
     try {
-      next = step(view.wasLeftBy(this) ? view.iteratorFor(this) : backTo(pair));
+      if (!view.wasLeftBy(this)) {
+        seekBehind(view.iteratorFor(this), pair.key());
+      }
+      next = read(view.iteratorFor(this));
     } catch (RuntimeException e) {
       throw LevelDbErrors.of("scanning " + view, e);
     }
@@ -55,54 +68,57 @@ final class LevelDbCursor extends LibraryCursor {
   @Override
   protected void release() {}
 
-  private DBIterator backTo(KeyValue last) {
-    DBIterator iterator = view.iteratorFor(this);
-    iterator.seek(StoredKey.of(last.key()));
+  /** Moves to the first entry that follows those of a key in the direction of the scan. */
+  private void seekBehind(InternalIterator entries, byte[] key) {
     if (direction == Direction.FORWARD) {
-      iterator.next();
+      entries.seek(before(Arrays.copyOf(key, key.length + 1)));
+    } else if (entries.seek(before(key))) {
+      entries.prev();
+    } else {
+      entries.seekToLast();
     }
-    return iterator;
   }
 
-  private Optional<KeyValue> first(DBIterator iterator) {
-    iterator.seek(StoredKey.of(range.start()));
-    return step(iterator);
+  private Optional<KeyValue> read(InternalIterator entries) {
+    while (entries.valid()) {
+      byte[] stored = entries.key().getUserKey().getBytes();
+      if (Arrays.equals(stored, StoredKey.APPLIED_INDEX)) {
+        break; // below all keys: the end of a reverse scan
+      }
+      byte[] key = StoredKey.original(stored);
+      if (!range.contains(key)) {
+        break;
+      }
+      Optional<byte[]> value = newestValue(entries);
+      if (value.isPresent()) {
+        return Optional.of(new KeyValue(key, value.get()));
+      }
+    }
+    return Optional.empty();
   }
 
-  /** The iterator can't seek the last key below a bound, so it seeks the bound and steps back. */
-  private Optional<KeyValue> last(DBIterator iterator) {
-    byte[] end = StoredKey.of(range.end());
-    if (!range.openEnded()) {
-      iterator.seek(end);
-    }
-    if (range.openEnded() || !iterator.hasNext()) {
-      iterator.seekToLast();
-    }
-    return step(iterator);
+  /** Passes all entries of one key. Empty if all are newer than the snapshot. */
+  private Optional<byte[]> newestValue(InternalIterator entries) {
+    Slice key = entries.key().getUserKey();
+    Optional<byte[]> value = Optional.empty();
+    long newest = -1;
+    do {
+      InternalKey entry = entries.key();
+      if (view.sees(entry) && entry.getSequenceNumber() > newest) {
+        newest = entry.getSequenceNumber();
+        value =
+            Optional.of(
+                entry.getValueType() == ValueType.VALUE
+                    ? entries.value().getBytes()
+                    : MergingCursor.DELETED);
+      }
+    } while ((direction == Direction.FORWARD ? entries.next() : entries.prev())
+        && entries.key().getUserKey().equals(key));
+    return value;
   }
 
-  private Optional<KeyValue> step(DBIterator iterator) {
-    boolean more =
-        switch (direction) {
-          case FORWARD -> iterator.hasNext();
-          case REVERSE -> iterator.hasPrev();
-        };
-    if (!more) {
-      return Optional.empty();
-    }
-    Entry<byte[], byte[]> found =
-        switch (direction) {
-          case FORWARD -> iterator.next();
-          case REVERSE -> iterator.prev();
-        };
-    byte[] stored = found.getKey();
-    if (Arrays.equals(
-        stored, StoredKey.APPLIED_INDEX)) { // below all keys: the end of a reverse scan
-      return Optional.empty();
-    }
-    byte[] key = StoredKey.original(stored);
-    return range.contains(key)
-        ? Optional.of(new KeyValue(key, found.getValue()))
-        : Optional.empty();
+  private static InternalKey before(byte[] key) {
+    return new InternalKey(
+        new Slice(StoredKey.of(key)), SequenceNumber.MAX_SEQUENCE_NUMBER, ValueType.VALUE);
   }
 }

@@ -13,23 +13,14 @@ final class LevelDbErrors {
   private LevelDbErrors() {}
 
   /**
-   * After a full disk LevelDB refuses all writes until it is opened again. It has no exception of
-   * its own for damage: a wrong checksum or a missing file is an {@code IllegalStateException} or
-   * {@code IllegalArgumentException} of some check. Errors of the file system are {@link
-   * IOException}s.
+   * LevelDB has no exception of its own for damage: a wrong checksum or a missing file is an {@code
+   * IllegalStateException} or {@code IllegalArgumentException} of some check. Errors of the file
+   * system are {@link IOException}s.
    *
    * @param deed the failed action with its replica and path, as the begin of the message
    */
   static EngineException of(String deed, Exception e) {
-    if (FileErrors.isNoSpace(e)) {
-      return new EngineException(
-          Reason.DISK_FULL,
-          deed
-              + ": No space left on device; free space or grow the volume and start the node again,"
-              + " nothing is lost",
-          e);
-    }
-    if (isOfFileSystem(e)) {
+    if (FileErrors.isNoSpace(e) || isOfFileSystem(e)) {
       return FileErrors.of(deed, e);
     }
     return new EngineException(

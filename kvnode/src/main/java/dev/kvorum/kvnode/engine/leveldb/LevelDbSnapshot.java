@@ -7,10 +7,12 @@ import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.TableSnapshot;
 import dev.kvorum.kvnode.engine.disk.OpenCursors;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
-import java.util.Arrays;
+import java.io.IOException;
 import java.util.Optional;
-import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.impl.InternalKey;
+import org.iq80.leveldb.impl.ValueType;
+import org.iq80.leveldb.iterator.InternalIterator;
+import org.iq80.leveldb.util.Slice;
 
 /**
  * A snapshot by one LevelDB iterator, which keeps the files and memtables that exist at its
@@ -30,24 +32,31 @@ import org.iq80.leveldb.DBIterator;
 final class LevelDbSnapshot implements TableSnapshot {
 
   private final LevelDbTable table;
-  private final DBIterator iterator;
+  private final InternalIterator iterator;
+  private final long sequence;
   private final AppliedPosition appliedPosition;
   private final OpenCursors cursors = new OpenCursors();
 
   /** The user that moved the iterator last: a cursor, or this object for gets. */
   private Object mover = this;
 
-  LevelDbSnapshot(LevelDbTable table, DB database) {
+  LevelDbSnapshot(LevelDbTable table) {
     this.table = table;
+    if (!table.tryAcquire()) {
+      throw new IllegalStateException(table + " is closed");
+    }
     try {
-      iterator = database.iterator(LevelDbTable.NEWEST);
+      LevelDbInternals.Entries entries = table.internals().entries(LevelDbTable.NEWEST);
+      iterator = entries.iterator();
+      sequence = entries.sequence();
     } catch (RuntimeException e) {
+      table.close();
       throw LevelDbErrors.of("reading from " + table, e);
     }
     try {
       appliedPosition = LevelDbTable.position(find(StoredKey.APPLIED_INDEX));
     } catch (RuntimeException e) {
-      iterator.close();
+      close();
       throw e;
     }
   }
@@ -74,17 +83,22 @@ final class LevelDbSnapshot implements TableSnapshot {
   @Override
   public void close() {
     cursors.close();
-    try {
+    try (table) {
       iterator.close();
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       throw LevelDbErrors.of("closing a view of " + table, e);
     }
   }
 
   /** Returns the iterator to a user that is going to move it. */
-  DBIterator iteratorFor(Object newMover) {
+  InternalIterator iteratorFor(Object newMover) {
     mover = newMover;
     return iterator;
+  }
+
+  /** Whether an entry of the iterator was written before this snapshot. */
+  boolean sees(InternalKey entry) {
+    return entry.getSequenceNumber() <= sequence;
   }
 
   /** Whether this user was the last one to move the iterator. */
@@ -99,10 +113,12 @@ final class LevelDbSnapshot implements TableSnapshot {
 
   private Optional<byte[]> find(byte[] stored) {
     try {
-      DBIterator here = iteratorFor(this);
-      here.seek(stored);
-      return here.hasNext() && Arrays.equals(here.peekNext().getKey(), stored)
-          ? Optional.of(here.peekNext().getValue())
+      InternalIterator here = iteratorFor(this);
+      var key = new Slice(stored);
+      return here.seek(new InternalKey(key, sequence, ValueType.VALUE))
+              && here.key().getUserKey().equals(key)
+              && here.key().getValueType() == ValueType.VALUE
+          ? Optional.of(here.value().getBytes())
           : Optional.empty();
     } catch (RuntimeException e) {
       throw LevelDbErrors.of("reading from " + table, e);

@@ -7,6 +7,8 @@ import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.Table;
 import dev.kvorum.kvnode.engine.buffered.TableSnapshot;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.RecordLog;
+import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,9 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.ReadOptions;
@@ -32,12 +39,37 @@ final class LevelDbTable implements Table {
   /** Reads verify checksums, so that damage is an error. */
   static final ReadOptions NEWEST = new ReadOptions().verifyChecksums(true);
 
+  private static final Pattern TABLE = Pattern.compile("(\\d+)\\.(ldb|sst)");
+
+  /** For a new manifest. */
+  private static final long REOPEN_BYTES = 256 << 10;
+
   private final Path path;
   private final DB database;
+  private final LevelDbInternals internals;
+  private final MemtableBudget memtables;
+  private final ReferenceCount users = new ReferenceCount(this::closeNow);
+  private long memtableBytes;
+  private volatile boolean isClosed;
 
-  LevelDbTable(Path path, DB database) {
+  LevelDbTable(Path path, DB database, MemtableBudget memtables) {
     this.path = path;
     this.database = database;
+    this.memtables = memtables;
+    internals = new LevelDbInternals(database);
+  }
+
+  LevelDbInternals internals() {
+    return internals;
+  }
+
+  /** Adds a user, who calls {@link #close}. The last call closes the database. */
+  boolean tryAcquire() {
+    return users.tryAcquire();
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   @Override
@@ -52,20 +84,14 @@ final class LevelDbTable implements Table {
 
   @Override
   public TableSnapshot read() {
-    return new LevelDbSnapshot(this, database);
+    return new LevelDbSnapshot(this);
   }
 
   @Override
   public void commit(Iterator<Change> changes, AppliedPosition appliedPosition) {
     try (WriteBatch batch = database.createWriteBatch()) {
-      while (changes.hasNext()) {
-        switch (changes.next()) {
-          case Put(byte[] key, byte[] value) -> batch.put(StoredKey.of(key), value);
-          case Delete(byte[] key) -> batch.delete(StoredKey.of(key));
-        }
-      }
       batch.put(StoredKey.APPLIED_INDEX, bytes(appliedPosition));
-      database.write(batch, SYNCED);
+      write(batch, changes, SYNCED);
     } catch (IOException | RuntimeException e) {
       throw LevelDbErrors.of("flushing " + this, e);
     }
@@ -74,8 +100,7 @@ final class LevelDbTable implements Table {
   /** Adds pairs to a new table, unsynced and without a position. */
   void add(List<Put> pairs) {
     try (WriteBatch batch = database.createWriteBatch()) {
-      pairs.forEach(pair -> batch.put(StoredKey.of(pair.key()), pair.value()));
-      database.write(batch, UNSYNCED);
+      write(batch, pairs.iterator(), UNSYNCED);
     } catch (IOException | RuntimeException e) {
       throw LevelDbErrors.of("filling " + this, e);
     }
@@ -111,12 +136,44 @@ final class LevelDbTable implements Table {
   }
 
   @Override
-  public void compact() {
+  public void compact(BooleanSupplier isCancelled) {
     try {
-      database.compactRange(null, null);
+      flushMemtable();
+      for (int level = 0;
+          level < Math.max(1, internals.lastLevel()) && !isCancelled.getAsBoolean();
+          level++) {
+        internals.compactLevel(level);
+      }
+      internals.deleteObsoleteFiles();
     } catch (RuntimeException e) {
       throw LevelDbErrors.of("compacting " + this, e);
     }
+  }
+
+  /**
+   * Deletes the tables that failed flushes and compactions have left. The library does so only
+   * after it has opened the database, which needs their room.
+   */
+  void deleteOrphans(Set<Long> tablesInUse) {
+    try (Stream<Path> files = Files.list(path)) {
+      Set<Long> needed = new HashSet<>(tablesInUse);
+      SplitKeys.levels(RecordLog.manifestIn(path).orElseThrow())
+          .values()
+          .forEach(level -> needed.addAll(level.keySet()));
+      for (Path file : files.toList()) {
+        Matcher name = TABLE.matcher(file.getFileName().toString());
+        if (name.matches() && !needed.contains(Long.parseLong(name.group(1)))) {
+          Files.delete(file);
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      throw LevelDbErrors.of("cleaning " + this, e);
+    }
+  }
+
+  /** Whether the disk has room to turn the logs into tables, as opening the database does. */
+  synchronized boolean hasRoomToReopen() {
+    return path.toFile().getUsableSpace() > memtableBytes + REOPEN_BYTES;
   }
 
   @Override
@@ -134,16 +191,61 @@ final class LevelDbTable implements Table {
 
   @Override
   public void close() {
+    users.release();
+  }
+
+  private void closeNow() {
     try {
       database.close();
     } catch (IOException e) {
       throw FileErrors.of("closing " + this, e);
+    } finally {
+      resizeMemtable(0);
+      isClosed = true;
     }
   }
 
   @Override
   public String toString() {
     return "LevelDB in " + path;
+  }
+
+  /**
+   * The library would keep a full memtable on the heap until the next write, so this flushes it.
+   */
+  private synchronized void write(
+      WriteBatch batch, Iterator<? extends Change> changes, WriteOptions options) {
+    long added = MemtableBudget.entryBytes(2 * Long.BYTES); // the position
+    while (changes.hasNext()) {
+      switch (changes.next()) {
+        case Put(byte[] key, byte[] value) -> {
+          batch.put(StoredKey.of(key), value);
+          added += MemtableBudget.entryBytes(key.length + value.length);
+        }
+        case Delete(byte[] key) -> {
+          batch.delete(StoredKey.of(key));
+          added += MemtableBudget.entryBytes(key.length);
+        }
+      }
+    }
+    resizeMemtable(memtableBytes + added);
+    database.write(batch, options);
+    if (!memtables.allows(memtableBytes)) {
+      flushMemtable();
+    }
+  }
+
+  /** Never an empty one: {@link LogVerifier} takes an empty log before another for damage. */
+  private synchronized void flushMemtable() {
+    if (memtableBytes > 0) {
+      internals.flushMemtable();
+      resizeMemtable(0);
+    }
+  }
+
+  private synchronized void resizeMemtable(long bytes) {
+    memtables.resize(memtableBytes, bytes);
+    memtableBytes = bytes;
   }
 
   private Optional<byte[]> find(byte[] stored) {

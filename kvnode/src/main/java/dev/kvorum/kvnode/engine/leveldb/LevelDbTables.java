@@ -1,66 +1,73 @@
 package dev.kvorum.kvnode.engine.leveldb;
 
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.buffered.Table;
 import dev.kvorum.kvnode.engine.buffered.TableBuilder;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.Options;
+import org.iq80.leveldb.env.File;
+import org.iq80.leveldb.env.RandomInputFile;
+import org.iq80.leveldb.env.WritableFile;
 import org.iq80.leveldb.impl.DbImpl;
+import org.iq80.leveldb.impl.Filename;
+import org.iq80.leveldb.table.BlockHandleSliceWeigher;
 import org.iq80.leveldb.table.BloomFilterPolicy;
+import org.iq80.leveldb.table.CacheKey;
+import org.iq80.leveldb.util.ILRUCache;
+import org.iq80.leveldb.util.LRUCache;
+import org.iq80.leveldb.util.Slice;
 
-/**
- * Creates and opens LevelDB databases with the same options. Their caches and memtables are on the
- * heap.
- */
+/** Creates and opens LevelDB databases that share one block cache and the limits for their heap. */
 public final class LevelDbTables implements TableLibrary {
 
   private static final int BLOOM_BITS_PER_KEY = 10;
 
-  private static final int MIB = 1 << 20;
+  /**
+   * With less memory for open files, filters would displace the indexes, and gets would read both
+   * again and again.
+   */
+  private static final long FILTERS_FROM_BYTES = 8 << 20;
 
-  /** Smaller memtables would create a file for every few writes. */
-  private static final int MEMTABLE_BYTES_MIN = 256 << 10;
-
-  private record Share(int memtableBytes, int cacheBytes) {}
-
-  private final Supplier<Share> share;
+  private final ILRUCache<CacheKey, Slice> blocks;
+  private final MemtableBudget memtables;
+  private final OpenTableFiles openFiles;
+  private final boolean hasFilters;
+  private final UnaryOperator<WritableFile> disk;
 
   /**
-   * Divides a memory limit equally among the tables that exist when one is opened. A table gets at
-   * most LevelDB's defaults, 8 MiB of blocks and two memtables of 4 MiB, and at least what it needs
-   * to work.
+   * The heap of all databases together.
    *
-   * @param bytesMax limit for all tables together
+   * @param blocks taken at once and for good
+   * @param memtables exceeded by the changes of running commits
+   * @param openFilesBytesMax the highest limit that {@code openFiles} may have
    */
-  public static LevelDbTables within(long bytesMax, IntSupplier tables) {
-    return new LevelDbTables(() -> share(bytesMax / tables.getAsInt()));
-  }
+  public record Memory(
+      MemoryShare blocks, MemoryShare memtables, MemoryShare openFiles, long openFilesBytesMax) {}
 
-  private static Share share(long bytes) {
-    return new Share(
-        Math.clamp(bytes / 4, MEMTABLE_BYTES_MIN, 4 * MIB), Math.clamp(bytes / 2, 0, 8 * MIB));
-  }
-
-  LevelDbTables(int memtableBytes, int cacheBytes) {
-    this(() -> new Share(memtableBytes, cacheBytes));
-  }
-
-  private LevelDbTables(Supplier<Share> share) {
-    this.share = share;
+  public LevelDbTables(Memory memory) {
+    this(memory, UnaryOperator.identity());
   }
 
   /**
-   * The maximum heap of a table: block cache, active memtable and the memtable that is being
-   * flushed.
+   * @param disk wraps each file that is written
    */
-  long tableBytesMax() {
-    return share.get().cacheBytes() + 2L * share.get().memtableBytes();
+  LevelDbTables(Memory memory, UnaryOperator<WritableFile> disk) {
+    this.disk = disk;
+    int blockBytes = Math.clamp(memory.blocks().limitBytes(), 0, Integer.MAX_VALUE);
+    memory.blocks().add(blockBytes);
+    blocks = LRUCache.createCache(blockBytes, new BlockHandleSliceWeigher());
+    memtables = new MemtableBudget(memory.memtables());
+    hasFilters = memory.openFilesBytesMax() >= FILTERS_FROM_BYTES;
+    // The library reads a file's footer and index, then its list of filters and the filter.
+    openFiles = new OpenTableFiles(memory.openFiles(), hasFilters ? 4 : 2);
   }
 
   @Override
@@ -70,6 +77,20 @@ public final class LevelDbTables implements TableLibrary {
 
   @Override
   public Table open(Path directory) {
+    return new ReopeningTable(mayDelete -> openVerified(directory, mayDelete));
+  }
+
+  @Override
+  public TableBuilder create(Path directory) {
+    return new LevelDbTableBuilder(table(directory, List.of(), () -> true));
+  }
+
+  @Override
+  public void trim() {
+    openFiles.trim();
+  }
+
+  private LevelDbTable openVerified(Path directory, BooleanSupplier mayDelete) {
     List<byte[]> split;
     try {
       LogVerifier.check(directory);
@@ -77,33 +98,32 @@ public final class LevelDbTables implements TableLibrary {
     } catch (IOException | RuntimeException e) {
       throw failure(directory, e);
     }
-    CompactionGate compactions = CompactionGate.closed();
-    try {
-      LevelDbTable table = table(directory, new SyncedFiles(compactions));
-      try {
-        table.deleteAgain(split);
-      } catch (RuntimeException e) {
-        compactions.release(); // close() waits for them
-        table.close();
-        throw e;
-      }
-      return table;
-    } finally {
-      compactions.release();
-    }
+    return table(directory, split, mayDelete);
   }
 
-  @Override
-  public TableBuilder create(Path directory) {
-    return new LevelDbTableBuilder(table(directory, new SyncedFiles()));
-  }
-
-  private LevelDbTable table(Path directory, SyncedFiles files) {
+  private LevelDbTable table(Path directory, List<byte[]> splitKeys, BooleanSupplier mayDelete) {
+    var files = new DatabaseFiles(mayDelete);
+    DbImpl database;
     try {
-      return new LevelDbTable(directory, new DbImpl(options(), directory.toString(), files));
+      database = new DbImpl(options(), directory.toString(), new SyncedFiles(files));
     } catch (IOException | RuntimeException e) {
       throw failure(directory, e);
     }
+    var table = new LevelDbTable(directory, database, memtables);
+    try {
+      LevelDbInternals internals = table.internals();
+      internals.useBlockCache(blocks);
+      internals.endIdleThread();
+      files.opened = Optional.of(internals);
+      internals.deleteObsoleteFiles();
+      table.deleteAgain(splitKeys);
+    } catch (RuntimeException e) {
+      files.compactions.release(); // close() waits for them
+      table.close();
+      throw e;
+    }
+    files.compactions.release();
+    return table;
   }
 
   private static EngineException failure(Path directory, Exception e) {
@@ -111,15 +131,50 @@ public final class LevelDbTables implements TableLibrary {
   }
 
   private Options options() {
-    Share now = share.get();
-    return new Options()
-        .createIfMissing(true)
-        .writeBufferSize(now.memtableBytes())
-        .cacheSize(now.cacheBytes())
-        .filterPolicy(new BloomFilterPolicy(BLOOM_BITS_PER_KEY))
-        // Snappy needs an optional library, and files must be readable without it.
-        .compressionType(CompressionType.NONE)
-        // A damaged table is an error and not skipped.
-        .paranoidChecks(true);
+    Options options =
+        new Options()
+            .createIfMissing(true)
+            .writeBufferSize(memtables.memtableBytesMax())
+            .cacheSize(0)
+            // Snappy needs an optional library, and files must be readable without it.
+            .compressionType(CompressionType.NONE)
+            // A damaged table is an error and not skipped.
+            .paranoidChecks(true);
+    return hasFilters ? options.filterPolicy(new BloomFilterPolicy(BLOOM_BITS_PER_KEY)) : options;
+  }
+
+  private final class DatabaseFiles implements SyncedFiles.Hooks {
+    /** No compaction can complete before this gate is open. */
+    private final CompactionGate compactions = new CompactionGate();
+
+    private final BooleanSupplier mayDelete;
+    private volatile Optional<LevelDbInternals> opened = Optional.empty();
+
+    DatabaseFiles(BooleanSupplier mayDelete) {
+      this.mayDelete = mayDelete;
+    }
+
+    /**
+     * Not while the library opens the database: if it can't write its new manifest, it deletes the
+     * log of the same number, which may hold commits.
+     */
+    @Override
+    public boolean mayDelete() {
+      return opened.isPresent() && mayDelete.getAsBoolean();
+    }
+
+    @Override
+    public WritableFile written(File name, WritableFile file) {
+      WritableFile written = disk.apply(file);
+      return name.getName().startsWith("MANIFEST-")
+          ? new GatedManifest(written, compactions)
+          : written;
+    }
+
+    @Override
+    public RandomInputFile read(File name, RandomInputFile file) {
+      long number = Filename.parseFileName(name).getFileNumber();
+      return openFiles.add(file, () -> opened.ifPresent(database -> database.closeTable(number)));
+    }
   }
 }

@@ -42,7 +42,7 @@ final class SplitKeys {
   }
 
   /** The files of each level, by their numbers. */
-  private static Map<Integer, Map<Long, FileMetaData>> levels(RecordLog manifest) {
+  static Map<Integer, Map<Long, FileMetaData>> levels(RecordLog manifest) {
     Map<Integer, Map<Long, FileMetaData>> levels = new TreeMap<>();
     for (byte[] record : manifest.records(End.TORN, Integer.MAX_VALUE)) {
       var edit = new VersionEdit(Slices.wrappedBuffer(record));

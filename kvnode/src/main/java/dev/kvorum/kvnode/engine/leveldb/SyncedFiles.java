@@ -23,20 +23,32 @@ import org.iq80.leveldb.util.Slice;
  */
 final class SyncedFiles implements Env {
 
-  private static final String MANIFEST = "MANIFEST-";
+  /** What the owner of a database adds to its files. */
+  interface Hooks {
+    default boolean mayDelete() {
+      return true;
+    }
 
-  /** No compaction can complete before this gate is open. */
-  private final CompactionGate compactions;
+    default WritableFile written(File name, WritableFile file) {
+      return file;
+    }
+
+    default RandomInputFile read(File name, RandomInputFile file) {
+      return file;
+    }
+  }
+
+  private final Hooks hooks;
 
   /** The library's own implementation, with memory maps disabled. */
   private final Env reads = EnvImpl.createEnv(MmapLimiter.newLimiter(0));
 
   SyncedFiles() {
-    this(CompactionGate.open());
+    this(new Hooks() {});
   }
 
-  SyncedFiles(CompactionGate compactions) {
-    this.compactions = compactions;
+  SyncedFiles(Hooks hooks) {
+    this.hooks = hooks;
   }
 
   @Override
@@ -46,12 +58,12 @@ final class SyncedFiles implements Env {
 
   @Override
   public File toFile(String name) {
-    return new SyncedPath(reads.toFile(name));
+    return new SyncedPath(reads.toFile(name), hooks::mayDelete);
   }
 
   @Override
   public File createTempDir(String prefix) {
-    return new SyncedPath(reads.createTempDir(prefix));
+    return new SyncedPath(reads.createTempDir(prefix), hooks::mayDelete);
   }
 
   @Override
@@ -61,13 +73,12 @@ final class SyncedFiles implements Env {
 
   @Override
   public RandomInputFile newRandomAccessFile(File file) throws IOException {
-    return reads.newRandomAccessFile(SyncedPath.plain(file));
+    return hooks.read(file, reads.newRandomAccessFile(SyncedPath.plain(file)));
   }
 
   @Override
   public WritableFile newWritableFile(File file) throws IOException {
-    WritableFile written = SyncedFile.create(Path.of(file.getPath()));
-    return file.getName().startsWith(MANIFEST) ? new GatedManifest(written, compactions) : written;
+    return hooks.written(file, SyncedFile.create(Path.of(file.getPath())));
   }
 
   @Override
@@ -93,9 +104,21 @@ final class SyncedFiles implements Env {
     return new NoOpLogger();
   }
 
+  /**
+   * Locks nothing: the store has locked its directory, and {@link ReopeningTable} opens a database
+   * twice.
+   */
   @Override
-  public DbLock tryLock(File file) throws IOException {
-    return reads.tryLock(SyncedPath.plain(file));
+  public DbLock tryLock(File file) {
+    return new DbLock() {
+      @Override
+      public boolean isValid() {
+        return true;
+      }
+
+      @Override
+      public void release() {}
+    };
   }
 
   static void forceDirectoryOf(Path file) throws IOException {

@@ -4,10 +4,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.iq80.leveldb.env.File;
 
-/** A path for the library whose rename is durable when it returns. */
-record SyncedPath(File plain) implements File {
+/**
+ * A path for the library whose rename is durable when it returns.
+ *
+ * @param mayDelete if not, the library tries again after its next compaction
+ */
+record SyncedPath(File plain, BooleanSupplier mayDelete) implements File {
 
   static File plain(File file) {
     return ((SyncedPath) file).plain();
@@ -15,7 +20,7 @@ record SyncedPath(File plain) implements File {
 
   @Override
   public File child(String name) {
-    return new SyncedPath(plain.child(name));
+    return new SyncedPath(plain.child(name), mayDelete);
   }
 
   @Override
@@ -30,7 +35,7 @@ record SyncedPath(File plain) implements File {
 
   @Override
   public File getParentFile() {
-    return new SyncedPath(plain.getParentFile());
+    return new SyncedPath(plain.getParentFile(), mayDelete);
   }
 
   @Override
@@ -65,12 +70,12 @@ record SyncedPath(File plain) implements File {
 
   @Override
   public boolean delete() {
-    return plain.delete();
+    return mayDelete.getAsBoolean() && plain.delete();
   }
 
   @Override
   public List<File> listFiles() {
-    return plain.listFiles().stream().<File>map(SyncedPath::new).toList();
+    return plain.listFiles().stream().<File>map(file -> new SyncedPath(file, mayDelete)).toList();
   }
 
   @Override

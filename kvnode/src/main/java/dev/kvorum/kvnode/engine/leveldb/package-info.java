@@ -18,9 +18,9 @@
  * SplitKeys} repairs files that were written under such snapshots.
  *
  * <p>The library has had no maintainer since 2020. After an I/O error it refuses all writes until
- * it is opened again, which is what we want.
+ * it is opened again, which {@code ReopeningTable} does after a full disk.
  *
- * <p>Threads: any thread reads; the library has a thread for each replica that writes tables and
- * merges them.
+ * <p>Threads: any thread reads; a replica has a thread while the library writes or merges its
+ * tables.
  */
 package dev.kvorum.kvnode.engine.leveldb;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.lmdb;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
+import dev.kvorum.kvnode.engine.disk.FileErrors;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
@@ -10,6 +11,10 @@ import org.lmdbjava.LmdbNativeException;
 final class LmdbErrors {
 
   private static final int ENOSPC = 28;
+  private static final int EIO = 5;
+
+  /** Others may have deleted some files since the write failed. */
+  private static final long FULL_DISK_FREE_BYTES = 64 << 20;
 
   private LmdbErrors() {}
 
@@ -19,6 +24,15 @@ final class LmdbErrors {
   static EngineException of(String deed, LmdbException e) {
     Reason reason = reason(e);
     return new EngineException(reason, deed + ": " + e.getMessage() + advice(reason, e), e);
+  }
+
+  /** LMDB reports a write of which only a part has fitted on the disk as EIO. */
+  static EngineException ofCommit(String deed, LmdbException e, long freeBytes) {
+    return e instanceof LmdbNativeException system
+            && system.getResultCode() == EIO
+            && freeBytes < FULL_DISK_FREE_BYTES
+        ? FileErrors.diskFull(deed, e)
+        : of(deed, e);
   }
 
   private static Reason reason(LmdbException e) {

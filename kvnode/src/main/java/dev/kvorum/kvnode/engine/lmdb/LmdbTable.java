@@ -4,10 +4,14 @@ import dev.kvorum.kvnode.engine.Batch.Change;
 import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.Table;
 import dev.kvorum.kvnode.engine.buffered.TableSnapshot;
+import dev.kvorum.kvnode.engine.disk.FileErrors;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
@@ -21,12 +25,18 @@ final class LmdbTable implements Table {
   private final Env<ByteBuffer> environment;
   private final Dbi<ByteBuffer> database;
   private final ReaderPool readerPool;
+  private final LongSupplier dirtyBytesMax;
+  private final int pageBytes;
+  private volatile long usedBytes;
 
-  LmdbTable(Path path, Env<ByteBuffer> environment) {
+  LmdbTable(Path path, Env<ByteBuffer> environment, LongSupplier dirtyBytesMax) {
     this.path = path;
     this.environment = environment;
     database = environment.openDbi((byte[]) null);
     readerPool = new ReaderPool(environment, database);
+    this.dirtyBytesMax = dirtyBytesMax;
+    pageBytes = environment.stat().pageSize;
+    usedBytes = sizeBytes();
   }
 
   @Override
@@ -62,9 +72,19 @@ final class LmdbTable implements Table {
       changes.forEachRemaining(lmdbWrites::apply);
       lmdbWrites.finish(appliedPosition);
       transaction.commit();
+      usedBytes = sizeBytes();
     } catch (LmdbException e) {
-      throw LmdbErrors.of("flushing " + this, e);
+      throw LmdbErrors.ofCommit("flushing " + this, e, path.toFile().getUsableSpace());
     }
+  }
+
+  /**
+   * LMDB copies each page that a commit changes into native memory, and keeps that memory until it
+   * is closed. In a large table each change may have a page of its own.
+   */
+  @Override
+  public double commitLoad(long changes, long bytes) {
+    return (double) Math.min(changes * pageBytes, usedBytes + bytes) / dirtyBytesMax.getAsLong();
   }
 
   /** Syncs an environment that was opened with {@code MDB_NOSYNC}. */
@@ -81,6 +101,15 @@ final class LmdbTable implements Table {
   public long sizeBytes() {
     Stat stat = environment.stat();
     return stat.pageSize * (stat.branchPages + stat.leafPages + stat.overflowPages);
+  }
+
+  @Override
+  public long unusedBytes() {
+    try {
+      return Math.max(0, Files.size(path.resolve("data.mdb")) - sizeBytes());
+    } catch (IOException e) {
+      throw FileErrors.of("measuring " + this, e);
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
@@ -16,25 +17,34 @@ import org.lmdbjava.LmdbException;
  * Creates and opens LMDB environments, each with a map of the largest size that its file can reach.
  *
  * <p>LMDB can't resize a map while a transaction is open, and views may be open for minutes. So the
- * map covers the whole volume, which the file can't outgrow. It is at most {@code mapBytesMax}, so
- * that hundreds of replicas fit into the 128 TiB of address space, but always at least twice the
- * size of the file, so that an environment that has reached the limit can grow after a restart.
+ * map covers the whole volume, which the file can't outgrow. It is at most 256 GiB, so that
+ * hundreds of replicas fit into the 128 TiB of address space, but always at least twice the size of
+ * the file, so that an environment that has reached the limit can grow after a restart.
  */
 public final class LmdbTables implements TableLibrary {
 
-  static final long MAP_BYTES_MAX = 256L << 30;
+  private static final long MAP_BYTES_MAX = 256L << 30;
 
   /** For each replica: running gets, idle transactions in the pool and open views. */
   private static final int READERS_MAX = 1024;
 
-  private final long mapBytesMax;
+  /** Room for the header and a slot of 64 bytes for each reader. */
+  private static final int LOCK_FILE_BYTES = 4096 + 64 * READERS_MAX;
+
+  /** With less a replica would be flushed for every few writes. */
+  private static final long DIRTY_BYTES_MIN = 128 << 10;
+
+  private final LongSupplier dirtyBytesMax;
 
   public LmdbTables() {
-    this(MAP_BYTES_MAX);
+    this(() -> Long.MAX_VALUE);
   }
 
-  LmdbTables(long mapBytesMax) {
-    this.mapBytesMax = mapBytesMax;
+  /**
+   * @param dirtyBytesMax native memory of each table for the pages that a commit changes
+   */
+  public LmdbTables(LongSupplier dirtyBytesMax) {
+    this.dirtyBytesMax = () -> Math.max(DIRTY_BYTES_MIN, dirtyBytesMax.getAsLong());
   }
 
   @Override
@@ -49,6 +59,12 @@ public final class LmdbTables implements TableLibrary {
 
   @Override
   public TableBuilder create(Path directory) {
+    try {
+      // LMDB would map a sparse file, and the first use of a page on a full disk would be a SIGBUS.
+      Files.write(directory.resolve("lock.mdb"), new byte[LOCK_FILE_BYTES]);
+    } catch (IOException e) {
+      throw FileErrors.of("creating LMDB in " + directory, e);
+    }
     return new LmdbTableBuilder(
         directory, table(directory, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NOSYNC));
   }
@@ -61,7 +77,7 @@ public final class LmdbTables implements TableLibrary {
               .setMaxReaders(READERS_MAX)
               .open(directory.toFile(), flags);
       try {
-        return new LmdbTable(directory, environment);
+        return new LmdbTable(directory, environment, dirtyBytesMax);
       } catch (LmdbException e) {
         environment.close();
         throw e;
@@ -76,7 +92,7 @@ public final class LmdbTables implements TableLibrary {
       Path file = directory.resolve("data.mdb");
       long held = Files.exists(file) ? Files.size(file) : 0;
       long volume = Files.getFileStore(directory).getTotalSpace();
-      return Math.max(Math.min(volume, mapBytesMax), 2 * held);
+      return Math.max(Math.min(volume, MAP_BYTES_MAX), 2 * held);
     } catch (IOException e) {
       throw FileErrors.of("opening LMDB in " + directory, e);
     }

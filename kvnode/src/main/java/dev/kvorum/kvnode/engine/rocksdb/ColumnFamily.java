@@ -4,19 +4,16 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Batch.Change;
 import dev.kvorum.kvnode.engine.Batch.Delete;
 import dev.kvorum.kvnode.engine.Batch.Put;
+import dev.kvorum.kvnode.engine.disk.GarbageEstimate;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -33,13 +30,12 @@ final class ColumnFamily {
    */
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
-  /** How often a compaction checks whether it is cancelled. */
-  private static final long POLL_MILLIS = 100;
-
   private final ReplicaName name;
   private final SharedDatabase sharedDatabase;
   private final ColumnFamilyHandle handle;
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
+  private final FamilyCompaction compaction;
+  private final GarbageEstimate garbage;
   private volatile long appliedIndex;
 
   /**
@@ -60,6 +56,8 @@ final class ColumnFamily {
     this.handle = handle;
     appliedIndex = storedIndex(sharedDatabase.reads()).orElse(0L);
     durableIndex = appliedIndex;
+    compaction = new FamilyCompaction(sharedDatabase, handle);
+    garbage = new GarbageEstimate(rawBytes());
     sharedDatabase.acquire();
   }
 
@@ -127,17 +125,20 @@ final class ColumnFamily {
   }
 
   void apply(Batch batch) {
+    GarbageEstimate.Sample sample =
+        garbage.sample(batch, key -> get(sharedDatabase.reads(), StoredKey.of(key)));
     try (WriteBatch writes = new WriteBatch()) {
       add(batch, writes);
       writes.put(
           handle,
           StoredKey.APPLIED_INDEX,
           ByteBuffer.allocate(Long.BYTES).putLong(batch.appliedIndex()).array());
-      sharedDatabase.db().write(sharedDatabase.writes(), writes);
+      sharedDatabase.write(writes);
     } catch (RocksDBException e) {
       throw failure("applying index " + batch.appliedIndex() + " to", e);
     }
     appliedIndex = batch.appliedIndex();
+    garbage.add(sample);
   }
 
   /**
@@ -155,7 +156,7 @@ final class ColumnFamily {
         LockSupport.parkNanos(this, PAUSE_NANOS);
       }
       add(part, writes);
-      sharedDatabase.db().write(sharedDatabase.writes(), writes);
+      sharedDatabase.write(writes);
     } catch (RocksDBException e) {
       throw failure("restoring", e);
     }
@@ -175,35 +176,48 @@ final class ColumnFamily {
     durableIndex = index;
   }
 
-  /** The family may not be dropped meanwhile. */
   void compact(BooleanSupplier isCancelled) {
+    long mark = garbage.mark();
     flush();
-    try (var options = new CompactRangeOptions();
-        var watch = Executors.newVirtualThreadPerTaskExecutor()) { // ends before the options close
-      var ended = new CountDownLatch(1);
-      watch.execute(() -> cancel(options, isCancelled, ended));
-      try {
-        sharedDatabase.db().compactRange(handle, null, null, options);
-      } finally {
-        ended.countDown();
+    try {
+      if (compaction.run(isCancelled)) {
+        garbage.reclaimed(mark, rawBytes());
       }
     } catch (RocksDBException e) {
-      if (!isCancelled.getAsBoolean()) {
-        throw failure("compacting", e);
-      }
+      throw failure("compacting", e);
     }
   }
 
-  private static void cancel(
-      CompactRangeOptions options, BooleanSupplier isCancelled, CountDownLatch ended) {
+  /**
+   * @param roomBytes what a background compaction may take of the disk
+   */
+  void adaptCompactions(long roomBytes) {
     try {
-      while (!ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (isCancelled.getAsBoolean()) {
-          options.setCanceled(true);
-        }
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this thread", e);
+      compaction.adaptTo(sizeBytes() <= roomBytes ? 0 : liveBytes() - roomBytes);
+    } catch (RocksDBException e) {
+      throw failure("changing", e);
+    }
+  }
+
+  /** Counts all present pairs as live. */
+  void resetGarbage() {
+    garbage.reclaimed(garbage.mark(), rawBytes());
+  }
+
+  long liveBytes() {
+    long raw = Math.max(1, rawBytes());
+    return (long) (sizeBytes() * (1 - (double) garbage.garbageBytes(raw) / raw));
+  }
+
+  /** The size of the indexes and filters that are not partitioned, as in the files of 0.2.0. */
+  long unpartitionedBytes() {
+    try {
+      return sharedDatabase.db().getPropertiesOfAllTables(handle).values().stream()
+          .filter(table -> table.getIndexPartitions() == 0)
+          .mapToLong(table -> table.getIndexSize() + table.getFilterSize())
+          .sum();
+    } catch (RocksDBException e) {
+      throw failure("measuring", e);
     }
   }
 
@@ -215,14 +229,13 @@ final class ColumnFamily {
    * that its Java API doesn't know.
    */
   synchronized void discard() {
-    try {
-      dropped = true;
-      sharedDatabase.db().dropColumnFamily(handle);
-    } catch (RocksDBException e) {
-      throw failure("dropping", e);
-    } finally {
-      release();
-    }
+    dropped = true;
+    compaction.end();
+    sharedDatabase.drop(this);
+  }
+
+  ColumnFamilyHandle handle() {
+    return handle;
   }
 
   long sizeBytes() {
@@ -237,6 +250,20 @@ final class ColumnFamily {
   @Override
   public String toString() {
     return "replica " + name.replica() + " (" + name + ") in RocksDB in " + sharedDatabase.path();
+  }
+
+  /** The size of all entries without compression. */
+  private long rawBytes() {
+    try {
+      long memtables =
+          sharedDatabase.db().getLongProperty(handle, "rocksdb.cur-size-all-mem-tables");
+      return memtables
+          + sharedDatabase.db().getPropertiesOfAllTables(handle).values().stream()
+              .mapToLong(table -> table.getRawKeySize() + table.getRawValueSize())
+              .sum();
+    } catch (RocksDBException e) {
+      throw failure("measuring", e);
+    }
   }
 
   private boolean isBehind() throws RocksDBException {

@@ -6,7 +6,10 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.disk.LibraryCursor;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.util.Optional;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -24,6 +27,14 @@ final class RocksDbCursor extends LibraryCursor {
   private final Optional<Slice> upper;
   private final ReadOptions reads;
   private final RocksIterator iterator;
+  private boolean hasBegun;
+
+  /**
+   * The iterator moves only when the next pair is asked for, since many deletions may come first.
+   */
+  private boolean isMoveDue;
+
+  private long skippedDeletions;
 
   RocksDbCursor(ColumnFamily columnFamily, Snapshot snapshot, KeyRange range, Direction direction) {
     super(columnFamily);
@@ -35,24 +46,26 @@ final class RocksDbCursor extends LibraryCursor {
     reads = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(lower);
     upper.ifPresent(reads::setIterateUpperBound);
     iterator = columnFamily.iterator(reads);
-    if (!range.isEmpty()) {
-      goToBegin();
-    }
+    isMoveDue = !range.isEmpty();
+  }
+
+  @Override
+  public long skippedDeletions() {
+    return skippedDeletions;
   }
 
   @Override
   protected boolean isOnPair() {
+    if (isMoveDue) {
+      move();
+    }
     return iterator.isValid() || throwIfFailed();
   }
 
   @Override
   protected KeyValue take() {
-    KeyValue pair = new KeyValue(StoredKey.original(iterator.key()), iterator.value());
-    switch (direction) {
-      case FORWARD -> iterator.next();
-      case REVERSE -> iterator.prev();
-    }
-    return pair;
+    isMoveDue = true;
+    return new KeyValue(StoredKey.original(iterator.key()), iterator.value());
   }
 
   @Override
@@ -61,6 +74,27 @@ final class RocksDbCursor extends LibraryCursor {
     reads.close();
     upper.ifPresent(Slice::close);
     lower.close();
+  }
+
+  /**
+   * RocksDB counts for each native thread, and a virtual thread stays on its own in this method.
+   */
+  private void move() {
+    RocksDB db = columnFamily.database().db();
+    db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    PerfContext counts = db.getPerfContext();
+    long before = counts.getInternalDeleteSkippedCount();
+    if (!hasBegun) {
+      goToBegin();
+    } else if (direction == Direction.FORWARD) {
+      iterator.next();
+    } else {
+      iterator.prev();
+    }
+    skippedDeletions += counts.getInternalDeleteSkippedCount() - before;
+    db.setPerfLevel(PerfLevel.DISABLE);
+    hasBegun = true;
+    isMoveDue = false;
   }
 
   private void goToBegin() {

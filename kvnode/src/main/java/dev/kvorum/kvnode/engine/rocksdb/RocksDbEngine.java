@@ -118,6 +118,7 @@ public final class RocksDbEngine implements Engine {
         fill(restored, pairs);
         restored.apply(new Batch(appliedIndex));
         restored.flush();
+        restored.resetGarbage();
       } catch (Throwable e) {
         restored.discard();
         throw e;
@@ -135,6 +136,16 @@ public final class RocksDbEngine implements Engine {
     ColumnFamily used = acquire();
     try {
       return used.sizeBytes();
+    } finally {
+      used.release();
+    }
+  }
+
+  @Override
+  public long liveBytes() {
+    ColumnFamily used = acquire();
+    try {
+      return used.liveBytes();
     } finally {
       used.release();
     }

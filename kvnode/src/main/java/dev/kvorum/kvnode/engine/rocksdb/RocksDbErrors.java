@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
+import dev.kvorum.kvnode.engine.disk.FileErrors;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -18,6 +19,13 @@ final class RocksDbErrors {
     return new EngineException(reason, deed + ": " + e.getMessage() + reason.advice(), e);
   }
 
+  /** For work that was ended or not begun because it would fill the disk. */
+  static RocksDBException noRoom() {
+    return new RocksDBException(
+        "the disk has too little room",
+        new Status(Status.Code.IOError, Status.SubCode.NoSpace, ""));
+  }
+
   /** Damage that was found before RocksDB opened the files. */
   static EngineException damaged(String deed, RuntimeException e) {
     return new EngineException(
@@ -25,6 +33,9 @@ final class RocksDbErrors {
   }
 
   private static Reason reason(RocksDBException e) {
+    if (FileErrors.isNoSpace(e)) {
+      return Reason.DISK_FULL;
+    }
     Status status = e.getStatus();
     if (status == null) {
       return Reason.FAILED;

@@ -39,9 +39,11 @@ public final class RocksDbStore implements EngineStore {
   private final SharedDatabase sharedDatabase;
   private final Map<Long, ColumnFamily> families = new HashMap<>();
   private final Map<Long, Engine> open = new HashMap<>();
+  private final IndexUpgrade indexUpgrade;
   private boolean closed;
 
-  private RocksDbStore(SharedDatabase sharedDatabase) {
+  private RocksDbStore(SharedDatabase sharedDatabase, RocksDbOptions options) {
+    indexUpgrade = new IndexUpgrade(options.blockCacheBytes());
     this.sharedDatabase = sharedDatabase;
   }
 
@@ -52,7 +54,8 @@ public final class RocksDbStore implements EngineStore {
   public static RocksDbStore open(Path directory, RocksDbOptions options) {
     make(directory);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    RocksDbStore store = new RocksDbStore(SharedDatabase.open(directory, options, handles));
+    RocksDbStore store =
+        new RocksDbStore(SharedDatabase.open(directory, options, handles), options);
     try {
       for (ColumnFamilyHandle handle : handles.subList(1, handles.size())) {
         store.keepNewest(new ColumnFamily(nameOf(handle, directory), store.sharedDatabase, handle));
@@ -77,7 +80,7 @@ public final class RocksDbStore implements EngineStore {
     ColumnFamily columnFamily =
         families.computeIfAbsent(
             replica, id -> ColumnFamily.create(new ReplicaName(id, 0), sharedDatabase));
-    Engine engine = new RocksDbEngine(this, columnFamily);
+    Engine engine = new BacklogEngine(new RocksDbEngine(this, columnFamily));
     open.put(replica, engine);
     return engine;
   }
@@ -99,6 +102,22 @@ public final class RocksDbStore implements EngineStore {
     }
   }
 
+  @Override
+  public void maintain() {
+    var _ = sharedDatabase.dropDiscarded();
+    long roomBytes = sharedDatabase.freeBytes() - FamilyCompaction.SPARE_BYTES;
+    List<ColumnFamily> used;
+    synchronized (this) {
+      used = families.values().stream().filter(ColumnFamily::tryAcquire).toList();
+    }
+    try {
+      used.forEach(family -> family.adaptCompactions(roomBytes));
+      indexUpgrade.advance(used, roomBytes);
+    } finally {
+      used.forEach(ColumnFamily::release);
+    }
+  }
+
   public RocksDbStats stats() {
     return sharedDatabase.stats();
   }
@@ -111,6 +130,8 @@ public final class RocksDbStore implements EngineStore {
       return;
     }
     closed = true;
+    indexUpgrade.close();
+    sharedDatabase.releaseDiscarded();
     families.values().forEach(ColumnFamily::release);
     families.clear();
     sharedDatabase.release();

@@ -8,6 +8,7 @@ import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -22,7 +23,7 @@ final class RocksDbTuning implements AutoCloseable {
    * With RocksDB's default, an eighth of a memtable, each idle shard would take 2 MiB after its
    * first write.
    */
-  private static final long ARENA_BLOCK_BYTES = 64 << 10;
+  private static final long ARENA_BLOCK_BYTES = 16 << 10;
 
   /** RocksDB delays writes when all but one of them are full. */
   static final int MEMTABLES_MAX = 5;
@@ -54,11 +55,17 @@ final class RocksDbTuning implements AutoCloseable {
    */
   private static final double KEPT_SHARE = 0.5;
 
-  /** RocksDB chooses the number of cache shards. */
-  private static final int SHARD_BITS_BY_SIZE = -1;
+  /**
+   * A block that is larger than its shard of the cache is read again for each get, and files of
+   * 0.2.0 have filters of several megabytes.
+   */
+  private static final long CACHE_SHARD_BYTES_MIN = 32 * MIB;
+
+  private static final int CACHE_SHARDS_MAX = 64;
 
   private final Options listOptions = new Options();
   private final Cache cache;
+  private final long memtableBytesMax;
   private final WriteBufferManager writeBuffers;
   private final CompactionOptionsUniversal compaction =
       new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(SPACE_AMPLIFICATION_PERCENT);
@@ -69,6 +76,7 @@ final class RocksDbTuning implements AutoCloseable {
   RocksDbTuning(RocksDbOptions options) {
     cache = cache(options.blockCacheBytes(), options.writeBufferBytes());
     writeBuffers = new WriteBufferManager(options.writeBufferBytes(), cache);
+    memtableBytesMax = options.writeBufferBytes() + options.blockCacheBytes() / 2;
     dbOptions = dbOptions(options);
     familyOptions = familyOptions(options);
   }
@@ -76,6 +84,11 @@ final class RocksDbTuning implements AutoCloseable {
   /** Options to list the column families before the database is open. */
   Options listOptions() {
     return listOptions;
+  }
+
+  /** While flushes lag, memtables displace blocks from the cache, up to this size of all. */
+  long memtableBytesMax() {
+    return memtableBytesMax;
   }
 
   Cache cache() {
@@ -107,7 +120,9 @@ final class RocksDbTuning implements AutoCloseable {
    */
   private static Cache cache(long blockBytes, long memtableBytes) {
     long bytes = blockBytes + memtableBytes;
-    return new LRUCache(bytes, SHARD_BITS_BY_SIZE, false, KEPT_SHARE * blockBytes / bytes);
+    int shards = Math.clamp(blockBytes / CACHE_SHARD_BYTES_MIN, 1, CACHE_SHARDS_MAX);
+    int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
+    return new LRUCache(bytes, shardBits, false, KEPT_SHARE * blockBytes / bytes);
   }
 
   private DBOptions dbOptions(RocksDbOptions options) {
@@ -122,10 +137,12 @@ final class RocksDbTuning implements AutoCloseable {
         .setBytesPerSync(MIB)
         // Each restore and drop adds to the manifest, and a start reads all of it: up to 1 GiB with
         // the default limit.
-        .setMaxManifestFileSize(16 * MIB)
+        .setMaxManifestFileSize(4 * MIB)
+        // Otherwise each file takes up to 70 MiB of the volume while it is written.
+        .setAllowFAllocate(false)
         // Keeps RocksDB's own log small and disables the timers for its statistics.
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-        .setMaxLogFileSize(4 * MIB)
+        .setMaxLogFileSize(MIB)
         .setKeepLogFileNum(2)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
@@ -137,6 +154,10 @@ final class RocksDbTuning implements AutoCloseable {
             .setBlockCache(cache)
             .setFilterPolicy(bloom)
             .setWholeKeyFiltering(true)
+            // A get reads 4 KiB of a file's index and filter, however large these are.
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setPinTopLevelIndexAndFilter(true)
             // Indexes and filters count against the cache. Otherwise memory would grow with the
             // data.
             .setCacheIndexAndFilterBlocks(true)

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.RecordLog;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
@@ -7,8 +8,11 @@ import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -16,6 +20,7 @@ import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -24,6 +29,9 @@ import org.rocksdb.WriteOptions;
  */
 final class SharedDatabase {
 
+  /** Adding up the memtables of all families costs too much for each write. */
+  private static final long MEASURE_AFTER_BYTES = 512 << 10;
+
   private final Path path;
   private final RocksDbTuning rocksDbTuning;
   private final RocksDB db;
@@ -31,6 +39,10 @@ final class SharedDatabase {
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
+  private final AtomicLong unmeasuredBytes = new AtomicLong();
+
+  /** Families that are not dropped yet because the disk was full. Guarded by this object. */
+  private final Deque<ColumnFamily> discarded = new ArrayDeque<>();
 
   private SharedDatabase(Path path, RocksDbTuning rocksDbTuning, RocksDB db) {
     this.path = path;
@@ -90,8 +102,13 @@ final class SharedDatabase {
     return reads;
   }
 
-  WriteOptions writes() {
-    return writes;
+  void write(WriteBatch batch) throws RocksDBException {
+    db.write(writes, batch);
+    unmeasuredBytes.addAndGet(batch.getDataSize());
+  }
+
+  long freeBytes() {
+    return path.toFile().getUsableSpace();
   }
 
   FlushOptions flushes() {
@@ -115,11 +132,47 @@ final class SharedDatabase {
    */
   synchronized ColumnFamilyHandle create(ReplicaName name) {
     try {
+      // A family exists even if its options file didn't fit, and then we would lack its handle.
+      if (!dropDiscarded() || freeBytes() < FamilyCompaction.SPARE_BYTES) {
+        throw RocksDbErrors.noRoom();
+      }
       return db.createColumnFamily(
           new ColumnFamilyDescriptor(name.bytes(), rocksDbTuning.familyOptions()));
     } catch (RocksDBException e) {
       throw RocksDbErrors.of("creating " + name + " in RocksDB in " + path, e);
     }
+  }
+
+  /** Drops and releases a family, now or when the disk has room. */
+  synchronized void drop(ColumnFamily family) {
+    discarded.add(family);
+    var _ = dropDiscarded();
+  }
+
+  /** Returns false if the disk is still too full. */
+  synchronized boolean dropDiscarded() {
+    while (!discarded.isEmpty()) {
+      try {
+        db.dropColumnFamily(discarded.element().handle());
+      } catch (RocksDBException e) {
+        EngineException failure = RocksDbErrors.of("dropping " + discarded.element(), e);
+        if (failure.isDiskFull()) {
+          return false;
+        }
+        if (!String.valueOf(e.getMessage()).contains("already dropped")) {
+          discarded.remove().release();
+          throw failure;
+        }
+      }
+      discarded.remove().release();
+    }
+    return true;
+  }
+
+  /** Leaves the families that could not be dropped to the next start. */
+  synchronized void releaseDiscarded() {
+    discarded.forEach(ColumnFamily::release);
+    discarded.clear();
   }
 
   /**
@@ -129,7 +182,8 @@ final class SharedDatabase {
   boolean hasRoom() {
     try {
       return db.getLongProperty("rocksdb.actual-delayed-write-rate") == 0
-          && db.getLongProperty("rocksdb.is-write-stopped") == 0;
+          && db.getLongProperty("rocksdb.is-write-stopped") == 0
+          && hasMemory();
     } catch (RocksDBException e) {
       throw RocksDbErrors.of("asking RocksDB in " + path + " whether it takes writes", e);
     }
@@ -153,6 +207,20 @@ final class SharedDatabase {
     } catch (RocksDBException e) {
       throw RocksDbErrors.of("changing RocksDB in " + path, e);
     }
+  }
+
+  /** Only a write starts a flush, so there is always memory while no memtable waits for one. */
+  private boolean hasMemory() throws RocksDBException {
+    if (unmeasuredBytes.get() < MEASURE_AFTER_BYTES) {
+      return true;
+    }
+    if (db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables")
+            > rocksDbTuning.memtableBytesMax()
+        && db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0) {
+      return false;
+    }
+    unmeasuredBytes.set(0);
+    return true;
   }
 
   private static List<byte[]> names(Path path, RocksDbTuning rocksDbTuning)

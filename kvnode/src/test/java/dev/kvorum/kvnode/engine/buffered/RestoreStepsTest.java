@@ -11,9 +11,10 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.Directories;
-import dev.kvorum.kvnode.engine.leveldb.LevelDbTables;
+import dev.kvorum.kvnode.engine.leveldb.LevelDbUnderTest;
 import dev.kvorum.kvnode.engine.lmdb.LmdbTables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ class RestoreStepsTest {
   }
 
   static Stream<TableLibrary> libraries() {
-    return Stream.of(new LmdbTables(), LevelDbTables.within(16 << 20, () -> 1));
+    return Stream.of(new LmdbTables(), LevelDbUnderTest.within(16 << 20));
   }
 
   @BeforeEach
@@ -189,7 +190,8 @@ class RestoreStepsTest {
   }
 
   private BufferedStore open() {
-    return BufferedStore.open(directory, tableLibrary, 1 << 20, Thread.ofPlatform().factory());
+    return BufferedStore.open(
+        directory, tableLibrary, MemoryShare.of(1 << 20), Thread.ofPlatform().factory());
   }
 
   private void restoreTo(long index, String... keys) {

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -43,7 +44,7 @@ class WriteBufferLimitTest {
         BufferedStore.open(
             directory,
             tables,
-            BATCHES_MAX * BATCH_BYTES,
+            MemoryShare.of(BATCHES_MAX * BATCH_BYTES),
             Thread.ofPlatform()
                 .uncaughtExceptionHandler((_, failure) -> left.complete(failure))
                 .factory());
@@ -105,7 +106,7 @@ class WriteBufferLimitTest {
   void hasRoomThrowsTheErrorOfTheFlush() {
     tables.first =
         () -> {
-          throw new EngineException(Reason.DISK_FULL, "no space");
+          throw new EngineException(Reason.FAILED, "no device");
         };
     fill(engine);
     tables.allowed.release(1_000);
@@ -117,10 +118,31 @@ class WriteBufferLimitTest {
                 Thread.onSpinWait();
               }
             });
-    assertEquals(Reason.DISK_FULL, failure.reason());
+    assertEquals(Reason.FAILED, failure.reason());
     tables.first = () -> {};
     engine.flush();
     assertTrue(engine.hasRoom(), "nothing was lost, and it goes on");
+  }
+
+  @Test
+  void aFullDiskMeansNoRoomUntilAFlushSucceeds() {
+    tables.first =
+        () -> {
+          throw new EngineException(Reason.DISK_FULL, "no space");
+        };
+    fill(engine);
+    tables.allowed.release(1_000);
+    assertTrue(
+        assertThrows(EngineException.class, () -> apply(engine, BATCHES_MAX + 1)).isDiskFull());
+    assertFalse(engine.hasRoom());
+    tables.first = () -> {};
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          while (!engine.hasRoom()) {
+            Thread.onSpinWait();
+          }
+        });
   }
 
   @Test

@@ -61,7 +61,7 @@ class CompactionModelTest {
     random = source;
     Options small = new Options().writeBufferSize(MEMTABLE_BYTES);
     try (DB database = new DbImpl(small, directory.toString(), new SyncedFiles())) {
-      var table = new LevelDbTable(directory, database);
+      var table = LevelDbUnderTest.table(directory, database);
       for (int round = 1; round <= ROUNDS; round++) {
         round(round, database, table);
       }

@@ -39,7 +39,7 @@ class SplitKeysTest {
   void anOpenViewSplitsNoKey() throws IOException {
     beginBelow();
     try (DB database = database()) {
-      var table = new LevelDbTable(directory, database);
+      var table = LevelDbUnderTest.table(directory, database);
       putLarge(database);
       try (TableSnapshot view = table.read()) {
         deleteAndMerge(database);
@@ -53,7 +53,7 @@ class SplitKeysTest {
   @Test
   void aKeyThatWasSplitBeforeStaysDeleted() throws IOException {
     split();
-    try (Table table = new LevelDbTables(1 << 20, 0).open(directory)) {
+    try (Table table = LevelDbUnderTest.within(1 << 20).open(directory)) {
       assertTrue(table.get(DELETED).isEmpty(), "the deleted key is back");
     }
     try (DB database = database()) {
@@ -70,7 +70,7 @@ class SplitKeysTest {
         database.put(NEAR_FIRST, new byte[0]);
       }
     }
-    try (Table table = new LevelDbTables(1 << 20, 0).open(directory)) {
+    try (Table table = LevelDbUnderTest.within(1 << 20).open(directory)) {
       assertTrue(table.get(DELETED).isEmpty(), "the deleted key is back");
     }
     try (DB database = database()) {

@@ -236,6 +236,10 @@ public final class ClusterControl {
     return awaitState(wanted, clock.nanos() + TIMEOUT_NANOS);
   }
 
+  ViewedReports reports() {
+    return new ViewedReports(clusterView(), nodeReporter.capacity());
+  }
+
   long nowMillis() {
     return clock.wallMillis();
   }

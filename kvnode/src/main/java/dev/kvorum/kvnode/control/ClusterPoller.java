@@ -118,6 +118,7 @@ final class ClusterPoller {
   private void ask(List<NodeInfo> nodes, long now) {
     seen.keySet().removeIf(node -> nodes.stream().noneMatch(info -> info.id() == node));
     knownSince.keySet().retainAll(nodes.stream().map(NodeInfo::id).toList());
+    askedAt.keySet().retainAll(seen.keySet());
     seen.put(self, new Seen(Optional.of(nodeReporter.report(back(self, now))), now));
     askedAt.put(self, now);
     news = true;

@@ -17,14 +17,12 @@ import dev.kvorum.kvnode.meta.KeyspaceStep.Configure;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.RequestRefusal;
-import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
+import dev.kvorum.kvnode.meta.balance.NodeRoom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /** The requests of an operator that concern keyspaces. */
@@ -75,22 +73,18 @@ public final class KeyspaceRequests {
       Function<ClusterState, Optional<RequestRefusal>> refusal,
       Function<Create, MetaCommand> command) {
     long at = control.nowMillis();
-    LongPredicate isReachable = reachable();
+    ViewedReports reports = control.reports();
     Function<ClusterState, InitialPlacement> nodes =
-        state -> new InitialPlacement(state, isReachable);
+        state ->
+            new InitialPlacement(state, reports::isReachable)
+                .within(new NodeRoom(state, reports), plan.engine());
     AdminRequestOutcome outcome =
         control.submit(
             new AdminRequest(
                 state ->
                     refusal
                         .apply(state)
-                        .or(
-                            () ->
-                                KeyspaceValidation.create(
-                                    state,
-                                    plan.shards(),
-                                    plan.replicationFactor(),
-                                    nodes.apply(state).available())),
+                        .or(() -> lackOfRoom(state, name, plan, nodes.apply(state))),
                 state ->
                     command.apply(
                         new Create(
@@ -119,10 +113,15 @@ public final class KeyspaceRequests {
         .toList();
   }
 
-  /** Whether a node answers, as far as the coordinator is known to see it. */
-  private LongPredicate reachable() {
-    Map<Long, NodeSeen> seen = control.clusterView().map(ObservedCluster::nodes).orElse(Map.of());
-    return node -> seen.isEmpty() || seen.containsKey(node) && seen.get(node).reachable();
+  private static Optional<RequestRefusal> lackOfRoom(
+      ClusterState state, String name, Plan plan, InitialPlacement nodes) {
+    return KeyspaceValidation.create(
+            state, name, plan.shards(), plan.replicationFactor(), nodes.available())
+        .or(
+            () ->
+                nodes
+                    .lack(plan.shards(), plan.replicationFactor())
+                    .map(lack -> KeyspaceValidation.noRoom(state, lack)));
   }
 
   /** Changes the default TTL, and waits for a moment until all shards have it. */

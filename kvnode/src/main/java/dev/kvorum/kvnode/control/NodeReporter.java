@@ -113,6 +113,10 @@ public final class NodeReporter {
         .toList();
   }
 
+  NodeCapacity capacity() {
+    return meter.capacity();
+  }
+
   /** The node's counters. */
   Traffic traffic() {
     return meter.traffic(0);

@@ -35,6 +35,7 @@ final class OperationImpactCounter {
       Map<Long, NodeReport> reports, ClusterState state, long nowMillis) {
     reports.forEach((node, report) -> heard(node, report.traffic()));
     Set<Long> ids = state.operations().stream().map(Operation::id).collect(Collectors.toSet());
+    last.keySet().removeIf(node -> !reports.containsKey(node) && state.node(node).isEmpty());
     running.keySet().retainAll(ids);
     ids.forEach(id -> running.putIfAbsent(id, OperationImpact.since(nowMillis)));
     return Map.copyOf(running);

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.FinishedOperation;
+import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.MemberCommand.BeginMove;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.Operation;
@@ -15,8 +16,10 @@ import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.RangeCommand.Unfreeze;
+import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.NodeRoom;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,7 +44,7 @@ public final class ShardRequests {
                 && reshard.shards() == shards;
     return control.submit(
         new AdminRequest(
-            state -> RequestValidation.shards(state, keyspace, shards),
+            state -> reshardRefusal(state, keyspace, shards),
             state ->
                 new WantShards(
                     keyspace, shards, ASKED, superseded(state, keyspace), control.nowMillis()),
@@ -54,6 +57,16 @@ public final class ShardRequests {
                                 : Optional.empty())));
   }
 
+  /** Why a keyspace can't get this number of shards, if so. */
+  public Optional<RequestRefusal> reshardRefusal(ClusterState state, String keyspace, int shards) {
+    return RequestValidation.shards(state, keyspace, shards)
+        .or(
+            () ->
+                new NodeRoom(state, control.reports())
+                    .lackForReshard(keyspace, shards)
+                    .map(lack -> KeyspaceValidation.noRoom(state, lack)));
+  }
+
   /** Moves a shard's replica from one node to another. */
   public AdminRequestOutcome move(long shard, long from, long to) {
     Predicate<Operation> isIt =
@@ -64,13 +77,21 @@ public final class ShardRequests {
                 && move.to() == to;
     return control.submit(
         new AdminRequest(
-            state -> RequestValidation.move(state, shard, from, to),
+            state ->
+                RequestValidation.move(state, shard, from, to)
+                    .or(() -> lackOfRoom(state, shard, to)),
             state -> {
               long epoch = state.shard(shard).map(ShardDescriptor::epoch).orElseThrow();
               return new BeginMove(
                   shard, epoch, from, to, OperationCause.ASKED, ASKED, control.nowMillis());
             },
             (before, now) -> begun(before, now, isIt)));
+  }
+
+  private Optional<RequestRefusal> lackOfRoom(ClusterState state, long shard, long node) {
+    return new NodeRoom(state, control.reports())
+        .lackForReplica(node, state.shard(shard).orElseThrow())
+        .map(lack -> RequestRefusal.conflict(lack + ": make room there, or choose another node"));
   }
 
   /** Aborts an operation. */

@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.RequestRefusal;
-import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
@@ -192,7 +191,7 @@ final class KeyspaceService {
     ClusterState state = state();
     Optional<RequestRefusal> refusal =
         body.shards().isPresent()
-            ? RequestValidation.shards(state, keyspace.name(), body.shards().getAsInt())
+            ? cluster.shards().reshardRefusal(state, keyspace.name(), body.shards().getAsInt())
             : KeyspaceValidation.change(state, keyspace.id());
     AdminRequestOutcome outcome =
         refusal

@@ -2,12 +2,14 @@ package dev.kvorum.kvnode.identity;
 
 import dev.kvorum.kvnode.config.ConfigException;
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import java.io.IOException;
@@ -38,12 +40,16 @@ public final class NodeDisk implements AutoCloseable {
   }
 
   public static NodeDisk open(NodeConfig config) throws IOException {
+    return open(config, ReplicaLimit.of(HeapBudget.ofThisJvm()));
+  }
+
+  static NodeDisk open(NodeConfig config, ReplicaLimit limit) throws IOException {
     DataDirectory opened = DataDirectory.open(config.data());
     try {
       DataDirectory directory =
           DiskMembership.wasRemoved(opened.disk()) ? withoutRemoved(opened, config) : opened;
       Optional<BootstrapRecord> record = record(config.clusterFile());
-      record.ifPresent(found -> refuseBoth(config, directory.home().identity(), found));
+      record.ifPresent(found -> checkFounding(config, directory.home().identity(), found, limit));
       DiskMembership diskMembership = DiskMembership.of(directory.disk(), directory.home(), record);
       return new NodeDisk(directory, diskMembership, joinAddresses(config, diskMembership, record));
     } catch (IOException | RuntimeException e) {
@@ -70,12 +76,17 @@ public final class NodeDisk implements AutoCloseable {
     return directory.quarantine(aside);
   }
 
-  private static void refuseBoth(NodeConfig config, NodeIdentity identity, BootstrapRecord record) {
+  private static void checkFounding(
+      NodeConfig config, NodeIdentity identity, BootstrapRecord record, ReplicaLimit limit) {
     boolean founds = identity.clusterId().isEmpty() && record.names(identity.nodeId());
     if (founds && !config.join().isEmpty()) {
       throw new ConfigException(
           "the cluster file lists this node, %s, among those that form cluster %s, but --join is for joining an existing cluster: leave one of them out at the first start"
               .formatted(identity.nodeName(), record.clusterId()));
+    }
+    Optional<String> refusal = limit.refusal(record);
+    if (founds && refusal.isPresent()) {
+      throw new ConfigException("the cluster file asks too much of this node: " + refusal.get());
     }
   }
 

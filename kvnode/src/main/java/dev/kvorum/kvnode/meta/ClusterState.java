@@ -62,12 +62,6 @@ public record ClusterState(
    */
   public static final int SHARDS_AT_ONCE_MAX = SHARDS_MAX + 32;
 
-  /** Shards of all keyspaces: all nodes have the whole map, which is one value. */
-  public static final int SHARDS_IN_ALL_MAX = 512;
-
-  /** With dropped ones. */
-  public static final int KEYSPACES_MAX = 64;
-
   /** Meta has at most this many voters; further nodes learn its log. */
   public static final int META_VOTERS_MAX = 5;
 

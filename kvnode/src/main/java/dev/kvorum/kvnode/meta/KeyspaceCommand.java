@@ -82,10 +82,9 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     /** Whether the cluster has the room and the nodes for it. */
     boolean fitsInto(ClusterState state) {
       return Keyspace.isName(name)
-          && state.keyspaces().size() < ClusterState.KEYSPACES_MAX
           && !shards.isEmpty()
           && shards.size() <= ClusterState.SHARDS_MAX
-          && shardsWanted(state) + shards.size() <= ClusterState.SHARDS_IN_ALL_MAX
+          && KeyspaceLimits.create(state, name, shards.size()).isEmpty()
           && shards.stream().map(shard -> shard.nodes().size()).distinct().count() == 1
           && shards.stream().allMatch(shard -> shard.areUsableIn(state));
     }
@@ -120,11 +119,6 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
       }
       return after;
     }
-  }
-
-  /** How many shards all keyspaces have, or are to have. */
-  static int shardsWanted(ClusterState state) {
-    return state.keyspaces().stream().mapToInt(Keyspace::shardsWanted).sum();
   }
 
   /** Without effect on a keyspace that is dropped or being restored. */

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.meta.RequestRefusal.Kind;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -16,14 +17,14 @@ public final class KeyspaceValidation {
    * @param usableNodes that can take replicas now
    */
   public static Optional<RequestRefusal> create(
-      ClusterState state, int shards, int replicationFactor, int usableNodes) {
+      ClusterState state, String name, int shards, int replicationFactor, int usableNodes) {
     if (replicationFactor < 1 || replicationFactor % 2 == 0) {
       return invalid(
           "replicationFactor must be odd, and not %d: an even one tolerates no more failures than one less"
               .formatted(replicationFactor));
     }
-    return shards(state, shards, 0)
-        .or(() -> room(state))
+    return shards(shards)
+        .or(() -> KeyspaceLimits.create(state, name, shards))
         .or(
             () ->
                 usableNodes < replicationFactor
@@ -33,25 +34,29 @@ public final class KeyspaceValidation {
                     : Optional.empty());
   }
 
-  /** The number of shards that a keyspace may get, beside those of the others. */
-  public static Optional<RequestRefusal> shards(ClusterState state, int shards, int before) {
-    if (shards < 1 || shards > ClusterState.SHARDS_MAX) {
-      return invalid("shards must be 1 to %d, not %d".formatted(ClusterState.SHARDS_MAX, shards));
-    }
-    int others = KeyspaceCommand.shardsWanted(state) - before;
-    return others + shards > ClusterState.SHARDS_IN_ALL_MAX
-        ? conflict(
-            "all keyspaces together may have %d shards, and the others have %d"
-                .formatted(ClusterState.SHARDS_IN_ALL_MAX, others))
+  static Optional<RequestRefusal> shards(int shards) {
+    return shards < 1 || shards > ClusterState.SHARDS_MAX
+        ? invalid("shards must be 1 to %d, not %d".formatted(ClusterState.SHARDS_MAX, shards))
         : Optional.empty();
   }
 
-  private static Optional<RequestRefusal> room(ClusterState state) {
-    return state.keyspaces().size() >= ClusterState.KEYSPACES_MAX
-        ? conflict(
-            "there are %d keyspaces, with dropped ones, and no more are possible: drop one for good, with keep=0h"
-                .formatted(ClusterState.KEYSPACES_MAX))
-        : Optional.empty();
+  /** Refuses shards for which nodes lack disk space or heap. */
+  public static RequestRefusal noRoom(ClusterState state, String lack) {
+    return RequestRefusal.conflict(
+        "%s: ask for fewer shards, add nodes or enlarge them, or %s"
+            .formatted(lack, deletionAdvice(state)));
+  }
+
+  /** How to make room. It names the dropped keyspace that would be deleted next anyway. */
+  static String deletionAdvice(ClusterState state) {
+    return state.keyspaces().stream()
+        .filter(KeyspaceLimits::isKept)
+        .min(Comparator.comparingLong(Keyspace::hoursLeft))
+        .map(
+            next ->
+                "delete a dropped keyspace for good, such as %s by 'kv keyspaces drop %d --keep 0h'"
+                    .formatted(next.name(), next.id()))
+        .orElse("drop a keyspace for good, with --keep 0h");
   }
 
   public static Optional<RequestRefusal> nameTaken(ClusterState state, String name) {
@@ -111,7 +116,8 @@ public final class KeyspaceValidation {
       return leaderlessNotReplaced(name);
     }
     return leaderlessHolder(state, name)
-        .or(() -> state.successor(name).flatMap(_ -> awaited(name)));
+        .or(() -> state.successor(name).flatMap(_ -> awaited(name)))
+        .or(() -> KeyspaceLimits.undrop(state, found.get()));
   }
 
   /** Refuses to replace a keyspace that is leaderless. */
@@ -145,7 +151,8 @@ public final class KeyspaceValidation {
                     .flatMap(
                         found ->
                             conflict(found.settings().closed() ? CLOSING : "it isn't dropped")))
-        .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().plainName()));
+        .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().plainName()))
+        .or(() -> KeyspaceLimits.undrop(state, state.keyspace(keyspace).orElseThrow()));
   }
 
   private static Optional<RequestRefusal> unknown(ClusterState state, long keyspace) {

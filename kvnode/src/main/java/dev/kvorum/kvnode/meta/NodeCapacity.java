@@ -19,7 +19,11 @@ public record NodeCapacity(
     int replicasMax) {
 
   /** Of a node that doesn't report it: nothing is refused for that node. */
-  public static final NodeCapacity UNKNOWN =
-      new NodeCapacity(
-          Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, false, Long.MAX_VALUE, Integer.MAX_VALUE);
+  public static final NodeCapacity UNKNOWN = ofReplicas(Integer.MAX_VALUE);
+
+  /** Of a node that has no other limit. */
+  public static NodeCapacity ofReplicas(int replicasMax) {
+    return new NodeCapacity(
+        Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, false, Long.MAX_VALUE, replicasMax);
+  }
 }

@@ -32,11 +32,10 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
     }
 
     private boolean isPossible(ClusterState state, Keyspace known) {
-      int others = KeyspaceCommand.shardsWanted(state) - known.shardsWanted();
       return !known.isLeaderless()
           && shards >= 1
           && shards <= ClusterState.SHARDS_MAX
-          && others + shards <= ClusterState.SHARDS_IN_ALL_MAX
+          && KeyspaceLimits.reshard(state, known, shards).isEmpty()
           && known.settings().isOpen()
           && !state.isFounding(keyspace);
     }

@@ -18,4 +18,8 @@ public record RequestRefusal(Kind kind, String why) {
     /** A shard has no leader at the moment. */
     UNAVAILABLE
   }
+
+  public static RequestRefusal conflict(String why) {
+    return new RequestRefusal(Kind.CONFLICT, why);
+  }
 }

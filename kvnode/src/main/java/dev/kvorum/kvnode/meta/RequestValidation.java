@@ -100,7 +100,8 @@ public final class RequestValidation {
     if (known.isEmpty()) {
       return Optional.of(KeyspaceValidation.unknown(state, keyspace));
     }
-    return KeyspaceValidation.shards(state, shards, known.get().shardsWanted())
+    return KeyspaceValidation.shards(shards)
+        .or(() -> KeyspaceLimits.reshard(state, known.get(), shards))
         .or(() -> KeyspaceValidation.change(state, known.get().id()))
         .or(
             () ->

@@ -6,12 +6,14 @@ import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPeers;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapResponder;
 import dev.kvorum.kvnode.control.bootstrap.ClusterFormation;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.AdvertisedAddress;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeCommand;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerLanes;
@@ -31,6 +33,7 @@ final class ClusterBootstrap {
   private final NodeConfig config;
   private final NodeDisk disk;
   private final PeerLanes lanes;
+  private final ReplicaLimit replicaLimit = ReplicaLimit.of(HeapBudget.ofThisJvm());
   private final Optional<PodDiscovery> discovery;
   private final Optional<ClusterFormation> formation;
   private final Optional<KubernetesBootstrap> kubernetes;
@@ -69,6 +72,7 @@ final class ClusterBootstrap {
                 found ->
                     new KubernetesBootstrap(
                         node,
+                        replicaLimit,
                         found,
                         cluster -> joinClient(Optional.of(cluster), List.of(), joined),
                         joined));
@@ -135,9 +139,18 @@ final class ClusterBootstrap {
                     .anyMatch(name -> name.startsWith(NodeDisk.REMOVED_PREFIX))
             ? "its directory has data of a removed node, so it may join a cluster but not form one; to allow that, delete %s*"
                 .formatted(NodeDisk.REMOVED_PREFIX)
-            : disk.isEmpty() ? "" : disk.exclusionReason();
+            : disk.isEmpty() ? planRefusal().orElse("") : disk.exclusionReason();
     Supplier<Optional<ClusterState>> cluster = () -> map.state().or(disk::cluster);
     return new BootstrapResponder(node, config.form(), cluster, disk.files(), why);
+  }
+
+  /** The node forms no cluster that it can't hold, but it still joins one that exists. */
+  private Optional<String> planRefusal() {
+    return config
+        .form()
+        .flatMap(
+            plan ->
+                replicaLimit.refusal(plan.shards(), plan.replicationFactor(), plan.nodes().size()));
   }
 
   private ClusterFormation formation(

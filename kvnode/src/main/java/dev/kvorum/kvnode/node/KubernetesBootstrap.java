@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ final class KubernetesBootstrap {
   private static final System.Logger LOG = System.getLogger(KubernetesBootstrap.class.getName());
 
   private final long node;
+  private final ReplicaLimit replicaLimit;
   private final PodDiscovery podDiscovery;
   private final Function<UUID, JoinClient> joinClients;
   private final Consumer<ClusterState> formed;
@@ -34,10 +36,12 @@ final class KubernetesBootstrap {
    */
   KubernetesBootstrap(
       long node,
+      ReplicaLimit replicaLimit,
       PodDiscovery podDiscovery,
       Function<UUID, JoinClient> joining,
       Consumer<ClusterState> formed) {
     this.node = node;
+    this.replicaLimit = replicaLimit;
     this.podDiscovery = podDiscovery;
     this.joinClients = joining;
     this.formed = formed;
@@ -57,6 +61,7 @@ final class KubernetesBootstrap {
     String what =
         joinClient
             .map(JoinClient::detail)
+            .or(() -> record.flatMap(replicaLimit::refusal))
             .orElseGet(
                 () ->
                     record.isPresent()
@@ -67,7 +72,10 @@ final class KubernetesBootstrap {
   }
 
   private void begin(BootstrapRecord found) {
-    if (found.names(node)) {
+    Optional<String> refusal = replicaLimit.refusal(found);
+    if (found.names(node) && refusal.isPresent()) {
+      LOG.log(System.Logger.Level.ERROR, "forms no cluster: " + refusal.get());
+    } else if (found.names(node)) {
       LOG.log(System.Logger.Level.INFO, "forms cluster {0}", found.clusterId().toString());
       formed.accept(ClusterMap.initialState(found));
     } else {

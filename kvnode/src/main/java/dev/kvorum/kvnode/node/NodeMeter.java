@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.NodeCapacity;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RetryStats;
@@ -83,7 +84,7 @@ final class NodeMeter implements NodeReporter.Meter {
           disk.usableBytes(),
           !log.hasRoom(),
           heap.account(HeapShare.MEMORY_ENGINE).freeBytes(),
-          Integer.MAX_VALUE);
+          ReplicaLimit.of(heap).replicasMax());
     } catch (IOException e) {
       throw new UncheckedIOException("the free disk space can't be read", e);
     }

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.sim.SimDisk;
 import java.io.IOException;
@@ -55,6 +56,19 @@ class NodeDiskTest {
     Files.delete(recordFile());
     try (NodeDisk disk = open("always")) {
       assertEquals(CLUSTER, disk.cluster().orElseThrow().clusterId());
+    }
+  }
+
+  @Test
+  void aNodeFormsNoClusterThatItsHeapDoesNotHoldButStartsInOne() throws IOException {
+    writeRecord(CLUSTER, formatted());
+    var refused =
+        assertThrows(
+            ConfigException.class, () -> NodeDisk.open(config("always"), new ReplicaLimit(3)));
+    assertTrue(refused.getMessage().contains("at most 3 shards"), refused.getMessage());
+    NodeDisk.open(config("always"), new ReplicaLimit(4)).close();
+    try (NodeDisk disk = NodeDisk.open(config("always"), new ReplicaLimit(3))) {
+      assertTrue(disk.cluster().isPresent());
     }
   }
 

@@ -25,8 +25,6 @@ import java.util.UUID;
  */
 final class LocalBootstrap {
 
-  private static final int REPLICAS_MAX = 3;
-
   private final ClusterFolder clusterFolder;
   private final DiskFormatter formatter;
 
@@ -93,7 +91,7 @@ final class LocalBootstrap {
         UUID.randomUUID(),
         members,
         requestedCluster.shardsToForm(),
-        ids.size() < REPLICAS_MAX ? 1 : REPLICAS_MAX, // two tolerate no failure either
+        requestedCluster.replicasToForm(),
         requestedCluster.engineToForm());
   }
 

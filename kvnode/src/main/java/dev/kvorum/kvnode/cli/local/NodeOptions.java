@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -51,18 +53,27 @@ final class NodeOptions {
       throw CommandFailedException.usage(
           "--sync can't be '" + sync + "'", "Use always, interval or never.");
     }
+    long megas = heapMegas();
+    if (megas < HEAP_MEGAS_MIN || megas > HEAP_MEGAS_MAX) {
+      throw CommandFailedException.usage(
+          "--heap " + heap + " is out of its range",
+          "From " + HEAP_MEGAS_MIN + "m to " + HEAP_MEGAS_MAX / GIGA_MEGAS + "g.");
+    }
+  }
+
+  /** A JVM keeps up to a sixteenth of its heap back, so a node never finds a lower limit. */
+  ReplicaLimit replicaLimit() {
+    return ReplicaLimit.of(HeapBudget.ofHeap((heapMegas() << 20) / 16 * 15));
+  }
+
+  private long heapMegas() {
     Matcher size = HEAP.matcher(heap);
     if (!size.matches()) {
       throw CommandFailedException.usage(
           "--heap can't be '" + heap + "'", "For example: --heap 256m, or --heap 2g");
     }
     long number = Long.parseLong(size.group(1));
-    long megas = size.group(2).equalsIgnoreCase("g") ? number * GIGA_MEGAS : number;
-    if (megas < HEAP_MEGAS_MIN || megas > HEAP_MEGAS_MAX) {
-      throw CommandFailedException.usage(
-          "--heap " + heap + " is out of its range",
-          "From " + HEAP_MEGAS_MIN + "m to " + HEAP_MEGAS_MAX / GIGA_MEGAS + "g.");
-    }
+    return size.group(2).equalsIgnoreCase("g") ? number * GIGA_MEGAS : number;
   }
 
   String sync() {

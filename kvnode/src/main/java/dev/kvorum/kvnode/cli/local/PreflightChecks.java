@@ -24,6 +24,9 @@ record PreflightChecks(ClusterFolder folder, DiskFormatter formatter, CommandEnv
     JsonFile<LocalSettingsFile> localFile =
         new JsonFile<>(folder.localFile(), LocalSettingsFile.class);
     Optional<BootstrapRecord> recorded = localBootstrap.recorded(requested.cluster());
+    if (recorded.isEmpty()) {
+      requested.cluster().checkFits(requested.options().replicaLimit());
+    }
     int nodes =
         recorded
             .map(cluster -> Math.max(cluster.nodes().size(), folder.highestNode()))

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -16,6 +17,7 @@ final class RequestedCluster {
   static final int NODES_DEFAULT = 3;
   static final int NODES_MAX = 9;
   private static final int SHARDS_DEFAULT = 4;
+  private static final int REPLICAS_MAX = 3;
 
   @Option(
       names = "--nodes",
@@ -47,12 +49,23 @@ final class RequestedCluster {
     checkSame("--engine", engine, formed.engine());
   }
 
+  void checkFits(ReplicaLimit limit) {
+    Optional<String> refusal = limit.refusal(shardsToForm(), replicasToForm(), nodesToForm());
+    if (refusal.isPresent()) {
+      throw CommandFailedException.usage(refusal.get(), "Raise --heap, or lower --shards.");
+    }
+  }
+
   int nodesToForm() {
     return nodes.orElse(NODES_DEFAULT);
   }
 
   int shardsToForm() {
     return shards.orElse(SHARDS_DEFAULT);
+  }
+
+  int replicasToForm() {
+    return nodesToForm() < REPLICAS_MAX ? 1 : REPLICAS_MAX; // two tolerate no failure either
   }
 
   EngineKind engineToForm() {

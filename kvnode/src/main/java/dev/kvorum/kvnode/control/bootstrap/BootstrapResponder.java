@@ -31,8 +31,7 @@ public final class BootstrapResponder {
 
   /**
    * @param cluster that the disk belongs to
-   * @param whyUnusable why the disk, which has data but no cluster, must not be used; empty if it
-   *     may
+   * @param whyUnusable why the node, which has no cluster, must not form one; empty if it may
    */
   public BootstrapResponder(
       long self,

@@ -180,7 +180,7 @@ final class BootstrapRules {
                   .formatted(place, who));
       case BootstrapPeer.Answered(Empty empty) -> obstacle(place, empty);
       case BootstrapPeer.Answered(Unusable unusable) ->
-          Optional.of("%s has data: %s".formatted(place, unusable.because()));
+          Optional.of("%s can't take part: %s".formatted(place, unusable.because()));
       case BootstrapPeer.Answered(Member member) ->
           Optional.of(
               "%s is a node of cluster %s, which was formed otherwise: take it out of --form, or start this node with --join to add it to that cluster"

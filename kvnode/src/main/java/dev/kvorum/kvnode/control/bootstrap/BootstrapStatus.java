@@ -25,7 +25,7 @@ public sealed interface BootstrapStatus {
   record Empty(long node, List<BootstrapPlan> told, boolean followsYou)
       implements BootstrapStatus {}
 
-  /** Its disk has data that must not be used. */
+  /** Its disk has data that must not be used, or its heap is too small for the plan. */
   record Unusable(long node, String because) implements BootstrapStatus {}
 
   /**

@@ -32,6 +32,7 @@ public final class Balancer {
           FullDiskLeaders::next,
           MoveProgress::next,
           DrainPlanner::next,
+          ReliefPlanner::next,
           SplitPlanner::next,
           MergePlanner::next,
           SpreadPlanner::next,

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.Placement;
@@ -26,12 +27,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The desired and the observed state, with the lookups that the concerns need. It also collects the
  * blocked steps.
  */
-final class BalancerContext {
+final class BalancerContext implements NodeRoom.Reports {
 
   private static final NodeSeen UNSEEN = new NodeSeen(false, 0);
 
@@ -45,6 +47,7 @@ final class BalancerContext {
   private final Map<String, TreeSet<Long>> waiting = new LinkedHashMap<>();
   private final Map<Long, LeaderPreference> leaderPreferences = new HashMap<>();
   private final PlannedLayout plannedLayout;
+  private @Nullable NodeRoom room;
 
   BalancerContext(ClusterState state, ClusterObservation seen, BalancerLimits balancerLimits) {
     this.state = state;
@@ -93,6 +96,29 @@ final class BalancerContext {
 
   PlannedLayout layout() {
     return plannedLayout;
+  }
+
+  /** Made on first use, as most steps don't need it. */
+  NodeRoom room() {
+    if (room == null) {
+      room = new NodeRoom(state, this);
+    }
+    return room;
+  }
+
+  @Override
+  public NodeCapacity capacity(long node) {
+    return seenOf(node).capacity();
+  }
+
+  @Override
+  public long bytes(ShardDescriptor shard, Placement place) {
+    return ownReport(shard, place).map(ClusterObservation.OwnReport::bytes).orElse(0L);
+  }
+
+  @Override
+  public boolean isAdopting(ShardDescriptor shard, Placement place) {
+    return ownReport(shard, place).filter(ClusterObservation.OwnReport::adopting).isPresent();
   }
 
   long now() {
@@ -162,7 +188,7 @@ final class BalancerContext {
   }
 
   boolean isDiskFull(long node) {
-    return seenOf(node).capacity().diskFull();
+    return capacity(node).diskFull();
   }
 
   /** Whether the node can get a replica now. */
@@ -283,8 +309,29 @@ final class BalancerContext {
     }
     long newest = ownReports(shard).mapToLong(ClusterObservation.OwnReport::epoch).max().orElse(0);
     return ownReport(shard, place)
-        .map(ownReport -> ownReport.adopting() || ownReport.epoch() < newest)
+        .map(
+            ownReport ->
+                ownReport.adopting()
+                    || ownReport.epoch() < newest && !isBehindWithoutChild(shard, place))
         .orElse(place.standing() == IntendedRole.VOTER);
+  }
+
+  /**
+   * A replica on a full disk can't catch up before it has left. It has missed no split if all
+   * replicas of its keyspace on that node are open and take over nothing.
+   */
+  private boolean isBehindWithoutChild(ShardDescriptor shard, Placement place) {
+    return isDiskFull(place.node())
+        && state
+            .allShardsOf(shard.keyspace())
+            .allMatch(
+                other ->
+                    other.placeOn(place.node()).stream()
+                        .allMatch(
+                            here ->
+                                ownReport(other, here)
+                                    .filter(report -> !report.adopting())
+                                    .isPresent()));
   }
 
   Stream<ClusterObservation.OwnReport> ownReports(ShardDescriptor shard) {
@@ -330,6 +377,17 @@ final class BalancerContext {
 
   Optional<BalancerStep> commit(MetaCommand.StateChange command, String because) {
     return Optional.of(new BalancerStep.Commit(command, because));
+  }
+
+  /** Whether a step of a resharding lacks nothing; else the shard is noted as blocked. */
+  boolean hasRoomToReshard(ShardDescriptor shard, Optional<String> lack) {
+    lack.ifPresent(
+        what ->
+            addBlocked(
+                "its data has to be copied, and %s: make room there, or abort the resharding so that replicas can move to other nodes"
+                    .formatted(what),
+                shard));
+    return lack.isEmpty();
   }
 
   void addBlocked(String why) {

@@ -28,12 +28,14 @@ final class DrainPlanner {
 
   private static Optional<BalancerStep> next(
       BalancerContext balancerContext, NodeInfo node, ShardDescriptor shard) {
-    Optional<NodeInfo> target = PlacementTargets.best(balancerContext, shard, node.id());
+    Optional<NodeInfo> target =
+        PlacementTargets.best(
+            balancerContext,
+            shard,
+            node.id(),
+            "%s can't be emptied before another node is there: %d replicas need as many nodes"
+                .formatted(node.label(), balancerContext.replicationFactor(shard)));
     if (target.isEmpty()) {
-      balancerContext.addBlocked(
-          "%s can't be emptied before another node is there: %d replicas need as many nodes"
-              .formatted(node.label(), balancerContext.replicationFactor(shard)),
-          shard);
       return Optional.empty();
     }
     return balancerContext.hasCaughtUpMajority(shard)

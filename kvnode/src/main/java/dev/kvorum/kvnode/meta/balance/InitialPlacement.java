@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import java.util.ArrayList;
@@ -22,6 +23,13 @@ public final class InitialPlacement {
   /** Replicas that new shards have got on each node. */
   private final Map<Long, Integer> added = new HashMap<>();
 
+  private final Map<Long, Limit> limits = new HashMap<>();
+
+  /** How many new replicas a node takes, and why no more. */
+  private record Limit(int replicas, boolean nearlyFull, String why) {
+    static final Limit NONE = new Limit(Integer.MAX_VALUE, false, "");
+  }
+
   /**
    * @param isReachable whether a node answers
    */
@@ -41,33 +49,79 @@ public final class InitialPlacement {
     return usable.size();
   }
 
-  /** The nodes of each shard's replicas; empty if there are too few nodes. */
+  /** Leaves out the nodes that lack room for empty replicas with this engine. */
+  public InitialPlacement within(NodeRoom room, EngineKind engine) {
+    for (NodeInfo node : usable) {
+      Optional<String> lack = room.lackForData(node.id(), engine, 0);
+      limits.put(
+          node.id(),
+          new Limit(
+              lack.isPresent() ? 0 : room.freeReplicas(node.id()),
+              room.needsRelief(node.id()),
+              lack.orElseGet(() -> room.replicaCount(node.id()))));
+    }
+    return this;
+  }
+
+  /** Why the nodes can't hold the replicas, if so. */
+  public Optional<String> lack(int shards, int replicationFactor) {
+    int room = room(shards);
+    return room >= shards * replicationFactor
+        ? Optional.empty()
+        : Optional.of(
+            "the keyspace needs %d replicas, and the nodes have room for %d (%s)"
+                .formatted(
+                    shards * replicationFactor,
+                    room,
+                    usable.stream()
+                        .filter(node -> free(node.id()) < shards)
+                        .map(node -> limit(node.id()).why())
+                        .collect(Collectors.joining("; "))));
+  }
+
+  /** The nodes of each shard's replicas; empty if too few nodes have room. */
   public Optional<List<List<Long>>> choose(int shards, int replicationFactor) {
-    if (usable.size() < replicationFactor) {
+    if (lack(shards, replicationFactor).isPresent()) {
       return Optional.empty();
     }
     List<List<Long>> chosen = new ArrayList<>();
-    for (int i = 0; i < shards; i++) {
-      chosen.add(choose(replicationFactor));
+    for (int later = shards - 1; later >= 0; later--) {
+      chosen.add(chooseOne(replicationFactor, later));
     }
     return Optional.of(chosen);
   }
 
-  private List<Long> choose(int replicationFactor) {
+  /** Takes no room that the later shards need. */
+  private List<Long> chooseOne(int replicationFactor, int laterShards) {
     List<Long> nodes = new ArrayList<>();
     while (nodes.size() < replicationFactor) {
+      int kept = room(laterShards) > laterShards * replicationFactor ? 0 : laterShards;
       long next =
           usable.stream()
               .map(NodeInfo::id)
-              .filter(node -> !nodes.contains(node))
+              .filter(node -> !nodes.contains(node) && free(node) > kept)
               .min(
                   Comparator.comparingInt((Long node) -> crowdingWith(nodes, node))
+                      .thenComparing(node -> limit(node).nearlyFull())
                       .thenComparingInt(node -> layout.load(node) + added.getOrDefault(node, 0)))
               .orElseThrow();
       nodes.add(next);
       added.merge(next, 1, Integer::sum);
     }
     return nodes;
+  }
+
+  /** How many replicas of so many shards the nodes can take: each takes one of a shard at most. */
+  private int room(int shards) {
+    return usable.stream().mapToInt(node -> Math.min(shards, free(node.id()))).sum();
+  }
+
+  private int free(long node) {
+    return limit(node).replicas() - added.getOrDefault(node, 0);
+  }
+
+  private Limit limit(long node) {
+    return limits.getOrDefault(node, Limit.NONE);
   }
 
   private int crowdingWith(List<Long> nodes, long another) {

@@ -67,10 +67,11 @@ final class KeyspaceProgress {
       BalancerContext balancerContext, Keyspace keyspace, ShardDescriptor shard) {
     Optional<List<List<Long>>> nodes =
         new InitialPlacement(balancerContext.state(), balancerContext::takesReplica)
+            .within(balancerContext.room(), keyspace.engine())
             .choose(1, keyspace.replicationFactor());
     if (nodes.isEmpty()) {
       balancerContext.addBlocked(
-          "a new keyspace needs %d nodes that take replicas"
+          "a new keyspace needs %d nodes that take replicas and have room for them"
               .formatted(keyspace.replicationFactor()),
           shard);
       return Optional.empty();

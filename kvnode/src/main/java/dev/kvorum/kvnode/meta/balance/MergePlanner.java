@@ -78,6 +78,15 @@ final class MergePlanner {
           "to be merged, its replicas have to be where its neighbour's are", donor);
       return Optional.empty();
     }
+    // The number of replicas there doesn't count: the merge takes this one away again.
+    Optional<String> lack =
+        balancerContext
+            .room()
+            .lackForSnapshot(to.get(), donor)
+            .or(() -> MoveProgress.filledLately(balancerContext, to.get()));
+    if (!balancerContext.hasRoomToReshard(donor, lack)) {
+      return Optional.empty();
+    }
     String why = "shard %d is to take it over".formatted(pair.receiver().id());
     return PlacementTargets.move(
         balancerContext, donor, from.get(), to.get(), OperationCause.ALIGN, why);
@@ -107,7 +116,10 @@ final class MergePlanner {
           pair.donor());
       return false;
     }
-    return !wasGivenUpLately(balancerContext, pair);
+    ShardDescriptor donor = pair.donor();
+    return !wasGivenUpLately(balancerContext, pair)
+        && balancerContext.hasRoomToReshard(
+            donor, balancerContext.room().lackForCopy(donor, donor.range().size()));
   }
 
   private static boolean wasGivenUpLately(BalancerContext balancerContext, Pair pair) {

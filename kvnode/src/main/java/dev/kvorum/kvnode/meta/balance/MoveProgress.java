@@ -17,6 +17,8 @@ import java.util.Optional;
  */
 final class MoveProgress {
 
+  private static final String FILLED = "the disk of the new replica is full";
+
   private MoveProgress() {}
 
   static Optional<BalancerStep> next(BalancerContext balancerContext) {
@@ -91,7 +93,31 @@ final class MoveProgress {
     if (!votes && balancerContext.isDraining(move.to())) {
       return Optional.of(balancerContext.label(move.to()) + " is to be emptied");
     }
+    if (!move.isPastCommit() && balancerContext.isDiskFull(move.to())) {
+      return Optional.of(FILLED);
+    }
     return move.isPastCommit() ? Optional.empty() : withoutCause(balancerContext, move, shard);
+  }
+
+  /**
+   * Sizes are estimates. After a move has filled a disk, the next one would do so again at once.
+   */
+  static Optional<String> filledLately(BalancerContext balancerContext, long node) {
+    return balancerContext.state().finished().stream()
+        .filter(
+            ended ->
+                ended.why().equals(FILLED)
+                    && ended.operation() instanceof Move move
+                    && move.to() == node)
+        .filter(
+            ended ->
+                balancerContext.since(ended.endedAtMillis())
+                    < balancerContext.limits().deadAfterMillis())
+        .findFirst()
+        .map(
+            _ ->
+                "the disk of %s got full during the last move"
+                    .formatted(balancerContext.label(node)));
   }
 
   private static Optional<String> withoutCause(

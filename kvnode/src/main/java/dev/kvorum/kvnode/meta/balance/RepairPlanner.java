@@ -52,10 +52,13 @@ final class RepairPlanner {
   private static Optional<BalancerStep> replace(
       BalancerContext balancerContext, ShardDescriptor shard, Optional<Placement> dead) {
     long from = dead.map(Placement::node).orElse(Operation.NOWHERE);
-    Optional<NodeInfo> target = PlacementTargets.best(balancerContext, shard, from);
+    Optional<NodeInfo> target =
+        PlacementTargets.best(
+            balancerContext,
+            shard,
+            from,
+            "a replica is missing, and no other node can take it: start one more");
     if (target.isEmpty()) {
-      balancerContext.addBlocked(
-          "a replica is missing, and no other node can take it: start one more", shard);
       return Optional.empty();
     }
     String why =
@@ -68,8 +71,8 @@ final class RepairPlanner {
   }
 
   /**
-   * The voter to remove: on a dead node first, then on one that drains, shares its zone, or has the
-   * most replicas.
+   * The voter to remove: on a dead node first, then on one that drains, shares its zone, is full,
+   * or has the most replicas.
    */
   private static Placement leastUseful(BalancerContext balancerContext, ShardDescriptor shard) {
     List<Long> nodes = shard.votingNodes();
@@ -79,6 +82,7 @@ final class RepairPlanner {
             Comparator.comparing((Placement place) -> !balancerContext.isDead(place.node()))
                 .thenComparing(place -> !balancerContext.isDraining(place.node()))
                 .thenComparing(place -> plannedLayout.crowding(without(nodes, place.node())))
+                .thenComparing(place -> !balancerContext.isDiskFull(place.node()))
                 .thenComparing(place -> -plannedLayout.load(place.node()))
                 .thenComparing(Placement::replica))
         .orElseThrow();

@@ -36,15 +36,29 @@ final class SplitPlanner {
     }
     var shardBoundaries = new ShardBoundaries(reshard);
     List<ShardDescriptor> shards = state.shardsOf(reshard.keyspace()).reversed();
+    boolean canMerge = !shardBoundaries.pairs(state, reshard.keyspace()).isEmpty();
     for (ShardDescriptor shard : shards) {
       OptionalLong at = shardBoundaries.highestIn(shard.range());
-      if (at.isPresent() && balancerContext.isAtRest(shard) && isReady(balancerContext, shard)) {
+      if (at.isPresent()
+          && balancerContext.isAtRest(shard)
+          && !(canMerge && isAtReplicaLimit(balancerContext, shard))
+          && isReady(balancerContext, shard)
+          && balancerContext.hasRoomToReshard(
+              shard,
+              balancerContext.room().lackForCopy(shard, shard.range().to() - at.getAsLong()))) {
         return balancerContext.commit(
             new BeginSplit(reshard.id(), shard.id(), shard.epoch(), at.getAsLong()),
             "%s is to have %d shards".formatted(reshard.keyspace(), reshard.shards()));
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Merges go first then. Without one the split goes ahead, as the way to fewer shards may need it.
+   */
+  private static boolean isAtReplicaLimit(BalancerContext balancerContext, ShardDescriptor shard) {
+    return shard.nodes().stream().anyMatch(node -> balancerContext.room().freeReplicas(node) == 0);
   }
 
   private static boolean isReady(BalancerContext balancerContext, ShardDescriptor shard) {

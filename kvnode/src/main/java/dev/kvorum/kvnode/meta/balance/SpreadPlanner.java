@@ -36,6 +36,7 @@ final class SpreadPlanner {
         .flatMap(shard -> candidates(balancerContext, shard))
         .filter(Candidate::improves)
         .filter(candidate -> balancerContext.hasRoomToReceive(candidate.to().id()))
+        .filter(candidate -> fits(balancerContext, candidate))
         .sorted(order(balancerContext))
         .filter(candidate -> balancerContext.hasCaughtUpMajority(candidate.shard()))
         .findFirst()
@@ -66,6 +67,22 @@ final class SpreadPlanner {
         plannedLayout.crowding(plannedLayout.nodesOf(shard))
             - plannedLayout.crowding(shard, from.id(), to.id()),
         plannedLayout.load(from.id()) - plannedLayout.load(to.id()));
+  }
+
+  /** Zones are worth all the room of a node. Even counts are not, and nothing waits for them. */
+  private static boolean fits(BalancerContext balancerContext, Candidate candidate) {
+    long to = candidate.to().id();
+    Optional<String> lack = PlacementTargets.lack(balancerContext, candidate.shard(), to);
+    if (candidate.relief() == 0) {
+      return lack.isEmpty() && balancerContext.room().hasAmpleRoom(to, candidate.shard());
+    }
+    lack.ifPresent(
+        what ->
+            balancerContext.addBlocked(
+                "its replicas are to be in more zones, and %s: make room there, or add a node in that zone"
+                    .formatted(what),
+                candidate.shard()));
+    return lack.isEmpty();
   }
 
   private static Comparator<Candidate> order(BalancerContext balancerContext) {

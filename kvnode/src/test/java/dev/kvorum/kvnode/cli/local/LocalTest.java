@@ -328,6 +328,9 @@ class LocalTest {
     assertRefused("--heap=lots", "--heap can't be 'lots'");
     assertRefused("--heap=1m", "--heap 1m is out of its range");
     assertRefused("--heap=999999g", "--heap 999999g is out of its range");
+    Typed tooMany = typed();
+    assertEquals(2, tooMany.run(start("--shards=256")));
+    assertTrue(tooMany.err().contains("put 128 replicas on a node"), tooMany.err());
     assertFalse(Files.exists(data.resolve("node1")));
   }
 

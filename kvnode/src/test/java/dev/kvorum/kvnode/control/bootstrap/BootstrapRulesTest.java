@@ -49,7 +49,8 @@ class BootstrapRulesTest {
 
   @Test
   void aDiskWithDataThatMustNotActHasData() {
-    assertWaits("c:1 has data: an old copy", SELF, READY, told(new Unusable(3, "an old copy")));
+    assertWaits(
+        "c:1 can't take part: an old copy", SELF, READY, told(new Unusable(3, "an old copy")));
   }
 
   @Test

@@ -51,6 +51,9 @@ final class BalancerFixture {
   final Set<Long> behind = new HashSet<>();
   final Set<Long> adopting = new HashSet<>();
 
+  /** Replicas that have not applied their shard's last step. */
+  final Set<Long> staleEpoch = new HashSet<>();
+
   /** Of each replica. */
   long bytes;
 
@@ -177,7 +180,7 @@ final class BalancerFixture {
               Awaited.NOTHING,
               Optional.of(
                       new OwnReport(
-                          shard.epoch(),
+                          staleEpoch.contains(place.replica()) ? 0 : shard.epoch(),
                           adopting.contains(place.replica()),
                           bytes,
                           Optional.ofNullable(leaderless.get(place.replica()))))

@@ -41,8 +41,8 @@ final class CopyForward {
     }
     plan(segments.oldest());
     int bytes = Math.toIntExact(planned + RecordBuffer.MARK_BYTES);
-    if (bytes > segments.active().remaining()) {
-      segments.roll(bytes);
+    if (!segments.makeRoom(bytes)) {
+      return 0;
     }
     buffer.begin(segments.active());
     buffer.mark(segments.active().forcedEnd());

@@ -1,8 +1,16 @@
 package dev.kvorum.kvnode.log;
 
-/** Whether the disk has room for writes. */
+/** How much room the disk has. Each state includes the restrictions of those before it. */
 public enum DiskSpace {
   OK,
   /** Writes are refused with 507; reads, deletes and compaction go on. */
-  LOW
+  LOW,
+  /** The reserve is released. Followers take only the entries that their group waits for. */
+  FULL,
+  /** The reserve is used up. Shards other than meta take no entries. */
+  EXHAUSTED;
+
+  public boolean isFull() {
+    return this == FULL || this == EXHAUSTED;
+  }
 }

@@ -12,7 +12,8 @@ package dev.kvorum.kvnode.log;
  */
 public record DiskSpaceLimits(long lowBytes, long clearBytes, long reserveBytes) {
 
-  private static final int LOW_SEGMENTS = 4;
+  private static final int LOW_RESERVES = 4;
+  private static final int LOG_SHARES_PER_VOLUME = 16;
 
   public DiskSpaceLimits {
     if (lowBytes <= 0 || reserveBytes < 0 || clearBytes <= lowBytes + reserveBytes) {
@@ -23,20 +24,40 @@ public record DiskSpaceLimits(long lowBytes, long clearBytes, long reserveBytes)
   }
 
   /**
-   * Limits for a log with these options. The low limit leaves room for four segments: the one that
-   * is allocated ahead, the next one, the tail that a start rewrites before it deletes the old one,
-   * and one for the engine. The reserve is a fifth.
+   * Limits for a log with these options. The low limit leaves room for at least four segments: the
+   * one that is allocated ahead, the next one, the tail that a start rewrites before it deletes the
+   * old one, and one for the engine.
    */
   public static DiskSpaceLimits of(WalOptions options) {
-    long segment = options.segmentBytes();
-    return new DiskSpaceLimits(LOW_SEGMENTS * segment, (LOW_SEGMENTS + 2) * segment, segment);
+    long reserve = options.reserveBytes();
+    return new DiskSpaceLimits(LOW_RESERVES * reserve, (LOW_RESERVES + 2) * reserve, reserve);
+  }
+
+  /** Below this usable space the disk is {@link DiskSpace#FULL}, until it has {@code lowBytes}. */
+  public long fullBytes() {
+    return lowBytes / 2;
+  }
+
+  /**
+   * The size of the entries that all replicas together should keep. It shrinks with the usable
+   * space, because the engines have yet to write about as much.
+   */
+  long logShareBytes(long volumeBytes, long usableBytes) {
+    return Math.max(
+        reserveBytes / 4,
+        Math.min(volumeBytes / LOG_SHARES_PER_VOLUME, (usableBytes - fullBytes()) / 4));
   }
 
   DiskSpace next(DiskSpace now, long usableBytes) {
-    return switch (now) {
-      case OK -> usableBytes < lowBytes ? DiskSpace.LOW : DiskSpace.OK;
-      case LOW -> usableBytes >= clearBytes ? DiskSpace.OK : DiskSpace.LOW;
-    };
+    if (usableBytes < reserveBytes / 4) {
+      return DiskSpace.EXHAUSTED;
+    }
+    if (usableBytes < (now.isFull() ? lowBytes : fullBytes())) {
+      return DiskSpace.FULL;
+    }
+    return usableBytes < (now == DiskSpace.OK ? lowBytes : clearBytes)
+        ? DiskSpace.LOW
+        : DiskSpace.OK;
   }
 
   /** Whether the space stays above {@code clearBytes} when the reserve is created again. */

@@ -6,8 +6,8 @@ import java.io.IOException;
  * Monitors usable disk space and keeps a reserve file. Writes are refused before the disk is full,
  * and if it gets full anyway, the reserve's space lets the node start, delete and compact.
  *
- * <p>{@link #space} may be called by any thread and costs a volatile read; the other methods do
- * I/O.
+ * <p>Any thread may call it. Methods that throw no {@link IOException} tell the last measurement
+ * and cost a volatile read.
  */
 public final class DiskSpaceMonitor {
 
@@ -19,6 +19,8 @@ public final class DiskSpaceMonitor {
   private final Disk disk;
   private final DiskSpaceLimits limits;
   private volatile DiskSpace diskSpace = DiskSpace.OK;
+  private volatile long usableBytes;
+  private volatile long sizeBytes;
 
   private DiskSpaceMonitor(Disk disk, DiskSpaceLimits limits) {
     this.disk = disk;
@@ -42,7 +44,7 @@ public final class DiskSpaceMonitor {
    */
   public static DiskSpaceMonitor start(Disk disk, DiskSpaceLimits limits) throws IOException {
     var monitor = new DiskSpaceMonitor(disk, limits);
-    if (monitor.measure() == DiskSpace.LOW) {
+    if (monitor.measure() != DiskSpace.OK) {
       monitor.release();
       monitor.measure();
     }
@@ -53,13 +55,35 @@ public final class DiskSpaceMonitor {
     return diskSpace;
   }
 
+  public DiskSpaceLimits limits() {
+    return limits;
+  }
+
+  public long usableBytes() {
+    return usableBytes;
+  }
+
+  /** Of the volume. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** The size of the entries that all replicas together should keep. */
+  public long logShareBytes() {
+    return limits.logShareBytes(sizeBytes, usableBytes);
+  }
+
   /**
-   * Updates {@link #space} and creates the reserve again if there is enough space. Call it about
-   * every second, but not on the log's thread, because creating the reserve takes long.
+   * Updates {@link #space}, releases the reserve of a full disk, and creates it again if there is
+   * enough space. Call it about every second, but not on the log's thread, because creating the
+   * reserve takes long.
    */
   public synchronized void check() throws IOException {
-    if (measure() == DiskSpace.OK
-        && reservedBytes() < limits.reserveBytes()
+    if (measure().isFull() && disk.exists(RESERVE)) {
+      release();
+      measure();
+    } else if (diskSpace == DiskSpace.OK
+        && reservedBytes() != limits.reserveBytes()
         && limits.affordsReserve(disk.usableBytes())) {
       reserve();
     }
@@ -71,8 +95,17 @@ public final class DiskSpaceMonitor {
     disk.forceDirectory("");
   }
 
+  /** Whether a write has just failed because the disk is full. */
+  public boolean isLackOfSpace(IOException failure) throws IOException {
+    // The message may be in another language, and the space may be back by now.
+    return String.valueOf(failure.getMessage()).contains("No space left")
+        || limits.next(DiskSpace.OK, disk.usableBytes()) == DiskSpace.EXHAUSTED;
+  }
+
   private DiskSpace measure() throws IOException {
-    diskSpace = limits.next(diskSpace, disk.usableBytes());
+    sizeBytes = disk.sizeBytes();
+    usableBytes = disk.usableBytes();
+    diskSpace = limits.next(diskSpace, usableBytes);
     return diskSpace;
   }
 

@@ -57,6 +57,10 @@ final class EntryRun {
     return bytes;
   }
 
+  long indexBytes() {
+    return 3L * Integer.BYTES * starts.length;
+  }
+
   List<LogPosition> terms() {
     return terms;
   }
@@ -98,6 +102,9 @@ final class EntryRun {
   void trimBefore(long index) {
     while (to - from > 1 && origin + starts[from + 1] <= index) {
       account(-lengths[from++]);
+    }
+    if (from > to - from) {
+      makeRoom(); // shrinks the arrays
     }
     first = index;
     while (terms.size() > 1 && terms.get(1).index() <= index) {

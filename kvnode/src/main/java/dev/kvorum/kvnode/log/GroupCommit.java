@@ -12,6 +12,8 @@ import java.util.List;
  */
 final class GroupCommit {
 
+  private static final long ROOM_RETRY_NANOS = 200_000_000;
+
   private final Segments segments;
   private final WalOptions options;
   private final WalListener listener;
@@ -23,6 +25,8 @@ final class GroupCommit {
   private final List<WalRequest> batch = new ArrayList<>();
   private long unforcedSinceNanos;
   private volatile long forces;
+  private volatile boolean waitsForRoom;
+  private long retryAtNanos;
 
   GroupCommit(
       Segments segments, ReplicaLogs replicaLogs, WalOptions options, WalListener listener) {
@@ -40,9 +44,13 @@ final class GroupCommit {
    */
   int run(WalQueue<WalRequest> walQueue, long nowNanos) throws IOException {
     walQueue.drainTo(waiting);
+    if (waitsForRoom && nowNanos - retryAtNanos < 0) {
+      return 0;
+    }
     boolean wasDirty = segments.active().dirty();
     int copied = copyForward.step();
-    writeBatch();
+    waitsForRoom = !writeBatch();
+    retryAtNanos = nowNanos + ROOM_RETRY_NANOS;
     if (!wasDirty) {
       unforcedSinceNanos = nowNanos;
     }
@@ -55,13 +63,24 @@ final class GroupCommit {
     return copied + written + waiting.size() + turned;
   }
 
+  /** Whether the last batch found no room on the disk. Any thread. */
+  boolean waitsForRoom() {
+    return waitsForRoom;
+  }
+
   /** Whether requests are left that didn't fit into the batch. */
   boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
-  /** Nanoseconds until the interval requires a force; 0 if none is due. */
+  /**
+   * Nanoseconds until the interval requires a force, or a batch looks for room again; 0 if none is
+   * due.
+   */
   long nanosToForce(long nowNanos) {
+    if (waitsForRoom) {
+      return Math.max(1, retryAtNanos - nowNanos);
+    }
     return switch (options.sync()) {
       case SyncPolicy.Always _, SyncPolicy.Never _ -> 0;
       case SyncPolicy.Interval(var interval) ->
@@ -91,13 +110,16 @@ final class GroupCommit {
     return forces;
   }
 
-  private void writeBatch() throws IOException {
+  /** Returns false if the disk has no room: the requests wait, as for a slow disk. */
+  private boolean writeBatch() throws IOException {
     int bytes = collect();
     if (batch.isEmpty()) {
-      return;
+      return true;
     }
-    if (bytes > segments.active().remaining()) {
-      segments.roll(bytes);
+    if (!segments.makeRoom(bytes)) {
+      batch.reversed().forEach(waiting::addFirst);
+      batch.clear();
+      return false;
     }
     Segment active = segments.active();
     buffer.begin(active);
@@ -107,6 +129,7 @@ final class GroupCommit {
     }
     buffer.write();
     batch.forEach(batchBuilder::written);
+    return true;
   }
 
   /**

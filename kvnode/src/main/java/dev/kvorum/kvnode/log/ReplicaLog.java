@@ -89,6 +89,10 @@ final class ReplicaLog {
     return terms;
   }
 
+  synchronized long indexBytes() {
+    return runs.stream().mapToLong(EntryRun::indexBytes).sum();
+  }
+
   synchronized long retainedBytes() {
     long bytes = 0;
     for (EntryRun entryRun : runs) {

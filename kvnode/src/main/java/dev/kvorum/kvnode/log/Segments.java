@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The segments of the log, oldest first: begins new ones and drops old ones. Only the oldest
@@ -16,6 +17,7 @@ final class Segments {
   private final WalOptions options;
   private final SpareSegments spareSegments;
   private final Deque<Segment> segments = new ArrayDeque<>();
+  private final AtomicLong fileBytes = new AtomicLong();
   private long generation;
 
   /**
@@ -47,6 +49,7 @@ final class Segments {
   /** Adds a segment that recovery has found complete. */
   void found(Segment segment) {
     segments.add(segment);
+    fileBytes.addAndGet(segment.capacity());
   }
 
   /**
@@ -57,8 +60,25 @@ final class Segments {
     begin(1, 0, spareSegments.takeSmall(), Segment::end);
   }
 
+  /** Lets the active segment have space for {@code bytes}; false if the disk has no room. */
+  boolean makeRoom(int bytes) throws IOException {
+    try {
+      if (bytes > active().remaining()) {
+        roll(bytes);
+      }
+      return true;
+    } catch (NoRoomException e) {
+      return false;
+    }
+  }
+
+  /** The size of the segments' files, without the spares. Any thread. */
+  long fileBytes() {
+    return fileBytes.get();
+  }
+
   /** Ends the active segment and begins one with space for {@code bytes}. */
-  void roll(int bytes) throws IOException {
+  private void roll(int bytes) throws IOException {
     Segment full = active();
     if (full.dirty()) {
       full.force();
@@ -117,6 +137,7 @@ final class Segments {
       active().force();
     }
     segments.removeFirst();
+    fileBytes.addAndGet(-oldest.capacity());
     spareSegments.recycle(oldest);
     return true;
   }

@@ -19,9 +19,12 @@ final class SpareSegments {
    */
   static final int SMALL_BYTES = 4 << 20;
 
+  /** A full disk gets segments that are this many times smaller. */
+  private static final int FULL_DISK_DIVISOR = 16;
+
   private final Disk disk;
   private final WalOptions options;
-  private final WalListener listener;
+  private final DiskSpaceMonitor space;
   private final Deque<String> ready = new ArrayDeque<>();
   private Optional<Growing> growing = Optional.empty();
   private long lastNumber;
@@ -36,10 +39,10 @@ final class SpareSegments {
     REFUSED
   }
 
-  SpareSegments(Disk disk, WalOptions options, WalListener listener) {
+  SpareSegments(Disk disk, WalOptions options, DiskSpaceMonitor space) {
     this.disk = disk;
     this.options = options;
-    this.listener = listener;
+    this.space = space;
   }
 
   /** Reuses a complete spare of an earlier run, or deletes an incomplete one. */
@@ -73,7 +76,8 @@ final class SpareSegments {
     if (bytes <= options.segmentBytes() && !ready.isEmpty()) {
       return ready.removeFirst();
     }
-    return allocated(Math.max(bytes, options.segmentBytes()));
+    return allocated(
+        Math.max(bytes, options.segmentBytes() / (affordsSegment() ? 1 : FULL_DISK_DIVISOR)));
   }
 
   /** Returns a file for the first segment of a log, small if there is no spare. */
@@ -102,8 +106,12 @@ final class SpareSegments {
     if (growing.isPresent()) {
       grow(growing.get());
     } else if (wanted()) {
-      String path = nextPath();
-      growing = Optional.of(new Growing(path, disk.create(path)));
+      if (affordsSegment()) {
+        String path = nextPath();
+        growing = Optional.of(new Growing(path, disk.create(path)));
+      } else {
+        allocation = Allocation.REFUSED;
+      }
     }
     return growing.isPresent();
   }
@@ -117,6 +125,11 @@ final class SpareSegments {
 
   static String prefix() {
     return Wal.DIRECTORY + "/" + Wal.SPARE_PREFIX;
+  }
+
+  /** Otherwise one segment takes all the space that the reserve has released. */
+  private boolean affordsSegment() throws IOException {
+    return disk.usableBytes() >= 2L * options.segmentBytes();
   }
 
   private boolean wanted() {
@@ -139,7 +152,7 @@ final class SpareSegments {
     } catch (IOException e) {
       allocation = Allocation.REFUSED;
       disk.delete(spare.path());
-      listener.allocationFailed();
+      space.release();
     }
     close();
   }
@@ -149,8 +162,7 @@ final class SpareSegments {
     try {
       allocate(path, bytes);
     } catch (IOException e) {
-      disk.delete(path);
-      listener.allocationFailed();
+      space.release();
       allocate(path, bytes);
     }
     return path;
@@ -160,6 +172,10 @@ final class SpareSegments {
     try (DiskFile file = disk.create(path)) {
       file.resize(bytes);
       file.force();
+    } catch (IOException e) {
+      boolean isFull = space.isLackOfSpace(e);
+      disk.delete(path);
+      throw isFull ? new NoRoomException(e) : e;
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.Set;
  * thread and no clock: {@link WalWriter} provides both, and the simulation its own.
  *
  * <p>After a failed write or force every method throws {@link WalFailedException}, and the process
- * has to end (safety rule 8).
+ * has to end (safety rule 8). A full disk is no such failure: appends wait until there is room.
  */
 public final class Wal implements Closeable {
 
@@ -29,16 +29,22 @@ public final class Wal implements Closeable {
   private final ReplicaLogs replicaLogs;
   private final RecoveredMembers members;
   private final GroupCommit cycle;
+  private final DiskSpaceMonitor space;
   private final WalQueue<WalRequest> walQueue = new WalQueue<>();
   private final WriterWakeup writerWakeup = new WriterWakeup();
   private volatile Optional<Throwable> failure = Optional.empty();
 
   private Wal(
-      Segments segments, ReplicaLogs replicaLogs, RecoveredMembers members, GroupCommit cycle) {
+      Segments segments,
+      ReplicaLogs replicaLogs,
+      RecoveredMembers members,
+      GroupCommit cycle,
+      DiskSpaceMonitor space) {
     this.segments = segments;
     this.replicaLogs = replicaLogs;
     this.members = members;
     this.cycle = cycle;
+    this.space = space;
   }
 
   /** As {@link #open(Disk, WalOptions, WalListener)} without a listener. */
@@ -54,12 +60,13 @@ public final class Wal implements Closeable {
    * @throws IOException if the disk failed; a new process can safely try again
    */
   public static Wal open(Disk disk, WalOptions options, WalListener listener) throws IOException {
-    var spareSegments = new SpareSegments(disk, options, listener);
+    var space = DiskSpaceMonitor.start(disk, DiskSpaceLimits.of(options));
+    var spareSegments = new SpareSegments(disk, options, space);
     var recovery = new WalRecovery(disk, spareSegments);
     Segments segments = recovery.run(options);
     ReplicaLogs replicaLogs = recovery.replicas();
     var cycle = new GroupCommit(segments, replicaLogs, options, listener);
-    return new Wal(segments, replicaLogs, recovery.members(), cycle);
+    return new Wal(segments, replicaLogs, recovery.members(), cycle, space);
   }
 
   /** Whether there is a log on the disk; spare segments alone are none. */
@@ -149,6 +156,26 @@ public final class Wal implements Closeable {
 
   public long retainedBytes() {
     return replicaLogs.all().stream().mapToLong(ReplicaLog::retainedBytes).sum();
+  }
+
+  /** The heap that the locations of a replica's retained entries take. */
+  public long indexBytes(long replica) {
+    return replicaLogs.find(replica).map(ReplicaLog::indexBytes).orElse(0L);
+  }
+
+  /** Size of the segments in use. */
+  public long fileBytes() {
+    return segments.fileBytes();
+  }
+
+  /** The space of the log's disk. */
+  public DiskSpaceMonitor space() {
+    return space;
+  }
+
+  /** Whether appends wait because the disk has no room for the next segment. */
+  public boolean waitsForRoom() {
+    return cycle.waitsForRoom();
   }
 
   /** Number of forces since the log was opened. */

@@ -71,13 +71,13 @@ public final class WalWriter implements Runnable {
   }
 
   /**
-   * Writes all waiting appends. Allocation and cleaning get only one step for each batch, so that
-   * the caller doesn't wait for them.
+   * Writes all waiting appends that the disk has room for. Allocation and cleaning get only one
+   * step for each batch, so that the caller doesn't wait for them.
    */
   private void writeAll() {
     do {
       wal.doWork(System.nanoTime());
-    } while (wal.hasWaiting());
+    } while (wal.hasWaiting() && !wal.waitsForRoom());
   }
 
   private void sleep() {

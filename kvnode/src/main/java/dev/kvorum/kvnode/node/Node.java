@@ -8,7 +8,9 @@ import dev.kvorum.kvnode.control.PropagationCheck;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
+import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
@@ -53,6 +55,7 @@ public final class Node implements AutoCloseable {
   private final NodeView view;
   private final ClusterControl cluster;
   private final ScheduledExecutorService spaceMonitor;
+  private DiskSpace loggedSpace = DiskSpace.OK;
 
   /** Opens the disk and starts the node; returns before the cluster is ready. */
   public static Node start(NodeConfig config, WalListener walListener, NodeThreads threads)
@@ -78,11 +81,11 @@ public final class Node implements AutoCloseable {
         NodeWal.open(
             disk.files(),
             disk.membership(),
-            WalOptions.DEFAULTS.withSync(config.sync()),
+            WalOptions.ofVolume(disk.files().sizeBytes()).withSync(config.sync()),
             walListener);
     walWriter = new WalWriter(log.wal());
     platform = new ProductionPlatform(config, disk, threads, walWriter, () -> boot(self));
-    core = new NodeComponents(self, platform, disk.membership(), log, options(config));
+    core = new NodeComponents(self, platform, disk.membership(), log, options(config, log));
     lanes = platform.lanes();
     discovery =
         config
@@ -126,6 +129,10 @@ public final class Node implements AutoCloseable {
   /** Empty if the node has no TLS. */
   public Optional<LiveTls> tls() {
     return platform.certificates().tls();
+  }
+
+  public Wal wal() {
+    return log.wal();
   }
 
   public HeapBudget heap() {
@@ -191,11 +198,11 @@ public final class Node implements AutoCloseable {
         : config.finishUpgradeAfter();
   }
 
-  private static NodeComponents.Options options(NodeConfig config) {
+  private static NodeComponents.Options options(NodeConfig config, NodeWal log) {
     return new NodeComponents.Options(
         config.sync(),
         RaftOptions.DEFAULT,
-        ReplicaContext.Limits.DEFAULT,
+        ReplicaContext.Limits.DEFAULT.withFreeBytesMin(log.space().limits().clearBytes()),
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
         level -> finishUpgradeAfter(config, level),
         config.sweepInterval());
@@ -256,6 +263,14 @@ public final class Node implements AutoCloseable {
   private void checkSpace() {
     try {
       log.space().check();
+      DiskSpace space = log.space().space();
+      if (space != loggedSpace) {
+        loggedSpace = space;
+        LOG.log(
+            space == DiskSpace.OK ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+            "disk space state=%s free=%dMiB"
+                .formatted(space.name().toLowerCase(Locale.ROOT), log.space().usableBytes() >> 20));
+      }
     } catch (IOException | RuntimeException e) { // otherwise the checks would end
       LOG.log(
           System.Logger.Level.WARNING,

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.RoundTripProber;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
@@ -22,6 +23,7 @@ import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.hosting.LogBudget;
 import dev.kvorum.kvnode.shard.leaderless.CoordinatorContext;
 import dev.kvorum.kvnode.shard.leaderless.KeyspaceStores;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
@@ -46,9 +48,11 @@ import dev.kvorum.kvnode.shard.route.SuspendableStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The parts of a node between its ports and its disk, and the order in which they start. Production
@@ -96,6 +100,8 @@ public final class NodeComponents {
   private final ControlLoop control;
   private final PinnedViews pinnedViews;
   private final BackupControl backups;
+  private final LogBudget logBudget;
+  private final DeferredWrites deferredWrites;
   private volatile Optional<LocalReplicas> replicas = Optional.empty();
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean draining;
@@ -130,6 +136,13 @@ public final class NodeComponents {
     ReplicaService replicaService = replicaService(versions);
     forwards = new InFlightForwards(replicaService, platform.clock());
     pinnedViews = new PinnedViews(platform.clock(), platform.requestThreads());
+    logBudget =
+        new LogBudget(
+            log.wal(),
+            platform.heap().account(HeapShare.LOG_ENTRIES),
+            this::allReplicas,
+            platform.clock().nanos());
+    deferredWrites = new DeferredWrites(log.wal(), platform.background(), platform.clock().nanos());
     CutHandler cuts = cutHandler();
     peers =
         platform.connect(
@@ -210,6 +223,8 @@ public final class NodeComponents {
   public void tick(long now) {
     liveness.tick(now, peers, node -> local.replicas().forEach(replica -> replica.silent(node)));
     replicas.ifPresent(here -> here.tick(now));
+    logBudget.tick(now);
+    deferredWrites.tick(now);
     prober.tick(now);
     control.tick(now);
     pinnedViews.tick(now);
@@ -255,15 +270,14 @@ public final class NodeComponents {
     platform
         .background()
         .execute(
-            () -> {
-              try {
-                membership.raiseLevel(level);
-              } catch (IOException e) {
-                throw new UncheckedIOException("the feature level can't be written", e);
-              }
-              enforceLevel(level);
-              then.run();
-            });
+            () ->
+                deferredWrites.write(
+                    "feature level " + level,
+                    () -> {
+                      membership.raiseLevel(level);
+                      enforceLevel(membership.level()); // a late request must not lower it
+                      then.run();
+                    }));
   }
 
   private void enforceLevel(int level) {
@@ -414,11 +428,12 @@ public final class NodeComponents {
   }
 
   private void saveMap() {
-    try {
-      membership.saveClusterState(map.state().orElseThrow());
-    } catch (IOException e) {
-      throw new UncheckedIOException("the cluster's map can't be written", e);
-    }
+    deferredWrites.write(
+        "the cluster's map", () -> membership.saveClusterState(map.state().orElseThrow()));
+  }
+
+  private List<RaftReplica> allReplicas() {
+    return Stream.concat(local.replicas().stream(), local.leaderlessReplicas().stream()).toList();
   }
 
   private boolean hasTtls() {

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.node;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskSpace;
-import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalListener;
@@ -17,14 +16,20 @@ public record NodeWal(DiskSpaceMonitor space, Wal wal) {
   public static NodeWal open(
       Disk disk, DiskMembership membership, WalOptions options, WalListener listener)
       throws IOException {
-    DiskSpaceMonitor space = DiskSpaceMonitor.start(disk, DiskSpaceLimits.of(options));
-    Wal wal = Wal.open(disk, options, new ReserveReleaser(listener, space));
+
+    Wal wal = Wal.open(disk, options, listener);
     membership.logOpened(options.sync());
-    return new NodeWal(space, wal);
+    return new NodeWal(wal.space(), wal);
   }
 
   /** Whether the disk takes more than deletions. */
   public boolean hasRoom() {
     return space.space() == DiskSpace.OK;
+  }
+
+  /** What new replicas may take before the disk comes near its low limit. */
+  public long spareBytes() {
+    long logGrowth = Math.max(0, space.logShareBytes() - wal.fileBytes());
+    return Math.max(0, space.usableBytes() - space.limits().clearBytes() - logGrowth);
   }
 }

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.sim.SimDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DiskSpaceMonitorTest {
@@ -67,7 +67,7 @@ class DiskSpaceMonitorTest {
     DiskSpaceMonitor.start(disk, LIMITS).check();
     disk.create("data").resize(950);
     assertEquals(0, disk.usableBytes());
-    assertEquals(DiskSpace.LOW, DiskSpaceMonitor.start(disk, LIMITS).space());
+    assertEquals(DiskSpace.FULL, DiskSpaceMonitor.start(disk, LIMITS).space());
     assertEquals(50, disk.usableBytes());
   }
 
@@ -75,9 +75,9 @@ class DiskSpaceMonitorTest {
   void aFullDiskRefusesWritesBeforeTheLogFailsAndDeletesClearIt() throws IOException {
     var options = new WalOptions(4 << 10, 1 << 10, 1 << 10, 1, SyncPolicy.ALWAYS);
     disk.faults().limitCapacity(20 * 4 << 10);
-    DiskSpaceMonitor monitor = DiskSpaceMonitor.start(disk, DiskSpaceLimits.of(options));
+    Wal wal = Wal.open(disk, options);
+    DiskSpaceMonitor monitor = wal.space();
     monitor.check();
-    Wal wal = Wal.open(disk, options, releasing(monitor));
     wal.append(begin(1, NOTHING));
     drain(wal);
     long last = 0;
@@ -99,16 +99,32 @@ class DiskSpaceMonitorTest {
     }
   }
 
-  private static WalListener releasing(DiskSpaceMonitor monitor) {
-    return new WalListener() {
-      @Override
-      public void allocationFailed() {
-        try {
-          monitor.release();
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
-      }
-    };
+  @Test
+  void theLimitsFollowTheVolume() {
+    assertEquals(
+        new DiskSpaceLimits(128 << 20, 192 << 20, 32 << 20),
+        DiskSpaceLimits.of(WalOptions.ofVolume(1L << 30)));
+    assertEquals(8 << 20, WalOptions.ofVolume(1L << 30).segmentBytes());
+    assertEquals(WalOptions.DEFAULTS, WalOptions.ofVolume(5L << 30));
+  }
+
+  @Test
+  void appendsWaitForRoomAndKeepTheirOrder() throws IOException {
+    var options = new WalOptions(4 << 10, 1 << 10, 1 << 10, 1, SyncPolicy.ALWAYS);
+    Wal wal = Wal.open(disk, options);
+    wal.append(begin(1, NOTHING));
+    disk.faults().limitCapacity(disk.usedBytes());
+    var done = new AtomicLong();
+    for (int index = 1; index <= 100; index++) {
+      wal.append(entries(1, commands(index, 1, 1, 100), done::incrementAndGet));
+    }
+    while (wal.doWork(0) > 0) {}
+    assertTrue(wal.waitsForRoom() && done.get() < 100);
+    disk.faults().limitCapacity(Long.MAX_VALUE);
+    long retryAt = wal.nanosToForce(0);
+    while (wal.doWork(retryAt) > 0) {}
+    assertEquals(100, done.get());
+    disk.crash();
+    assertEquals(100, Wal.open(disk, options).recovered().getFirst().lastIndex());
   }
 }

@@ -6,6 +6,7 @@ import static dev.kvorum.kvnode.log.Appends.drain;
 import static dev.kvorum.kvnode.log.Appends.entries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.kvorum.kvnode.sim.SimDisk;
@@ -54,24 +55,19 @@ class WalFailureTest {
   }
 
   @Test
-  void aFullDiskAsksForRoomBeforeItEndsTheLog() throws IOException {
+  void aFullDiskTakesTheReserveBeforeTheLogWaits() throws IOException {
     DiskFile reserve = disk.create("reserve");
     reserve.resize(6 << 10);
-    Wal wal =
-        begun(
-            new WalListener() {
-              @Override
-              public void allocationFailed() {
-                disk.delete("reserve");
-              }
-            });
+    Wal wal = begun(WalListener.NONE);
+
     disk.faults().limitCapacity(disk.usedBytes());
     wal.append(entries(1, commands(1, 3, 1, 1200), NOTHING));
     wal.append(entries(1, commands(4, 3, 1, 1200), NOTHING));
     drain(wal);
     assertEquals(6, wal.read(1, 1, Long.MAX_VALUE).size());
     wal.append(entries(1, commands(7, 3, 1, 1200), NEVER));
-    refusesEverything(wal);
+    drain(wal);
+    assertTrue(wal.waitsForRoom());
   }
 
   private Wal begun(WalListener listener) throws IOException {

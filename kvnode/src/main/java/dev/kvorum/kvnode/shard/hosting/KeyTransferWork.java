@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.transfer.TransferSlice;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -38,6 +39,7 @@ final class KeyTransferWork {
   private final LocalLineage lineage;
   private final Executor background;
   private final LongAdder copiedBytes;
+  private final DiskSpaceMonitor space;
   private final Clock clock;
   private final Throttle throttle;
   private final Deque<LocalReplica> due = new ArrayDeque<>();
@@ -51,10 +53,16 @@ final class KeyTransferWork {
   /**
    * @param copiedBytes counts the bytes that are taken over
    */
-  KeyTransferWork(LocalLineage lineage, Executor background, LongAdder copiedBytes, Clock clock) {
+  KeyTransferWork(
+      LocalLineage lineage,
+      Executor background,
+      LongAdder copiedBytes,
+      DiskSpaceMonitor space,
+      Clock clock) {
     this.lineage = lineage;
     this.background = background;
     this.copiedBytes = copiedBytes;
+    this.space = space;
     this.clock = clock;
     nextCheckNanos = clock.nanos();
     throttle = new Throttle(PARTS_OF_REST, nextCheckNanos);
@@ -117,7 +125,8 @@ final class KeyTransferWork {
 
   private void begin(LocalReplica localReplica) {
     TransferringEngine engine = localReplica.engine();
-    if (!localReplica.raftReplica().orElseThrow().isEngineFree()) {
+    if (!localReplica.raftReplica().orElseThrow().isEngineFree()
+        || engine.isTransferring() && space.space().isFull()) {
       return;
     }
     if (engine.isUnfinished()) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -131,6 +133,9 @@ public final class LocalReplicas {
   /** Removed replicas; the log may not have their tombstones yet. */
   private final Set<Long> gone;
 
+  /** Removed replicas whose engines had no room to note their deletion. */
+  private final Set<Long> undeleted = new HashSet<>();
+
   /** Created before anything is written to the log, as it reads what the log holds. */
   public LocalReplicas(
       long self,
@@ -147,10 +152,12 @@ public final class LocalReplicas {
     opener = new ReplicaOpener(context, options);
     lineage = new LocalLineage(self, wal, context.events(), this::review);
     keyTransfers =
-        new KeyTransferWork(lineage, backgroundQueues, context.movedBytes(), context.clock());
+        new KeyTransferWork(
+            lineage, backgroundQueues, context.movedBytes(), wal.space(), context.clock());
     events = context.events();
     clockWatch = new ClockWatch(context.clock(), events);
-    spaceReclaimer = new SpaceReclaimer(backgroundQueues, context.room(), context.clock());
+    spaceReclaimer =
+        new SpaceReclaimer(backgroundQueues, context.room(), wal.space(), context.clock());
     nextReview = context.clock().nanos();
     gone = new HashSet<>(wal.tombstones());
     wal.recovered().forEach(each -> recovered.put(each.replica(), each.base().shard()));
@@ -187,19 +194,26 @@ public final class LocalReplicas {
       nextReview = now + REVIEW_NANOS;
       review();
     }
-    if (map.hasFullKeyspace() && spaceReclaimer.isDue(now)) {
+    if (spaceReclaimer.isDue(now)) {
       backgroundQueues.execute(this::reclaimSpace);
     }
   }
 
   private void reclaimSpace() {
-    var full = new TreeMap<Long, Engine>();
+    var onDisk = new TreeMap<Long, Engine>();
+    var aboveQuota = new HashSet<Long>();
     for (RaftReplica replica : open.values()) {
+      if (Objects.requireNonNull(engines.get(replica.id())).keeping()
+          == ReplicaOptions.Keeping.IN_ENGINE) {
+        onDisk.put(replica.id(), replica.machine().engine());
+      } else if (spaceReclaimer.isSpaceShort()) {
+        replica.checkpointIfShrunk();
+      }
       map.shard(replica.shard())
           .filter(shard -> map.isFull(shard.keyspace()))
-          .ifPresent(_ -> full.put(replica.id(), replica.machine().engine()));
+          .ifPresent(_ -> aboveQuota.add(replica.id()));
     }
-    spaceReclaimer.compactNext(full);
+    spaceReclaimer.compactNext(onDisk, aboveQuota::contains);
   }
 
   /**
@@ -212,6 +226,7 @@ public final class LocalReplicas {
 
   private void reconcile(ClusterState state) {
     waits = false;
+    List.copyOf(undeleted).forEach(this::deleteFiles);
     Set<Long> placed = new HashSet<>();
     for (ShardDescriptor shard : state.shards()) {
       for (Placement place : shard.replicas()) {
@@ -260,7 +275,7 @@ public final class LocalReplicas {
 
   private void reconcile(ClusterState state, ShardDescriptor shard, long replica) {
     if (!open.containsKey(replica) && !gone.contains(replica)) {
-      waits |= !open(state, shard, replica);
+      waits |= !findsRoom(() -> engineOf(state, shard, replica)) || !open(state, shard, replica);
     }
   }
 
@@ -407,6 +422,27 @@ public final class LocalReplicas {
     lineage.gone(replica);
     recovered.remove(replica);
     gone.add(replica);
-    wal.tombstone(replica, () -> backgroundQueues.execute(() -> storage.deleteFiles(replica)));
+    wal.tombstone(replica, () -> backgroundQueues.execute(() -> deleteFiles(replica)));
+  }
+
+  private void deleteFiles(long replica) {
+    if (findsRoom(() -> storage.deleteFiles(replica))) {
+      undeleted.remove(replica);
+    } else {
+      undeleted.add(replica);
+      waits = true;
+    }
+  }
+
+  private static boolean findsRoom(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (EngineException e) {
+      if (e.isDiskFull()) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

@@ -2,111 +2,209 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.log.DiskSpace;
+import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.SnapshotDiskBudget;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.function.LongPredicate;
 
 /**
- * Compacts the engines of keyspaces that are above their quota, one after the other. An engine
- * gives the space of deleted keys back when more is written, and puts are refused there.
+ * Compacts engines, one after the other: after mass deletions, while disk space is low, and in
+ * keyspaces above their quota. An engine gives the space of deleted keys back when more is written,
+ * and puts may be refused just then.
+ *
+ * <p>Engines only estimate their garbage. So where puts are refused, the others that have changed
+ * are compacted too, with pauses; and a compaction that seems not to fit is tried.
  */
 final class SpaceReclaimer {
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long SHORT_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** The pause after a compaction as a multiple of its time: its reads and writes slow others. */
   private static final int PAUSE_FACTOR = 10;
 
-  private final BackgroundQueues backgroundQueues;
-  private final SnapshotDiskBudget room;
-  private final Clock clock;
+  /** While space is short, this part of an engine is worth a compaction; otherwise half. */
+  private static final int GAIN_DIVISOR = 8;
+
+  /** Less garbage than this part of the reserve is worth none. */
+  private static final int RESERVE_DIVISOR = 128;
+
+  private record Candidate(long replica, Engine engine, long bytes, long liveBytes) {
+    long garbageBytes() {
+      return Math.max(0, bytes - liveBytes);
+    }
+  }
 
   /**
-   * The applied index of each replica at its last compaction, the latest last. Without changes
-   * another is vain.
+   * @param applied the engine's index; without changes another compaction is mostly vain
+   * @param trustedFromNanos until then the estimate is ignored, because it has promised too much
    */
-  private final SequencedMap<Long, Long> compacted = new LinkedHashMap<>();
+  private record Compaction(long applied, long trustedFromNanos) {}
+
+  private enum Reason {
+    GARBAGE,
+    REFUSED_PUTS
+  }
+
+  private final BackgroundQueues backgroundQueues;
+  private final SnapshotDiskBudget room;
+  private final DiskSpaceMonitor space;
+  private final Clock clock;
+
+  /** The last compaction of each replica, the latest last. */
+  private final SequencedMap<Long, Compaction> compacted = new LinkedHashMap<>();
 
   private boolean isUnderWay;
+
+  /** The end of the pause, and that of the shorter one while space is short. */
   private long nextNanos;
 
-  SpaceReclaimer(BackgroundQueues backgroundQueues, SnapshotDiskBudget room, Clock clock) {
+  private long nextUrgentNanos;
+
+  /** When an engine without known garbage may be compacted. */
+  private long nextGuessNanos;
+
+  SpaceReclaimer(
+      BackgroundQueues backgroundQueues,
+      SnapshotDiskBudget room,
+      DiskSpaceMonitor space,
+      Clock clock) {
     this.backgroundQueues = backgroundQueues;
     this.room = room;
+    this.space = space;
     this.clock = clock;
     nextNanos = clock.nanos();
+    nextUrgentNanos = nextNanos;
+    nextGuessNanos = nextNanos;
   }
 
   /** Whether to call {@link #compactNext} now; false from then until that has ended. Any thread. */
   synchronized boolean isDue(long now) {
-    if (isUnderWay || now - nextNanos < 0) {
+    if (isUnderWay || now - (isSpaceShort() ? nextUrgentNanos : nextNanos) < 0) {
       return false;
     }
     isUnderWay = true;
     nextNanos = now + PAUSE_NANOS;
+    nextUrgentNanos = now + SHORT_PAUSE_NANOS;
     return true;
   }
 
+  /** Whether space is low or soon will be. */
+  boolean isSpaceShort() {
+    return space.usableBytes() < 2 * space.limits().clearBytes();
+  }
+
   /**
-   * @param engines of the replicas whose keyspaces are above their quota
+   * @param engines by replica
    */
-  synchronized void compactNext(SortedMap<Long, Engine> engines) {
-    compacted.keySet().retainAll(engines.keySet());
-    Optional<Map.Entry<Long, Engine>> chosen = next(engines);
-    isUnderWay = chosen.isPresent();
-    // The queue of snapshots, too: no engine is restored or closed meanwhile.
-    chosen.ifPresent(next -> backgroundQueues.copy(() -> compact(next.getKey(), next.getValue())));
+  void compactNext(SortedMap<Long, Engine> engines, LongPredicate isAboveQuota) {
+    var all = new ArrayList<Candidate>();
+    engines.forEach(
+        (replica, engine) ->
+            all.add(new Candidate(replica, engine, engine.allocatedBytes(), engine.liveBytes())));
+    synchronized (this) {
+      compacted.keySet().retainAll(engines.keySet());
+      Optional<Candidate> withGarbage = withMostGarbage(all);
+      Reason reason = withGarbage.isPresent() ? Reason.GARBAGE : Reason.REFUSED_PUTS;
+      Optional<Candidate> chosen = withGarbage.or(() -> waitingLongest(all, isAboveQuota));
+      isUnderWay = chosen.isPresent();
+      // The queue of snapshots, too: no engine is restored or closed meanwhile.
+      chosen.ifPresent(next -> backgroundQueues.copy(() -> compact(next, reason)));
+    }
   }
 
-  /** The one that has changed and waits longest. */
-  private Optional<Map.Entry<Long, Engine>> next(SortedMap<Long, Engine> engines) {
+  private Optional<Candidate> withMostGarbage(List<Candidate> all) {
+    List<Candidate> worthwhile =
+        all.stream()
+            .filter(each -> isWorthwhile(each.garbageBytes(), each) && isTrusted(each))
+            .toList();
+    long garbage = worthwhile.stream().mapToLong(Candidate::garbageBytes).sum();
+    return isSpaceShort() || garbage >= space.limits().reserveBytes()
+        ? worthwhile.stream()
+            .min(Comparator.comparingDouble(each -> (double) each.liveBytes() / each.bytes()))
+        : Optional.empty();
+  }
+
+  private boolean isWorthwhile(long gainBytes, Candidate of) {
+    return gainBytes
+        > Math.max(
+            of.bytes() / (isSpaceShort() ? GAIN_DIVISOR : 2),
+            space.limits().reserveBytes() / RESERVE_DIVISOR);
+  }
+
+  private boolean isTrusted(Candidate candidate) {
+    Compaction last = compacted.get(candidate.replica());
+    return last == null
+        || clock.nanos() - last.trustedFromNanos() >= 0 && (isLow() || hasChanged(candidate));
+  }
+
+  private Optional<Candidate> waitingLongest(List<Candidate> all, LongPredicate isAboveQuota) {
+    if (isSpaceShort() && clock.nanos() - nextGuessNanos < 0) {
+      return Optional.empty();
+    }
     List<Long> order = List.copyOf(compacted.keySet());
-    return engines.entrySet().stream()
-        .filter(each -> compacted.getOrDefault(each.getKey(), -1L) < each.getValue().appliedIndex())
-        .min(Comparator.comparing(each -> order.indexOf(each.getKey())));
+    return all.stream()
+        .filter(each -> (isLow() || isAboveQuota.test(each.replica())) && hasChanged(each))
+        .min(Comparator.comparing(each -> order.indexOf(each.replica())));
   }
 
-  private void compact(long replica, Engine engine) {
+  private boolean hasChanged(Candidate candidate) {
+    Compaction last = compacted.get(candidate.replica());
+    return last == null || last.applied() != candidate.engine().appliedIndex();
+  }
+
+  private boolean isLow() {
+    return space.space() != DiskSpace.OK;
+  }
+
+  private void compact(Candidate candidate, Reason reason) {
+    Engine engine = candidate.engine();
     long begun = clock.nanos();
     long applied = engine.appliedIndex();
+    long leftBytes = bytesToLeave(reason);
+    backgroundQueues.throwIfStopping();
     try {
-      backgroundQueues.throwIfStopping();
-      boolean hadRoom =
-          room.runWith(engine.sizeBytes(), () -> engine.compact(backgroundQueues::isStopping));
-      if (!hadRoom) {
-        warn(replica, "there is no room for a second copy");
-      }
+      engine.compact(() -> backgroundQueues.isStopping() || room.freeBytes() < leftBytes);
     } catch (EngineException e) {
       if (!e.isDiskFull()) {
         throw e;
       }
-      warn(replica, String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      warn(replica, String.valueOf(e.getMessage()));
-    } finally {
-      ended(replica, applied, clock.nanos() - begun);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "replica %d can't be compacted: %s".formatted(candidate.replica(), e.getMessage()));
+    }
+    long took = clock.nanos() - begun;
+    boolean hasGained = isWorthwhile(candidate.bytes() - engine.allocatedBytes(), candidate);
+    synchronized (this) {
+      long now = clock.nanos();
+      isUnderWay = false;
+      nextNanos = now + Math.max(PAUSE_NANOS, PAUSE_FACTOR * took);
+      nextUrgentNanos = isLow() ? now : now + took;
+      nextGuessNanos = hasGained ? now : now + PAUSE_FACTOR * took;
+      compacted.putLast(
+          candidate.replica(),
+          new Compaction(applied, reason == Reason.GARBAGE && !hasGained ? nextNanos : now));
     }
   }
 
-  private static void warn(long replica, String why) {
-    LOG.log(
-        System.Logger.Level.WARNING,
-        "replica %d: its keyspace is above its quota, and can't be compacted: %s"
-            .formatted(replica, why));
-  }
-
-  private synchronized void ended(long replica, long applied, long tookNanos) {
-    isUnderWay = false;
-    compacted.putLast(replica, applied);
-    nextNanos = clock.nanos() + Math.max(PAUSE_NANOS, PAUSE_FACTOR * tookNanos);
+  /** A compaction causes no refused put. Once puts are refused, it may use more of the disk. */
+  private long bytesToLeave(Reason reason) {
+    if (!isLow()) {
+      return space.limits().lowBytes() + room.floorBytes();
+    }
+    return switch (reason) {
+      case GARBAGE -> Math.min(room.floorBytes(), room.freeBytes() / 2);
+      case REFUSED_PUTS -> room.freeBytes() * 2 / 3;
+    };
   }
 }

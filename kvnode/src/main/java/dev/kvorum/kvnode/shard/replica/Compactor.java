@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -14,6 +16,8 @@ import java.util.function.Consumer;
  */
 final class Compactor {
 
+  private static final long FLUSH_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final ReplicaOptions options;
   private final ReplicaContext context;
   private final SnapshotFiles files;
@@ -21,6 +25,10 @@ final class Compactor {
   private final SnapshotMaker snapshots;
   private boolean underWay;
   private boolean wanted;
+  private long notBeforeNanos;
+
+  /** The engine's size at the last snapshot that was written here. */
+  private long savedBytes = Long.MAX_VALUE;
 
   /** The durable state that the log on disk follows. */
   private LogBase.State baseState;
@@ -39,6 +47,7 @@ final class Compactor {
     this.files = files;
     this.baseState = baseState;
     this.onReplicaThread = onReplicaThread;
+    notBeforeNanos = context.clock().nanos();
     snapshots =
         new SnapshotMaker(
             SnapshotMaker.Reader.LOG, options.shard(), context, files, onReplicaThread);
@@ -60,7 +69,16 @@ final class Compactor {
    * stays, and a node that receives many of them has no room for the next.
    */
   void restored() {
+    savedBytes = Long.MAX_VALUE;
     wanted |= options.keeping() == ReplicaOptions.Keeping.IN_ENGINE;
+  }
+
+  /** Like {@link #want}, if an engine in memory has lost an eighth since its last snapshot. */
+  void wantIfShrunk(Engine engine) {
+    wanted |=
+        !underWay
+            && baseState instanceof LogBase.State.InSnapshot
+            && engine.sizeBytes() < savedBytes - savedBytes / 8;
   }
 
   boolean beginsInParent() {
@@ -83,7 +101,7 @@ final class Compactor {
   void check(RaftCore core, StateMachine machine, long pinned) {
     long retained = context.wal().retainedBytes(options.replica());
     boolean isLong = retained >= context.limits().logBytesSoft();
-    if (underWay || !isLong && !wanted || !snapshots.mayBegin()) {
+    if (!isLong && !wanted || !mayBegin()) {
       return;
     }
     SnapshotMark mark = core.appliedMark();
@@ -97,6 +115,43 @@ final class Compactor {
     } else if (upTo > base) {
       begin(core, machine, new Checkpoint(mark, upTo, false));
     }
+  }
+
+  /**
+   * Removes up to three quarters of the entries, because the logs of the node together are too
+   * long.
+   *
+   * @param needed the last index that may be removed without harm to a follower
+   */
+  void shorten(RaftCore core, StateMachine machine, long needed, LogPressure pressure) {
+    if (!mayBegin()) {
+      return;
+    }
+    SnapshotMark mark = core.appliedMark();
+    long base = core.status().base();
+    long quarter = (mark.position().index() - base) / 4;
+    long upTo = mark.position().index() - quarter;
+    if (pressure == LogPressure.ABOVE_SHARE) {
+      upTo = isWorthACheckpoint(machine.engine()) ? Math.min(upTo, needed) : base;
+    }
+    if (upTo > base + quarter) {
+      begin(core, machine, new Checkpoint(mark, upTo, false));
+    }
+  }
+
+  /** A checkpoint of an engine in memory writes all of it. */
+  private boolean isWorthACheckpoint(Engine engine) {
+    return options.keeping() == ReplicaOptions.Keeping.IN_ENGINE
+        || context.wal().retainedBytes(options.replica()) >= engine.sizeBytes() / 4;
+  }
+
+  /** Whether a requested checkpoint has yet to begin. */
+  boolean isWanted() {
+    return wanted;
+  }
+
+  private boolean mayBegin() {
+    return !underWay && snapshots.mayBegin() && context.clock().nanos() - notBeforeNanos >= 0;
   }
 
   /**
@@ -119,10 +174,14 @@ final class Compactor {
       case IN_SNAPSHOTS -> {
         if (!machine.isNeeded()) {
           underWay = true;
+          long bytes = engine.sizeBytes();
           snapshots.begin(
               checkpoint.mark(),
               engine.view(),
-              file -> written(core, machine, checkpoint, new LogBase.State.InSnapshot(file)),
+              file -> {
+                savedBytes = bytes;
+                written(core, machine, checkpoint, new LogBase.State.InSnapshot(file));
+              },
               () -> end(checkpoint.mark()));
         }
       }
@@ -130,7 +189,15 @@ final class Compactor {
   }
 
   private void flush(RaftCore core, Engine engine, Checkpoint checkpoint) {
-    engine.flush();
+    try {
+      engine.flush();
+    } catch (EngineException e) {
+      if (!e.isDiskFull()) {
+        throw e;
+      }
+      onReplicaThread.accept(this::flushFoundNoRoom);
+      return;
+    }
     onReplicaThread.accept(
         () -> {
           Checkpoint durable = checkpoint.upTo(engine.durableIndex());
@@ -138,6 +205,12 @@ final class Compactor {
             underWay = false;
           }
         });
+  }
+
+  private void flushFoundNoRoom() {
+    underWay = false;
+    wanted = true;
+    notBeforeNanos = context.clock().nanos() + FLUSH_RETRY_NANOS;
   }
 
   private void written(

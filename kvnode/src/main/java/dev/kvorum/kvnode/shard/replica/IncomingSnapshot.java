@@ -1,15 +1,16 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotChunk;
-import dev.kvorum.kvnode.raft.Message.SnapshotId;
 import dev.kvorum.kvnode.raft.RaftCore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,18 +35,22 @@ final class IncomingSnapshot {
    */
   private static final long ABANDONED_NANOS = Duration.ofSeconds(60).toNanos();
 
+  private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final ReplicaOptions options;
   private final ReplicaContext context;
   private final SnapshotFiles files;
   private final Consumer<Runnable> onReplicaThread;
   private final Runnable clean;
-  private final SnapshotDiskBudget.Part room;
+  private final SnapshotRoom room;
   private Optional<SnapshotReceiver> receiving = Optional.empty();
   private long begunAt;
   private long heardAt;
 
-  /** The last snapshot that was refused for lack of room. */
-  private Optional<SnapshotId> refused = Optional.empty();
+  /** Repeats a restore that has found the disk full. */
+  private Optional<Runnable> retry = Optional.empty();
+
+  private long retryAt;
 
   /** Set from the last chunk until the engine holds the snapshot. */
   private Optional<Installing> installing = Optional.empty();
@@ -62,6 +67,7 @@ final class IncomingSnapshot {
       ReplicaOptions options,
       ReplicaContext context,
       SnapshotFiles files,
+      SnapshotRoom room,
       Consumer<Runnable> onReplicaThread,
       Runnable clean) {
     this.options = options;
@@ -69,12 +75,12 @@ final class IncomingSnapshot {
     this.files = files;
     this.onReplicaThread = onReplicaThread;
     this.clean = clean;
-    room = context.room().new Part();
+    this.room = room;
   }
 
   /** Whether {@link #tick} may have something to do later. */
-  boolean isReceiving() {
-    return receiving.isPresent();
+  boolean isBusy() {
+    return receiving.isPresent() || retry.isPresent();
   }
 
   boolean isInstalling() {
@@ -86,6 +92,9 @@ final class IncomingSnapshot {
    * caught up from the log. Otherwise the file, of any size, stays.
    */
   void tick(RaftCore core) {
+    if (retry.isPresent() && context.clock().nanos() - retryAt >= 0) {
+      retry.get().run();
+    }
     receiving
         .filter(
             receiver ->
@@ -116,19 +125,46 @@ final class IncomingSnapshot {
     }
   }
 
-  /** Fills an engine from a received snapshot, in the background. */
+  /**
+   * Fills an engine from a received snapshot, in the background. The log on disk begins with the
+   * snapshot's file, so no start needs the engine's old state any more.
+   */
   void restore(String name, Engine engine, Runnable restored) {
+    boolean emptiesFirst = room.needsEmptyEngine() || retry.isPresent();
+    retry = Optional.empty();
     context
         .background()
         .copy(
             () -> {
-              SnapshotFiles.restore(files, name, engine, context.background()::throwIfStopping);
-              onReplicaThread.accept(restored);
+              try {
+                if (emptiesFirst) {
+                  engine.restore(Collections.emptyIterator(), 0);
+                }
+                SnapshotFiles.restore(files, name, engine, context.background()::throwIfStopping);
+                onReplicaThread.accept(restored);
+              } catch (EngineException e) {
+                if (!e.isDiskFull()) {
+                  throw e;
+                }
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    "shard "
+                        + options.shard()
+                        + ": a snapshot can't be restored yet: "
+                        + e.getMessage());
+                onReplicaThread.accept(() -> retryLater(() -> restore(name, engine, restored)));
+              }
             });
+  }
+
+  private void retryLater(Runnable restore) {
+    retry = Optional.of(restore);
+    retryAt = context.clock().nanos() + RETRY_NANOS;
   }
 
   /** The engine holds the snapshot. */
   void restored() {
+    installing.map(Installing::bytes).ifPresent(room::restored);
     installing.ifPresent(
         done ->
             context
@@ -179,23 +215,8 @@ final class IncomingSnapshot {
     }
   }
 
-  /**
-   * Whether the disk has room for the rest of the file, and for as much again as the whole file:
-   * the engine writes its own copy before the file and the old state are deleted. Otherwise the
-   * engine finds the disk full, which ends the node, and each of its next starts.
-   */
-  private boolean hasRoomFor(SnapshotChunk chunk) throws IOException {
-    long received = receiving.map(SnapshotReceiver::received).orElse(0L);
-    boolean hasRoom = room.reserve(2 * chunk.total() - received);
-    if (!hasRoom && !refused.equals(Optional.of(chunk.snapshot()))) {
-      refused = Optional.of(chunk.snapshot());
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "shard %d: a snapshot of %d MiB waits for disk space: it needs twice its size, and %d MiB must stay free; free space or grow the volume"
-              .formatted(
-                  options.shard(), chunk.total() >> 20, context.limits().freeBytesMin() >> 20));
-    }
-    return hasRoom;
+  private boolean hasRoomFor(SnapshotChunk chunk) {
+    return room.reserve(chunk.total(), receiving.map(SnapshotReceiver::received).orElse(0L));
   }
 
   private SnapshotReceiver begin(SnapshotChunk first) throws IOException {

@@ -51,6 +51,14 @@ final class OutgoingSnapshots {
     }
   }
 
+  /** Peers without room for a snapshot. */
+  private final Map<Long, SnapshotOffer> offers = new HashMap<>();
+
+  /** The engine's live bytes when the last snapshot was begun. */
+  private long lastLiveBytes = 1;
+
+  private double snapshotBytesPerLiveByte = 1;
+  private boolean hasPermit;
   private boolean writing;
   private long pinned = Long.MAX_VALUE;
 
@@ -77,9 +85,18 @@ final class OutgoingSnapshots {
     return pinned;
   }
 
+  /** Like {@link #pinned}, and also for the peers that catch up from the log. */
+  long neededAfter(RaftStatus status) {
+    return status.heard().stream()
+        .filter(peer -> !offers.containsKey(peer))
+        .mapToLong(status::matchOf)
+        .filter(match -> match >= status.base())
+        .reduce(pinned, Math::min);
+  }
+
   /** Whether {@link #tick} has something to do later. */
   boolean isBusy() {
-    return !waiting.isEmpty() || !sending.isEmpty() || !following.isEmpty();
+    return !waiting.isEmpty() || !offers.isEmpty() || !sending.isEmpty() || !following.isEmpty();
   }
 
   /**
@@ -87,7 +104,10 @@ final class OutgoingSnapshots {
    * {@link #tick} begins it.
    */
   void send(long peer) {
-    if (!sending.containsKey(peer)) {
+    SnapshotOffer offer = offers.get(peer);
+    if (offer != null) {
+      offer.needed();
+    } else if (!sending.containsKey(peer)) {
       waiting.add(peer);
     }
   }
@@ -99,9 +119,14 @@ final class OutgoingSnapshots {
     long peer = reply.route().from();
     SnapshotSender sender = sending.get(peer);
     long now = context.clock().nanos();
+    SnapshotOffer offer = offers.get(peer);
     if (sender != null && core.leads()) {
       sender.replied(reply, context.roundTripNanos(peer), now);
       goOn(peer, sender, core, now);
+    } else if (offer != null) {
+      offer.replied(reply, now);
+    } else if (SnapshotOffer.isRequest(reply) && !waiting.contains(peer)) {
+      offer(peer, core, now);
     }
   }
 
@@ -112,6 +137,7 @@ final class OutgoingSnapshots {
   void tick(RaftCore core, Engine engine) {
     if (!core.leads()) {
       waiting.clear();
+      offers.clear();
       List.copyOf(sending.keySet()).forEach(this::end);
       if (!following.isEmpty()) {
         following.clear();
@@ -123,16 +149,71 @@ final class OutgoingSnapshots {
     if (!sending.isEmpty() || !following.isEmpty()) {
       advanceTransfers(core, core.status(), now);
     }
+    if (!offers.isEmpty()) {
+      advanceOffers(core, engine, now);
+    }
     if (!waiting.isEmpty()
         && !writing
         && snapshots.mayBegin()
-        && !ready(core, core.appliedMark()).isEmpty()) {
+        && !ready(core, core.appliedMark()).isEmpty()
+        && acquirePermit()) {
       write(core, engine);
     }
   }
 
   void close() {
     List.copyOf(sending.keySet()).forEach(this::end);
+    releasePermit();
+  }
+
+  private void offer(long peer, RaftCore core, long now) {
+    RaftStatus status = core.status();
+    // The applied index is before the log's base while this replica restores a snapshot itself.
+    if (status.leads()
+        && status.members().contains(peer)
+        && status.applied() >= status.base()
+        && status.applied() > status.matchOf(peer)) {
+      offers.put(peer, new SnapshotOffer(core.appliedMark(), status.matchOf(peer), now));
+      if (following.remove(peer) != null) {
+        unpin();
+      }
+    }
+  }
+
+  private void advanceOffers(RaftCore core, Engine engine, long now) {
+    RaftStatus status = core.status();
+    for (long peer : List.copyOf(offers.keySet())) {
+      SnapshotOffer offer = Objects.requireNonNull(offers.get(peer));
+      if (offer.isOver(status.matchOf(peer), now)) {
+        offers.remove(peer);
+        core.snapshotEnded(peer);
+      } else if (offer.isTaken(now)) {
+        offers.remove(peer);
+        waiting.add(peer);
+      } else if (offer.isDue(now)) {
+        long estimate = Math.round(snapshotBytesPerLiveByte * engine.liveBytes());
+        context.send(offer.chunk(route(peer), core.term(), estimate, now));
+      }
+    }
+  }
+
+  /** A refused snapshot is kept only while it is current, and in nobody's way. */
+  private boolean isWorthKeeping(SnapshotSender sender, RaftStatus status) {
+    return sender.position().index() == status.applied()
+        && context.room().senders().availablePermits() > 0
+        && context.wal().space().usableBytes() - sender.bytes() > context.limits().freeBytesMin();
+  }
+
+  private boolean acquirePermit() {
+    hasPermit = hasPermit || context.room().senders().tryAcquire();
+    return hasPermit;
+  }
+
+  private void releasePermit() {
+    if (hasPermit) {
+      hasPermit = false;
+      context.room().senders().release();
+    }
   }
 
   /**
@@ -151,6 +232,10 @@ final class OutgoingSnapshots {
       }
       if (arrived || sender.isGivenUp(now)) {
         end(peer);
+        core.snapshotEnded(peer);
+      } else if (sender.isRefused() && !isWorthKeeping(sender, status)) {
+        end(peer);
+        offer(peer, core, now);
         core.snapshotEnded(peer);
       } else if (sender.wantsResend(now)) {
         post(sender.chunkAgain(route(peer), core.term(), now));
@@ -192,6 +277,7 @@ final class OutgoingSnapshots {
 
   private void write(RaftCore core, Engine engine) {
     writing = true;
+    lastLiveBytes = Math.max(1, engine.liveBytes());
     SnapshotMark mark = core.appliedMark();
     pinned = Math.min(pinned, mark.position().index());
     snapshots.begin(mark, engine.view(), name -> written(name, mark, core), () -> over(mark));
@@ -215,6 +301,7 @@ final class OutgoingSnapshots {
       var sender = new SnapshotSender(file, id, mark, context.limits().chunkBytes(), now);
       files.hold(mark.position());
       sending.put(peer, sender);
+      snapshotBytesPerLiveByte = (double) sender.bytes() / lastLiveBytes;
       post(sender.chunk(route(peer), core.term(), now));
     } catch (IOException e) {
       throw new UncheckedIOException("a snapshot that was just written can't be read", e);
@@ -236,9 +323,12 @@ final class OutgoingSnapshots {
   }
 
   private void unpin() {
-    if (!writing && sending.isEmpty() && following.isEmpty()) {
-      pinned = Long.MAX_VALUE;
+    if (!writing && sending.isEmpty()) {
+      releasePermit();
       clean.run();
+      if (following.isEmpty()) {
+        pinned = Long.MAX_VALUE;
+      }
     }
   }
 

@@ -14,6 +14,7 @@ final class PublishedState {
   private volatile boolean isOnlyMemberWithAllApplied;
   private volatile boolean isEngineFree;
   private volatile boolean beginsInParent;
+  private volatile boolean waitsForRoom;
   private volatile int pending;
   private volatile StampTime stampTime = new StampTime(0, 0);
   private long appliedStampMillis;
@@ -75,6 +76,16 @@ final class PublishedState {
   void engine(SnapshotInstall install, Compactor compactor) {
     isEngineFree = !install.isUnderWay();
     beginsInParent = compactor.beginsInParent();
+  }
+
+  boolean waitsForRoom() {
+    return waitsForRoom;
+  }
+
+  void waitsForRoom(boolean next) {
+    if (waitsForRoom != next) {
+      waitsForRoom = next;
+    }
   }
 
   /** About the stamp that an entry would get now. */

@@ -158,7 +158,9 @@ public final class RaftReplica {
   }
 
   public void deliver(Message message) {
-    inbox.put(new ReplicaInput.Received(message));
+    if (driver.inbound().admits(message)) {
+      inbox.put(new ReplicaInput.Received(message));
+    }
   }
 
   /** The connection to a node was lost, or the node has restarted. */
@@ -246,6 +248,21 @@ public final class RaftReplica {
   /** Makes this replica's state durable without its parent, however short the log is. */
   public void checkpoint() {
     inbox.execute(driver::wantCheckpoint);
+  }
+
+  /** Replaces the snapshot of an engine in memory, if a new one would be smaller. */
+  public void checkpointIfShrunk() {
+    inbox.execute(driver::wantCheckpointIfShrunk);
+  }
+
+  /** Compacts this replica's log for the sake of the node. */
+  public void shortenLog(LogPressure pressure) {
+    inbox.execute(() -> driver.shortenLog(pressure));
+  }
+
+  /** Whether this replica falls behind its group because the disk is full. */
+  public boolean waitsForRoom() {
+    return published.waitsForRoom();
   }
 
   /** Entries up to an index are committed, as the records of another replica here show. */

@@ -20,6 +20,7 @@ import java.util.function.LongPredicate;
  * @param pressure the room for writes, here and on other nodes
  * @param room on the disk, for snapshots from node to node
  * @param entries memory for the log entries of all replicas
+ * @param inbound memory for the entries that followers have received
  * @param runningTime without the pauses of this process
  * @param events logs what happens to the shards
  */
@@ -37,6 +38,7 @@ public record ReplicaContext(
     NodePressure pressure,
     SnapshotDiskBudget room,
     EntryMemory entries,
+    InboundEntries inbound,
     RunningTime runningTime,
     EventLog events) {
 
@@ -67,6 +69,7 @@ public record ReplicaContext(
         pressure,
         new SnapshotDiskBudget(disk, limits.freeBytesMin()),
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
+        new InboundEntries(limits.entryBytesMax() / 2),
         new RunningTime(clock.nanos()),
         new EventLog(clock, map));
   }
@@ -116,5 +119,10 @@ public record ReplicaContext(
             256 << 10,
             384L << 20,
             Runtime.getRuntime().maxMemory() / 4);
+
+    public Limits withFreeBytesMin(long bytes) {
+      return new Limits(
+          queuedMax, logBytesSoft, logBytesHard, applyBytesMax, chunkBytes, bytes, entryBytesMax);
+    }
   }
 }

@@ -31,6 +31,8 @@ final class ReplicaDriver {
   private final RaftCore core;
   private final PublishedState published;
   private final Applier applier;
+  private final DiskAdmission admission;
+  private final InboundEntries.Part inbound;
   private final Compactor compactor;
   private final OutgoingSnapshots outgoing;
   private final SnapshotInstall install;
@@ -69,7 +71,11 @@ final class ReplicaDriver {
         new Applier(options.replica(), context.wal(), machine, context.limits().applyBytesMax());
     compactor = new Compactor(options, context, files, baseState, inbox::execute);
     outgoing = new OutgoingSnapshots(options, context, files, inbox::execute, compactor::clean);
-    var incoming = new IncomingSnapshot(options, context, files, inbox::execute, compactor::clean);
+    admission = new DiskAdmission(options, context);
+    inbound = context.inbound().new Part();
+    var room = new SnapshotRoom(options, context, machine.engine(), admission);
+    var incoming =
+        new IncomingSnapshot(options, context, files, room, inbox::execute, compactor::clean);
     install = new SnapshotInstall(incoming, compactor, applier, machine, now, this::restored);
     proposals = new Proposals(options, context, machine, core);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
@@ -92,6 +98,11 @@ final class ReplicaDriver {
   /** Thread-safe. */
   ChangeWaiters changeWaiters() {
     return changeWaiters;
+  }
+
+  /** Thread-safe. */
+  InboundEntries.Part inbound() {
+    return inbound;
   }
 
   /** The state was at least as new as this moment. Thread-safe. */
@@ -123,12 +134,14 @@ final class ReplicaDriver {
     if (published.leader() != core.leader()) {
       reads.leaderChanged();
     }
+    refuseReadsIfBehind(now);
     reads.ask(core, now);
     proposals.openShard();
-    if (!hold.isActive()) {
+    if (!hold.isActive() && !admission.isExhausted()) {
       proposals.expireKeys(now);
     }
     carryOut(now);
+    inbound.turnEnded();
     tick(now);
     proposals.countHeap();
     publish();
@@ -168,17 +181,32 @@ final class ReplicaDriver {
             || hold.isActive()
             || proposals.wantsTicks()
             || applier.hasWork()
+            || compactor.isWanted()
+            || published.waitsForRoom()
+            || admission.isExhausted()
             || outgoing.isBusy()
             || install.isBusy());
   }
 
   /** When this replica needs a turn though nothing else happens. */
   OptionalLong wakeAtNanos() {
-    return inbox.isClosed() || hold.isActive() ? OptionalLong.empty() : proposals.nextExpiryNanos();
+    return inbox.isClosed() || hold.isActive() || admission.isExhausted()
+        ? OptionalLong.empty()
+        : proposals.nextExpiryNanos();
   }
 
   void wantCheckpoint() {
     compactor.want();
+  }
+
+  void wantCheckpointIfShrunk() {
+    compactor.wantIfShrunk(machine.engine());
+  }
+
+  void shortenLog(LogPressure pressure) {
+    if (!install.isUnderWay()) {
+      compactor.shorten(core, machine, outgoing.neededAfter(core.status()), pressure);
+    }
   }
 
   /** Ends all waiting requests, after the inbox was closed. */
@@ -190,6 +218,7 @@ final class ReplicaDriver {
     published.pending(0);
     outgoing.close();
     install.close();
+    inbound.end();
   }
 
   private void updateRoundTrips(long now) {
@@ -203,17 +232,35 @@ final class ReplicaDriver {
     switch (replicaInput) {
       case PendingWrite write -> {
         inbox.requestTaken();
-        hold.take(write, now);
+        if (admission.admits(write, core, now)) {
+          hold.take(write, now);
+        } else {
+          write.end(new Outcome.Busy());
+        }
       }
       case PendingRead read -> {
         inbox.requestTaken();
         prove(read, now);
       }
       case ReplicaInput.Received(Message.SnapshotReply reply) -> outgoing.replied(reply, core);
+      case ReplicaInput.Received(Message.Append append) -> {
+        inbound.handled(append);
+        if (admission.admits(append, core, now)) {
+          core.receive(append);
+        }
+      }
       case ReplicaInput.Received(Message message) -> core.receive(message);
       case ReplicaInput.Persisted(Effects.Persist persist) -> persisted(persist);
       case ReplicaInput.Task(var action) -> action.accept(core);
       case ReplicaInput.HoldStep(var step) -> step.accept(hold, now);
+    }
+  }
+
+  /** Their requests go to another replica. */
+  private void refuseReadsIfBehind(long now) {
+    published.waitsForRoom(admission.isBehind(now) && !core.leads());
+    if (published.waitsForRoom()) {
+      reads.endAll();
     }
   }
 
@@ -244,6 +291,7 @@ final class ReplicaDriver {
   }
 
   private void persist(Effects.Persist persist) {
+    inbound.persisting();
     Optional<LogBase> base =
         persist
             .snapshot()
@@ -263,6 +311,7 @@ final class ReplicaDriver {
   }
 
   private void persisted(Effects.Persist persist) {
+    inbound.persisted();
     persist.sendAfterSync().forEach(context::send);
     core.persisted(persist.end());
     persist.snapshot().ifPresent(mark -> install.restore(mark.position().index()));
@@ -295,7 +344,12 @@ final class ReplicaDriver {
       compactor.check(core, machine, outgoing.pinned());
     }
     publishStatus();
-    events.tick(now, applier.isEngineFull());
+    boolean isEngineFull = applier.isEngineFull();
+    if (isEngineFull && admission.state().isFull()) {
+      admission.fallsBehind(now);
+      admission.handOver(core, now);
+    }
+    events.tick(now, isEngineFull);
   }
 
   private void publish() {

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.log.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -11,12 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ol>
  *   <li>A large snapshot has arrived, and its engine begins to restore it.
  *   <li>Smaller ones arrive meanwhile, each of which finds room for itself.
- *   <li>The restore of the large one finds the disk full, which ends the node, and each of its next
- *       starts.
+ *   <li>The restore of the large one finds the disk full, and waits.
  * </ol>
  */
 public final class SnapshotDiskBudget {
 
+  /**
+   * Replicas of a node that may have snapshots for peers at a time, each with a chunk in flight.
+   */
+  private static final int SENDERS_MAX = 8;
+
+  /** Work that frees space leaves this part of the usual free space: half of the reserve. */
+  private static final int FLOOR_DIVISOR = 12;
+
+  private final Semaphore senders = new Semaphore(SENDERS_MAX);
   private final Disk disk;
   private final long freeBytesMin;
   private final AtomicLong promised = new AtomicLong();
@@ -30,25 +40,27 @@ public final class SnapshotDiskBudget {
   }
 
   /** Whether there is free space beyond the reservations. Thread-safe. */
-  boolean isLeft() throws IOException {
-    return disk.usableBytes() - promised.get() >= freeBytesMin;
+  boolean isLeft() {
+    return freeBytes() >= freeBytesMin;
   }
 
-  /**
-   * Runs a task for which this much space is reserved. Returns false if there isn't enough, and the
-   * task was not run. Thread-safe.
-   */
-  public boolean runWith(long bytes, Runnable task) throws IOException {
-    var part = new Part();
-    if (!part.reserve(bytes)) {
-      return false;
-    }
+  /** The usable space without the reservations. Thread-safe. */
+  public long freeBytes() {
     try {
-      task.run();
-      return true;
-    } finally {
-      part.end();
+      return disk.usableBytes() - promised.get();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the free disk space can't be read", e);
     }
+  }
+
+  /** The space that stays free even for work that frees space in the end. */
+  public long floorBytes() {
+    return freeBytesMin / FLOOR_DIVISOR;
+  }
+
+  /** A replica holds a permit while it writes or sends snapshots for peers. */
+  Semaphore senders() {
+    return senders;
   }
 
   /** The reservation of one replica. Used on the replica thread. */
@@ -56,9 +68,13 @@ public final class SnapshotDiskBudget {
     private long bytes;
 
     /** Changes the reservation to a new total; returns false if there isn't enough space. */
-    boolean reserve(long wanted) throws IOException {
+    boolean reserve(long wanted) {
+      return reserve(wanted, freeBytesMin);
+    }
+
+    boolean reserve(long wanted, long leftBytes) {
       synchronized (SnapshotDiskBudget.this) {
-        if (disk.usableBytes() - promised.get() + bytes - wanted < freeBytesMin) {
+        if (freeBytes() + bytes - wanted < leftBytes) {
           return false;
         }
         promised.addAndGet(wanted - bytes);

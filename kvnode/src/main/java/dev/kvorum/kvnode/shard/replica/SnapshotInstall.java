@@ -54,7 +54,7 @@ final class SnapshotInstall {
 
   /** Whether {@link #tick} may have something to do later. */
   boolean isBusy() {
-    return incoming.isReceiving();
+    return incoming.isBusy();
   }
 
   /**

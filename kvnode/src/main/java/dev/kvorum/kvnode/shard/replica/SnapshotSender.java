@@ -160,6 +160,11 @@ final class SnapshotSender implements AutoCloseable {
     return !isWanted && askedFor < total && nowNanos - sentAt > RESEND_NANOS;
   }
 
+  /** Whether the peer has answered several times that it takes nothing yet. */
+  boolean isRefused() {
+    return heardAt - takenAt > 4 * RESEND_NANOS;
+  }
+
   boolean isGivenUp(long nowNanos) {
     return nowNanos - heardAt > GIVE_UP_NANOS || nowNanos - takenAt > WITHOUT_ROOM_NANOS;
   }

@@ -82,11 +82,12 @@ final class ReplicaSelector {
 
   /**
    * The replica here, and another one at every other attempt: the one here may be behind the map,
-   * and take long to catch up. It is left out while it has no state yet.
+   * and take long to catch up. It is left out while it has no state yet, or waits for disk space.
    */
   Shard selectAny(ShardDescriptor shard, int attempt) {
     Optional<LocalShard> here = placedHere(shard);
-    boolean usable = here.isPresent() && here.get().hasState();
+    boolean usable =
+        here.isPresent() && here.get().hasState() && !here.get().replica().waitsForRoom();
     if (usable && attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self())) {
       return here.get();
     }

@@ -9,11 +9,13 @@ import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
-import dev.kvorum.kvnode.log.RealDisk;
+import dev.kvorum.kvnode.log.DiskSpaceLimits;
+import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.SnapshotDiskBudget;
-import java.nio.file.Path;
+import dev.kvorum.kvnode.sim.SimDisk;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +24,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class SpaceReclaimerTest {
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
+  private final SimDisk disk = new SimDisk(1);
   private long now;
   private final List<Integer> compactions = new ArrayList<>();
 
@@ -51,10 +53,11 @@ class SpaceReclaimerTest {
 
   private final AtomicBoolean isFull = new AtomicBoolean();
 
-  private SpaceReclaimer reclaimer(Path folder) {
+  private SpaceReclaimer reclaimer() throws IOException {
     return new SpaceReclaimer(
         new BackgroundQueues(Runnable::run, Runnable::run),
-        new SnapshotDiskBudget(new RealDisk(folder), 0),
+        new SnapshotDiskBudget(disk, 6_000),
+        DiskSpaceMonitor.start(disk, new DiskSpaceLimits(4_000, 6_000, 1_000)),
         clock);
   }
 
@@ -75,38 +78,72 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void compactsOneAfterTheOtherAndOnlyWhatHasChanged(@TempDir Path folder) {
-    SpaceReclaimer reclaimer = reclaimer(folder);
+  void compactsOneAfterTheOtherAndOnlyWhatHasChanged() throws IOException {
+    SpaceReclaimer reclaimer = reclaimer();
     var engines = new TreeMap<Long, Engine>(Map.of(1L, engine(1), 2L, engine(2)));
     assertTrue(reclaimer.isDue(now));
     assertFalse(reclaimer.isDue(now));
-    reclaimer.compactNext(engines);
+    reclaimer.compactNext(engines, _ -> true);
     assertFalse(reclaimer.isDue(now + 29 * SECOND), "after 3 seconds of work");
     assertTrue(reclaimer.isDue(now + 30 * SECOND));
-    reclaimer.compactNext(engines);
-    reclaimer.compactNext(engines);
+    reclaimer.compactNext(engines, _ -> true);
+    reclaimer.compactNext(engines, _ -> true);
     assertEquals(List.of(1, 2), compactions, "nothing was deleted meanwhile");
     engines.values().forEach(engine -> engine.apply(new Batch(2)));
-    reclaimer.compactNext(engines);
-    reclaimer.compactNext(engines);
+    reclaimer.compactNext(engines, _ -> true);
+    reclaimer.compactNext(engines, _ -> true);
     assertEquals(List.of(1, 2, 1, 2), compactions);
   }
 
   @Test
-  void aStalledQueueGetsNoSecondTask(@TempDir Path folder) {
-    SpaceReclaimer reclaimer = reclaimer(folder);
+  void aStalledQueueGetsNoSecondTask() throws IOException {
+    SpaceReclaimer reclaimer = reclaimer();
     assertTrue(reclaimer.isDue(now));
     assertFalse(reclaimer.isDue(now + 60 * SECOND), "the first task has not run yet");
-    reclaimer.compactNext(new TreeMap<>());
+    reclaimer.compactNext(new TreeMap<>(), _ -> true);
     assertTrue(reclaimer.isDue(now + 60 * SECOND), "it has found nothing to do");
   }
 
   @Test
-  void aFullDiskIsNoFailure(@TempDir Path folder) {
-    SpaceReclaimer reclaimer = reclaimer(folder);
+  void aFullDiskIsNoFailure() throws IOException {
+    SpaceReclaimer reclaimer = reclaimer();
     var engines = new TreeMap<Long, Engine>(Map.of(1L, engine(1)));
     isFull.set(true);
-    reclaimer.compactNext(engines);
+    reclaimer.compactNext(engines, _ -> true);
     assertTrue(reclaimer.isDue(now + 30 * SECOND));
+  }
+
+  @Test
+  void massDeletionsStartACompaction() throws IOException {
+    SpaceReclaimer reclaimer = reclaimer();
+    var engines = new TreeMap<>(Map.of(1L, withLiveBytes(1, 80_000), 2L, withLiveBytes(2, 100)));
+    reclaimer.compactNext(engines, _ -> false);
+    reclaimer.compactNext(engines, _ -> false);
+    assertEquals(List.of(2), compactions);
+  }
+
+  @Test
+  void lowSpaceCompactsTheEmptiestFirstWithoutPausesOrRoomForACopy() throws IOException {
+    disk.faults().limitCapacity(3_000);
+    SpaceReclaimer reclaimer = reclaimer();
+    var engines = new TreeMap<>(Map.of(1L, withLiveBytes(1, 80_000), 2L, withLiveBytes(2, 100)));
+    while (reclaimer.isDue(now)) {
+      reclaimer.compactNext(engines, _ -> false);
+    }
+    assertEquals(List.of(2, 1), compactions);
+  }
+
+  private Engine withLiveBytes(int replica, long liveBytes) {
+    return new DelegatingEngine(engine(replica)) {
+      @Override
+      public long allocatedBytes() {
+        return compactions.contains(replica) ? liveBytes : 100_000;
+      }
+
+      @Override
+      public long liveBytes() {
+        return liveBytes;
+      }
+    };
   }
 }

@@ -1,0 +1,92 @@
+package dev.kvorum.kvnode.shard.replica;
+
+import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.Message;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the large appends that the followers of a node have received and not written yet. Further
+ * ones are dropped, and their leaders send them again. Otherwise a node that comes back gets a full
+ * append for each of its shards at once.
+ */
+public final class InboundEntries {
+  /** Smaller appends are not counted: a leader has only a few in flight. */
+  private static final int COUNTED_BYTES_MIN = 16 << 10;
+
+  private final long bytesMax;
+  private final AtomicLong bytes = new AtomicLong();
+
+  InboundEntries(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  private static long countedBytes(Message.Append append) {
+    long sum = 0;
+    for (Entry entry : append.entries()) {
+      sum += entry.sizeBytes();
+    }
+    return sum < COUNTED_BYTES_MIN ? 0 : sum;
+  }
+
+  /** The appends of one replica. Used on the replica thread, except for {@link #admits}. */
+  final class Part {
+    private long held;
+    private boolean hasEnded;
+    private long handled;
+    private long writing;
+    private boolean isWriting;
+
+    boolean admits(Message message) {
+      long more = message instanceof Message.Append append ? countedBytes(append) : 0;
+      return more == 0 || reserve(more);
+    }
+
+    /** An append has left the inbox. */
+    void handled(Message.Append append) {
+      handled += countedBytes(append);
+    }
+
+    /** All handled entries are on their way to the disk. */
+    void persisting() {
+      isWriting = true;
+      writing = handled;
+      handled = 0;
+    }
+
+    void persisted() {
+      isWriting = false;
+      release(writing);
+    }
+
+    /** Releases appends that have brought nothing to write. */
+    void turnEnded() {
+      if (!isWriting) {
+        release(handled);
+        handled = 0;
+      }
+    }
+
+    synchronized void end() {
+      hasEnded = true;
+      release(held);
+    }
+
+    private synchronized boolean reserve(long more) {
+      if (hasEnded || bytes.get() >= bytesMax) {
+        return false;
+      }
+      held += more;
+      bytes.addAndGet(more);
+      return true;
+    }
+
+    private void release(long less) {
+      if (less > 0) {
+        synchronized (this) {
+          held -= less;
+          bytes.addAndGet(-less);
+        }
+      }
+    }
+  }
+}

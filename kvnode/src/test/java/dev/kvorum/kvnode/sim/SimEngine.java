@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,25 @@ final class SimEngine extends DelegatingEngine {
     Optional<byte[]> found = super.get(key);
     delays.afterRead(key);
     return found;
+  }
+
+  /** The size of real files differs from run to run. */
+  @Override
+  public long allocatedBytes() {
+    return liveBytes();
+  }
+
+  @Override
+  public long liveBytes() {
+    long bytes = 0;
+    try (View view = super.view();
+        Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
+      while (pairs.hasNext()) {
+        KeyValue pair = pairs.next();
+        bytes += pair.key().length + pair.value().length;
+      }
+    }
+    return bytes;
   }
 
   void closeViews() {

@@ -66,6 +66,9 @@ final class SpaceReclaimer {
 
   private boolean isUnderWay;
 
+  /** Whether the last compaction was worth its work; then the next one may be, too. */
+  private boolean hasGained;
+
   /** The end of the pause, and that of the shorter one while space is short. */
   private long nextNanos;
 
@@ -154,7 +157,10 @@ final class SpaceReclaimer {
     }
     List<Long> order = List.copyOf(compacted.keySet());
     return all.stream()
-        .filter(each -> (isLow() || isAboveQuota.test(each.replica())) && hasChanged(each))
+        .filter(
+            each ->
+                (isLow() || hasGained && isSpaceShort() || isAboveQuota.test(each.replica()))
+                    && hasChanged(each))
         .min(Comparator.comparing(each -> order.indexOf(each.replica())));
   }
 
@@ -184,8 +190,9 @@ final class SpaceReclaimer {
           "replica %d can't be compacted: %s".formatted(candidate.replica(), e.getMessage()));
     }
     long took = clock.nanos() - begun;
-    boolean hasGained = isWorthwhile(candidate.bytes() - engine.allocatedBytes(), candidate);
+    long gainBytes = candidate.bytes() - engine.allocatedBytes();
     synchronized (this) {
+      hasGained = isWorthwhile(gainBytes, candidate);
       long now = clock.nanos();
       isUnderWay = false;
       nextNanos = now + Math.max(PAUSE_NANOS, PAUSE_FACTOR * took);

@@ -35,6 +35,7 @@ final class ReplicaSelector {
     this.node = node;
     this.watch = watch;
     slowReplicas = new SlowReplicas(node.clock());
+    node.map().addListener(_ -> forgetRemovedShards());
   }
 
   /**
@@ -134,6 +135,13 @@ final class ReplicaSelector {
   /** Forgets the leader of a shard, as that node doesn't answer for it. */
   void forget(ShardDescriptor shard) {
     setLeaderHint(shard.id(), OptionalLong.empty());
+  }
+
+  private void forgetRemovedShards() {
+    leaderHints.keySet().removeIf(shard -> node.map().shard(shard).isEmpty());
+    slowReplicas.retain(
+        (shard, at) ->
+            node.map().shard(shard).filter(known -> known.nodes().contains(at)).isPresent());
   }
 
   private void setLeaderHint(long shard, OptionalLong leader) {

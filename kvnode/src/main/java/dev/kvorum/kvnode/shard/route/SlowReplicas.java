@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 
 /**
  * Replicas that failed to answer a read in time. They get only one read a second until they answer
@@ -46,5 +47,10 @@ final class SlowReplicas {
     long now = clock.nanos();
     return until == null
         || now - until >= 0 && pausedUntil.replace(replica, until, now + PAUSE_NANOS);
+  }
+
+  /** Forgets the replicas that are not placed any more, by shard and node. */
+  void retain(BiPredicate<Long, Long> isPlaced) {
+    pausedUntil.keySet().removeIf(replica -> !isPlaced.test(replica.shard(), replica.node()));
   }
 }

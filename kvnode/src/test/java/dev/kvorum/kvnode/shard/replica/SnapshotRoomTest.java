@@ -27,9 +27,11 @@ import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
 import dev.kvorum.kvnode.sim.SimDisk;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +111,35 @@ class SnapshotRoomTest {
     behind.disk.faults().limitCapacity(Long.MAX_VALUE);
     catchUp();
     assertEquals(1, snapshotsSent());
+  }
+
+  @Test
+  void aSmallerSnapshotTakesThePlaceOfTheOldState() {
+    group.delivers = _ -> true;
+    for (int i = 0; i < 50; i++) {
+      group.write(leader, put("key-" + i, new BigInteger(4_000, new Random(i)).toString(36)));
+    }
+    catchUp();
+    long replica = behind.replica.id();
+    group.delivers = message -> message.route().to() != replica;
+    for (int i = 0; i < 200; i++) {
+      group.write(leader, put("key-" + i % 50, "-".repeat(100)));
+    }
+    behind.disk.faults().limitCapacity(behind.disk.usedBytes() + 40_000); // not for two copies
+    group.delivers = _ -> true;
+    catchUp();
+  }
+
+  @Test
+  void aLeaderKeepsNoOutdatedSnapshotForAReceiverWithoutRoom() {
+    behind.disk.faults().limitCapacity(behind.disk.usedBytes() + FREE);
+    group.delivers = _ -> true;
+    group.passMillis(5_000);
+    group.write(leader, put("later", "value"));
+    group.passMillis(30_000);
+    assertEquals(List.of(), leader.snapshots());
+    behind.disk.faults().limitCapacity(Long.MAX_VALUE);
+    catchUp();
   }
 
   /** Each of two snapshots has enough space alone, but not beside the other. */

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
@@ -43,12 +44,14 @@ public final class CutHandler implements RequestHandler {
 
   private final Host host;
   private final PinnedViews views;
+  private final PageReads pageReads;
   private final RequestHandler others;
 
-  public CutHandler(Host host, PinnedViews views, RequestHandler others) {
+  public CutHandler(Host host, PinnedViews views, RequestHandler others, HeapBudget heap) {
     this.host = host;
     this.views = views;
     this.others = others;
+    pageReads = new PageReads(heap);
   }
 
   @Override
@@ -69,7 +72,9 @@ public final class CutHandler implements RequestHandler {
       case CutRequest.Hold hold ->
           asLeader(hold.shard(), reply, leader -> hold(leader, hold, reply));
       case CutRequest.Confirm confirm -> confirm(confirm, reply);
-      case CutRequest.ReadPage page -> host.threads().execute(() -> reply.accept(read(page)));
+      case CutRequest.ReadPage page ->
+          host.threads()
+              .execute(() -> pageReads.read(page.bytesMax(), bytes -> read(page, bytes), reply));
       case CutRequest.Renew(long cut) -> {
         views.renew(cut);
         reply.accept(DONE);
@@ -159,7 +164,7 @@ public final class CutHandler implements RequestHandler {
         .forEach(leader -> leader.releaseHold(cut));
   }
 
-  private CutReply read(CutRequest.ReadPage request) {
+  private CutReply read(CutRequest.ReadPage request, int bytesMax) {
     Optional<ShardViewPager> pages = views.find(request.cut(), request.shard());
     if (pages.isEmpty()) {
       return new CutReply.Gone();
@@ -167,7 +172,7 @@ public final class CutHandler implements RequestHandler {
     views.renew(request.cut());
     try {
       return host.readLimit()
-          .read(() -> read(pages.get(), request), READ_WAIT_NANOS)
+          .read(() -> read(pages.get(), request, bytesMax), READ_WAIT_NANOS)
           .orElseGet(() -> new CutReply.Failed("the disk of its node is busy"));
     } catch (EngineException e) {
       LOG.log(
@@ -176,9 +181,9 @@ public final class CutHandler implements RequestHandler {
     }
   }
 
-  private static CutReply read(ShardViewPager pages, CutRequest.ReadPage request) {
+  private static CutReply read(ShardViewPager pages, CutRequest.ReadPage request, int bytesMax) {
     return pages
-        .read(request.page(), request.bytesMax())
+        .read(request.page(), bytesMax)
         .map(page -> request.sumOnly() ? page.withoutRows() : page)
         .<CutReply>map(page -> new CutReply.Page(page.encode()))
         .orElseGet(CutReply.Gone::new);

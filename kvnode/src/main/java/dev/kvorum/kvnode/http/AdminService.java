@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import dev.kvorum.kvnode.shard.route.NodeControl.Transfer;
@@ -40,6 +41,7 @@ final class AdminService implements Gate.Guarded {
   private final RestoreService restores;
   private final HttpSecurity security;
   private final AuditLog audit;
+  private final ReplicaLimit replicaLimit;
 
   AdminService(
       NodeControl node,
@@ -51,11 +53,13 @@ final class AdminService implements Gate.Guarded {
     this.cluster = cluster;
     security = options.security();
     this.audit = audit;
+    replicaLimit = ReplicaLimit.of(options.heap());
     clusterService = new ClusterService(node, cluster);
     keyspaces = new KeyspaceService(cluster);
     users = new UserService(cluster);
-    cuts = new CutService(cluster, metrics);
-    restores = new RestoreService(cluster, options.limits());
+    var memory = new RequestMemory(options.heap());
+    cuts = new CutService(cluster, metrics, memory);
+    restores = new RestoreService(cluster, options.limits(), memory);
   }
 
   @Override
@@ -98,7 +102,10 @@ final class AdminService implements Gate.Guarded {
 
   private HttpResponse status() {
     return Json.answer(
-        Status.OK_200, StatusJson.of(node.status()).set("security", StatusJson.security(security)));
+        Status.OK_200,
+        StatusJson.of(node.status())
+            .put("replicasMax", replicaLimit.replicasMax())
+            .set("security", StatusJson.security(security)));
   }
 
   private HttpResponse transfer(String shard, ServerRequest request) {

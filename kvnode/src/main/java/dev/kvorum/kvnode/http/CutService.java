@@ -39,12 +39,19 @@ final class CutService {
       "The body is empty for all keyspaces, or an object such as {\"keyspaces\":[\"default\"]}.";
   private static final int BODY_BYTES_MAX = 8 << 10;
 
+  /** A page from another node is on the heap as its message, and decoded. */
+  private static final int PAGE_COPIES = 2;
+
+  private static final long MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final ClusterControl cluster;
+  private final ValueMemory pages;
   private final Metrics metrics;
 
-  CutService(ClusterControl cluster, Metrics metrics) {
+  CutService(ClusterControl cluster, Metrics metrics, RequestMemory memory) {
     this.cluster = cluster;
     this.metrics = metrics;
+    pages = memory.stage(memory.account().guaranteedBytes() / PAGE_COPIES, PAGE_COPIES);
   }
 
   /** Empty for any other path. */
@@ -119,7 +126,20 @@ final class CutService {
                 ? Math.clamp(number(query, "bytes"), 1, RowPage.BYTES_MAX)
                 : RowPage.BYTES_MAX,
             query.flag("sum-only"));
-    return switch (cluster.backups().read(number(query, "node"), page)) {
+    long node = number(query, "node");
+    int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
+    if (!pages.reserve(bytes, System.nanoTime() + MEMORY_WAIT_NANOS)) {
+      return Problems.answer(HeapProblems.REQUESTS);
+    }
+    try {
+      return read(node, page);
+    } finally {
+      pages.release(bytes);
+    }
+  }
+
+  private HttpResponse read(long node, CutRequest.ReadPage page) {
+    return switch (cluster.backups().read(node, page)) {
       case CutReply.Page(byte[] encoded) ->
           new HttpResponse.Whole(
               Status.OK_200,

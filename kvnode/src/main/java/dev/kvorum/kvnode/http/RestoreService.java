@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,16 +47,23 @@ final class RestoreService {
   /** For a page, or one row with the largest key and value. */
   private static final int ROWS_BYTES_MAX = RowPage.BYTES_MAX + (8 << 10);
 
-  /** Requests with rows at once; each holds three copies of its body. */
+  /** Requests with rows at once; each has a thread for every shard that it writes to. */
   private static final int LOADS_MAX = 8;
+
+  /** The heap has a body, its rows as objects, and their commands. */
+  private static final int BODY_COPIES = 6;
+
+  private static final long MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ClusterControl cluster;
   private final HttpLimits limits;
+  private final ValueMemory bodies;
   private final Semaphore loads = new Semaphore(LOADS_MAX);
 
-  RestoreService(ClusterControl cluster, HttpLimits limits) {
+  RestoreService(ClusterControl cluster, HttpLimits limits, RequestMemory memory) {
     this.cluster = cluster;
     this.limits = limits;
+    bodies = memory.stage(memory.account().guaranteedBytes() / BODY_COPIES, BODY_COPIES);
   }
 
   /** Empty for any other path. */
@@ -139,10 +147,12 @@ final class RestoreService {
     if (!loads.tryAcquire()) {
       return OutcomeResponses.of(new Outcome.Busy());
     }
-    try {
+    try (var body =
+        BodyReader.readValue(
+            request, ROWS_BYTES_MAX, bodies, System.nanoTime() + MEMORY_WAIT_NANOS)) {
       return cluster
           .backups()
-          .load(keyspace, rows(request, keyspace))
+          .load(keyspace, rows(body.value(), keyspace))
           .<HttpResponse>map(OutcomeResponses::of)
           .orElseGet(() -> HttpResponse.empty(Status.NO_CONTENT_204, CacheControl.NO_CACHE));
     } finally {
@@ -150,10 +160,10 @@ final class RestoreService {
     }
   }
 
-  private List<BackupRow> rows(ServerRequest request, Keyspace keyspace) {
+  private List<BackupRow> rows(byte[] body, Keyspace keyspace) {
     List<BackupRow> rows;
     try {
-      rows = RowPage.decodeRows(BodyReader.read(request, ROWS_BYTES_MAX));
+      rows = RowPage.decodeRows(body);
     } catch (IllegalArgumentException e) {
       throw JsonRequestBody.bad(
           "The body has no rows as 'kv backup restore' sends them: " + e.getMessage() + ".");

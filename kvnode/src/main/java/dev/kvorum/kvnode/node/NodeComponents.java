@@ -205,7 +205,7 @@ public final class NodeComponents {
             platform.clock(),
             platform.readLimit(),
             platform.requestThreads());
-    return new CutHandler(host, pinnedViews, forwards);
+    return new CutHandler(host, pinnedViews, forwards, platform.heap());
   }
 
   /** Opens the replicas, if the disk belongs to a cluster. They run only after it has returned. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
@@ -24,7 +25,7 @@ class AdminOverHttpTest {
 
   @BeforeEach
   void start() {
-    servers = new TestServers();
+    servers = new TestServers(HttpOptions.onAnyPort().with(new HeapBudget(100 << 20)));
   }
 
   @AfterEach

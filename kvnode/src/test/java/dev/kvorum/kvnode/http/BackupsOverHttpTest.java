@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +29,8 @@ class BackupsOverHttpTest {
   private static final String BEGIN =
       "{\"name\":\"%s\",\"replace\":%s,\"atMillis\":%d,\"highestVersion\":17,\"settings\":{}}";
 
-  private final TestServers servers = new TestServers();
+  private final HttpOptions options = HttpOptions.onAnyPort();
+  private final TestServers servers = new TestServers(options);
 
   @BeforeEach
   void finishUpgrade() throws IOException {
@@ -92,6 +96,26 @@ class BackupsOverHttpTest {
         "\"id\":\"0\",\"phase\":\"active\"",
         "POST /admin/keyspaces/0/undrop?replace=true",
         "");
+  }
+
+  @Test
+  void pagesHoldMemoryForRequestsWhileTheyAreReadOrLoaded() throws IOException {
+    HeapAccount requests = options.heap().account(HeapShare.REQUESTS);
+    var held = new AtomicLong();
+    servers.cluster.backups.duringPage = () -> held.set(requests.usedBytes());
+    servers.cluster.backups.page = new CutReply.Page(new byte[1]);
+    assertAnswer(200, "", ROWS + "&page=0", "");
+    assertTrue(held.getAndSet(0) >= RowPage.BYTES_MAX);
+
+    assertAnswer(201, "", "POST /admin/restores", BEGIN.formatted("orders", false, 0));
+    assertAnswer(400, "bad-body", "POST /admin/restores/1/rows", "junk".repeat(5_000));
+    byte[] body =
+        RowPage.encodeRows(
+            List.of(new BackupRow(new byte[1], new byte[20_000], 1, StoredValue.NEVER)));
+    assertAnswer(
+        204, "", "POST /admin/restores/1/rows", new String(body, StandardCharsets.ISO_8859_1));
+    assertTrue(held.get() >= body.length);
+    assertEquals(0, requests.usedBytes());
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class FakeBackups implements BackupControl {
 
   final List<BackupRow> loaded = new CopyOnWriteArrayList<>();
+  volatile Runnable duringPage = () -> {};
   volatile Optional<CutRefusedException> refusal = Optional.empty();
   volatile CutReply page =
       new CutReply.Page(new RowPage(List.of(), RowChecksum.ZERO, false).encode());
@@ -44,6 +45,7 @@ final class FakeBackups implements BackupControl {
 
   @Override
   public CutReply read(long node, CutRequest.ReadPage request) {
+    duringPage.run();
     return page;
   }
 
@@ -55,6 +57,7 @@ final class FakeBackups implements BackupControl {
 
   @Override
   public Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows) {
+    duringPage.run();
     loaded.addAll(rows);
     return Optional.empty();
   }

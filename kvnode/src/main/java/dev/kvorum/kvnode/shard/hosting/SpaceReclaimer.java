@@ -39,6 +39,9 @@ final class SpaceReclaimer {
   /** Less garbage than this part of the reserve is worth none. */
   private static final int RESERVE_DIVISOR = 128;
 
+  /** Instead of an applied index: the compaction is repeated even without changes. */
+  private static final long FAILED = -1;
+
   private record Candidate(long replica, Engine engine, long bytes, long liveBytes) {
     long garbageBytes() {
       return Math.max(0, bytes - liveBytes);
@@ -185,6 +188,7 @@ final class SpaceReclaimer {
       if (!e.isDiskFull()) {
         throw e;
       }
+      applied = FAILED;
       LOG.log(
           System.Logger.Level.WARNING,
           "replica %d can't be compacted: %s".formatted(candidate.replica(), e.getMessage()));
@@ -196,7 +200,8 @@ final class SpaceReclaimer {
       long now = clock.nanos();
       isUnderWay = false;
       nextNanos = now + Math.max(PAUSE_NANOS, PAUSE_FACTOR * took);
-      nextUrgentNanos = isLow() ? now : now + took;
+      long urgentPause = isLow() ? 0 : took;
+      nextUrgentNanos = now + (applied == FAILED ? PAUSE_NANOS / 2 : urgentPause);
       nextGuessNanos = hasGained ? now : now + PAUSE_FACTOR * took;
       compacted.putLast(
           candidate.replica(),

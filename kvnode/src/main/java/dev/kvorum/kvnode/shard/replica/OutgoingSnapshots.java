@@ -191,10 +191,15 @@ final class OutgoingSnapshots {
         offers.remove(peer);
         waiting.add(peer);
       } else if (offer.isDue(now)) {
-        long estimate = Math.round(snapshotBytesPerLiveByte * engine.liveBytes());
+        long estimate = Math.round(snapshotBytesPerLiveByte * liveBytes(engine));
         context.send(offer.chunk(route(peer), core.term(), estimate, now));
       }
     }
+  }
+
+  /** After mass deletions the estimate may be 0, though keys are left. */
+  private static long liveBytes(Engine engine) {
+    return Math.max(engine.liveBytes(), 1 + engine.allocatedBytes() / 16);
   }
 
   /** A refused snapshot is kept only while it is current, and in nobody's way. */
@@ -277,7 +282,7 @@ final class OutgoingSnapshots {
 
   private void write(RaftCore core, Engine engine) {
     writing = true;
-    lastLiveBytes = Math.max(1, engine.liveBytes());
+    lastLiveBytes = liveBytes(engine);
     SnapshotMark mark = core.appliedMark();
     pinned = Math.min(pinned, mark.position().index());
     snapshots.begin(mark, engine.view(), name -> written(name, mark, core), () -> over(mark));

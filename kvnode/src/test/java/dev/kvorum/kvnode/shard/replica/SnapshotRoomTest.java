@@ -122,10 +122,11 @@ class SnapshotRoomTest {
     catchUp();
     long replica = behind.replica.id();
     group.delivers = message -> message.route().to() != replica;
+    group.passMillis(1_000);
     for (int i = 0; i < 200; i++) {
       group.write(leader, put("key-" + i % 50, "-".repeat(100)));
     }
-    behind.disk.faults().limitCapacity(behind.disk.usedBytes() + 40_000); // not for two copies
+    behind.disk.faults().limitCapacity(behind.disk.usedBytes() + 55_000); // not for two copies
     group.delivers = _ -> true;
     catchUp();
   }

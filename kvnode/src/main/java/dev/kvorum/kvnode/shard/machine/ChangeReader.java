@@ -51,7 +51,7 @@ final class ChangeReader {
     if (!request.hasRoomFor(reader.bytes)) {
       return answered(new ChangesResult.Refused(new Outcome.Busy()));
     }
-    return machine.shardState().equals(shard) && reader.isValidWith(index.watermarks())
+    return machine.isStillIn(shard.get()) && reader.isValidWith(index.watermarks())
         ? page
         : Optional.of(new ShardChanges.KeyNotInShard());
   }

@@ -60,7 +60,7 @@ public final class EngineReader {
             .engine()
             .get(EngineKeys.data(key))
             .filter(bytes -> !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stamp));
-    if (!machine.shardState().equals(before)) {
+    if (!machine.isStillIn(before.get())) {
       return new ShardRead.KeyNotInShard();
     }
     return new ShardRead.Answered(found(stored, age.get()));

@@ -50,6 +50,14 @@ public interface StateMachine {
   Optional<ShardState> shardState();
 
   /**
+   * Whether the shard has had this state ever since {@link #shardState} returned it. An equal one
+   * isn't enough: a restore in between may have emptied the engine for a while. Thread-safe.
+   */
+  default boolean isStillIn(ShardState state) {
+    return shardState().orElse(null) == state;
+  }
+
+  /**
    * The stamp of the last entry applied, in milliseconds since the epoch; 0 for a machine without
    * stamps. The engine has at least all entries up to it. Thread-safe.
    */

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.nio.charset.StandardCharsets;
@@ -71,6 +72,25 @@ class EngineReaderTest {
   @Test
   void aReadReportsMovedWhenASplitFollowsTheEngineLookup() {
     engine.afterGet = once(() -> scriptedLog.apply(split(2)));
+    assertEquals(MOVED, find(HIGH));
+  }
+
+  @Test
+  void aReadReportsMovedWhenARestoreEmptiedTheEngineMeanwhile() {
+    long index = engine.appliedIndex();
+    var snapshot = engine.view().scan(KeyRange.ALL, Direction.FORWARD);
+    engine.beforeGet =
+        once(
+            () -> {
+              machine.unload();
+              engine.restore(List.<KeyValue>of().iterator(), 0);
+            });
+    engine.afterGet =
+        once(
+            () -> {
+              engine.restore(snapshot, index);
+              machine.reload();
+            });
     assertEquals(MOVED, find(HIGH));
   }
 

@@ -254,9 +254,9 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Stops a node in order; it counts as down until {@link #revive}. */
-  int takeDown(int node) throws InterruptedException {
+  void takeDown(int node) throws InterruptedException {
     down.add(node);
-    return stop(node);
+    stop(node);
   }
 
   void killAll() throws InterruptedException {

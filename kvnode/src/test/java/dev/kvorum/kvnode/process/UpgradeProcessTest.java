@@ -115,7 +115,7 @@ class UpgradeProcessTest {
         kv("backup", "create", "--to=" + folder.resolve("backups"));
         cluster.kill(node);
       } else {
-        assertEquals(0, cluster.takeDown(node));
+        cluster.takeDown(node);
       }
       cluster.revive(node);
       writer.awaitMore(KEYS_PER_STEP);

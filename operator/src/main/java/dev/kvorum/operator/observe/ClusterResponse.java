@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** Parses the responses to {@code GET /admin/status} and {@code GET /admin/cluster}. */
@@ -28,7 +29,10 @@ public final class ClusterResponse {
         status.path("nodeId").asText(),
         status.path("phase").asText().equals("waiting-to-join")
             && status.at("/storage/empty").asBoolean(false),
-        Optional.ofNullable(status.path("clusterId").textValue()));
+        Optional.ofNullable(status.path("clusterId").textValue()),
+        status.has("replicasMax")
+            ? OptionalInt.of(status.path("replicasMax").asInt())
+            : OptionalInt.empty());
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.kvorum.operator.plan.ObservedState.Pod;
 import dev.kvorum.operator.plan.ObservedState.Volume;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -59,7 +60,37 @@ final class FormationPlanner {
         .boxed()
         .flatMap(ordinal -> waitForEmptyDisk(desiredState, seen, ordinal).stream())
         .findFirst()
+        .or(
+            () ->
+                IntStream.range(0, desiredState.nodes())
+                    .boxed()
+                    .flatMap(ordinal -> lackOfHeap(desiredState, seen, ordinal).stream())
+                    .findFirst())
         .orElseGet(() -> new Step.Bootstrap(founders(desiredState, seen), "all disks are empty"));
+  }
+
+  /** The record is written once, so it must not have more shards than a founder can hold. */
+  private static Optional<Step> lackOfHeap(
+      DesiredState desiredState, ObservedState seen, int ordinal) {
+    Pod pod = Objects.requireNonNull(seen.pods().get(ordinal));
+    int needed =
+        Math.ceilDiv(
+            desiredState.shards() * desiredState.replicationFactor(), desiredState.nodes());
+    int held = pod.nodeStatus().orElseThrow().replicasMax().orElse(needed);
+    if (needed <= held) {
+      return Optional.empty();
+    }
+    String why =
+        "%d shards put %d replicas on each node, and the heap of %s holds %d"
+            .formatted(desiredState.shards(), needed, desiredState.node(ordinal), held);
+    if (pod.terminating()) {
+      return Optional.of(new Step.Wait(Reason.STARTING, why + "; its pod is being replaced"));
+    }
+    return Optional.of(
+        pod.template().equals(desiredState.template())
+            ? new Step.Refuse(
+                Reason.SHARDS_REFUSED, why + ": lower spec.shards, or give the pods more memory")
+            : new Step.Replace(ordinal, why + "; it was made for an earlier spec"));
   }
 
   private static SortedMap<Integer, String> founders(

@@ -154,8 +154,15 @@ public record ObservedState(
    * The status that a node reports.
    *
    * @param emptyDisk whether it has never belonged to a cluster
+   * @param replicasMax how many replicas its heap holds; nodes before 0.3.0 don't say
    */
-  public record NodeStatus(String node, boolean emptyDisk, Optional<String> clusterId) {}
+  public record NodeStatus(
+      String node, boolean emptyDisk, Optional<String> clusterId, OptionalInt replicasMax) {
+
+    public NodeStatus(String node, boolean emptyDisk, Optional<String> clusterId) {
+      this(node, emptyDisk, clusterId, OptionalInt.empty());
+    }
+  }
 
   /**
    * The cluster, as reported by a node that reaches the coordinator.

@@ -42,6 +42,8 @@ public enum Reason {
   QUORUM_LOST("QuorumLost"),
   /** The cluster was created with another engine or replicationFactor than the spec has. */
   SPEC_DIFFERS("SpecDiffers"),
+  /** The nodes refuse {@code spec.shards}, as when their heaps can't hold so many. */
+  SHARDS_REFUSED("ShardsRefused"),
   /** No pod runs in one of {@code spec.leaderZones}. */
   NO_NODE_IN_ZONE("NoNodeInZone"),
   /** An object with a name that the cluster needs exists and belongs to something else. */

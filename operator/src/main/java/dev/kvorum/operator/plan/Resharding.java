@@ -19,8 +19,18 @@ final class Resharding {
     if (clusterHealth.cluster().resharding()) {
       return Optional.of(reshard);
     }
+    if (wanted > clusterHealth.cluster().shardsWanted() && canRoll(clusterHealth)) {
+      return Optional.empty(); // the roll may bring the memory that more shards need
+    }
     Optional<Step.Wait> wait =
         Scaling.waitForDrain(clusterHealth).or(() -> HealthGate.disturbed(clusterHealth));
     return Optional.of(wait.<Step>map(each -> each).orElse(reshard));
+  }
+
+  /** The only replica of a shard gets no permit to stop, so such a roll would never end. */
+  private static boolean canRoll(ClusterHealth clusterHealth) {
+    DesiredState desiredState = clusterHealth.desiredState();
+    return (desiredState.replicationFactor() > 1 || desiredState.mayInterrupt())
+        && RollingRestart.next(clusterHealth).filter(Step.Restart.class::isInstance).isPresent();
   }
 }

@@ -60,7 +60,10 @@ public sealed interface Step {
   /** Force the deletion of a pod whose Kubernetes node is gone. */
   record Release(int ordinal, String because) implements Step {}
 
-  /** Delete a pod that doesn't run, so that the StatefulSet creates it from the current spec. */
+  /**
+   * Delete a pod that doesn't run or belongs to no cluster yet, so that the StatefulSet creates it
+   * from the current spec.
+   */
   record Replace(int ordinal, String because) implements Step {}
 
   /**

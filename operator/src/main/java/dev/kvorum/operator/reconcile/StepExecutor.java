@@ -67,13 +67,7 @@ final class StepExecutor {
         case Step.Release release -> release(release, observation);
         case Step.Replace replace -> replace(replace, observation);
         case Step.Restart restart -> restart(restart, cluster, observation);
-        case Step.Reshard reshard ->
-            answered(
-                step,
-                admin.put(
-                    contact(observation),
-                    "/admin/keyspaces/default",
-                    "{\"shards\":" + reshard.shards() + "}"));
+        case Step.Reshard reshard -> reshard(reshard, observation);
         case Step.Drain drain -> drain(drain, observation);
         case Step.Undrain undrain -> undrain(undrain, observation);
         case Step.Remove remove ->
@@ -264,6 +258,15 @@ final class StepExecutor {
 
   private static boolean stays(Pod pod) {
     return pod.getMetadata().getDeletionTimestamp() == null;
+  }
+
+  private StepOutcome reshard(Step.Reshard step, Observation observation) throws IOException {
+    AdminResponse answer =
+        admin.put(
+            contact(observation), "/admin/keyspaces/default", "{\"shards\":" + step.shards() + "}");
+    return answer.status() == 409
+        ? StepOutcome.refused(new Step.Refuse(Reason.SHARDS_REFUSED, answer.why()))
+        : answered(step, answer);
   }
 
   private StepOutcome drain(Step.Drain step, Observation observation) throws IOException {

@@ -12,6 +12,7 @@ import static dev.kvorum.operator.plan.PlannerFixture.waiting;
 import static dev.kvorum.operator.plan.PlannerFixture.waits;
 import static dev.kvorum.operator.plan.PlannerFixture.well;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.plan.ObservedState.Claim;
@@ -34,6 +35,21 @@ class InitialStartTest {
     assertEquals(
         List.of("n0", "n1", "n2"),
         List.copyOf(((Step.Bootstrap) empty(3).next(desired(3))).nodes().values()));
+  }
+
+  @Test
+  void clusterIsNotFormedWithMoreShardsThanAHeapHolds() {
+    PlannerFixture cluster = empty(3);
+    var status = new ObservedState.NodeStatus("n1", true, Optional.empty(), OptionalInt.of(64));
+    cluster.pods.put(
+        1,
+        new ObservedState.Pod(
+            "a", true, false, false, false, Optional.empty(), Optional.of(status)));
+    Step step = cluster.next(OperatorSimulation.desired(3, 65, "a"));
+    assertEquals(Reason.SHARDS_REFUSED, refuses(step));
+    assertTrue(step.because().contains("65 replicas on each node, and the heap of kv-1 holds 64"));
+    assertInstanceOf(Step.Bootstrap.class, cluster.next(OperatorSimulation.desired(3, 64, "a")));
+    assertInstanceOf(Step.Replace.class, cluster.next(OperatorSimulation.desired(3, 65, "b")));
   }
 
   @Test

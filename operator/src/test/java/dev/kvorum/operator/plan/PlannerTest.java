@@ -209,6 +209,12 @@ class PlannerTest {
     }
 
     @Test
+    void moreShardsComeAfterARollAndFewerBeforeIt() {
+      assertInstanceOf(Step.Restart.class, well(3).next(OperatorSimulation.desired(3, 8, "b")));
+      assertInstanceOf(Step.Reshard.class, well(3).next(OperatorSimulation.desired(3, 2, "b")));
+    }
+
+    @Test
     void changeOfMindIsToldAtOnce() {
       PlannerFixture plannerFixture = well(3);
       plannerFixture.shards = 8;

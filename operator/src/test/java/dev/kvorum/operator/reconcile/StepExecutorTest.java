@@ -193,6 +193,14 @@ class StepExecutorTest {
   }
 
   @Test
+  void reshardThatTheNodesRefuseIsARefusal() throws Exception {
+    nodeAnswers = 409;
+    StepOutcome stepOutcome = execute(new Step.Reshard(256, "four"));
+    assertEquals(StepOutcome.Phase.REFUSED, stepOutcome.phase());
+    assertEquals("ShardsRefused", stepOutcome.reason());
+  }
+
+  @Test
   void nodeThatIsNotThereIsAFailureWithItsReason() throws Exception {
     node.stop(0);
     StepOutcome stepOutcome = execute(new Step.Reshard(8, "four"));

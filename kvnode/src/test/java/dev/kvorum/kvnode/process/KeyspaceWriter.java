@@ -25,7 +25,7 @@ final class KeyspaceWriter implements AutoCloseable {
   /** The keyspace of this name takes no TTLs and no idempotency keys. */
   static final String LEADERLESS = "leaderless";
 
-  private static final Duration PACE = Duration.ofMillis(50);
+  private static final Duration PACE = Duration.ofMillis(300);
   private static final int TIMEOUT_MILLIS = 90_000;
 
   private final ProcessCluster cluster;

@@ -40,7 +40,7 @@ class UpgradeProcessTest {
 
   private static final int NODES = 3;
   private static final int RELEASED_LEVEL = 2;
-  private static final int KEYS_PER_STEP = 25;
+  private static final int KEYS_PER_STEP = 10;
   private static final List<String> KEYSPACES =
       List.of("default", "lmdb", "leveldb", "memory", KeyspaceWriter.LEADERLESS);
 

@@ -69,10 +69,6 @@ public final class ClusterMap {
     return known.index().hasLeaderlessKeyspace();
   }
 
-  public boolean hasFullKeyspace() {
-    return known.index().hasFullKeyspace();
-  }
-
   /** The shard that owns a hash; empty where there is no such keyspace that serves. */
   public Optional<ShardDescriptor> locate(String keyspace, int hash) {
     return known.index().locate(keyspace, hash);

@@ -96,10 +96,6 @@ final class ShardIndex {
     return full.contains(keyspace);
   }
 
-  boolean hasFullKeyspace() {
-    return !full.isEmpty();
-  }
-
   Optional<ShardDescriptor> shard(long id) {
     return Optional.ofNullable(byId.get(id));
   }

@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
-import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.NodeCapacity;
@@ -12,8 +11,6 @@ import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RetryStats;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,7 +19,6 @@ import java.util.concurrent.atomic.LongAdder;
 final class NodeMeter implements NodeReporter.Meter {
 
   private final Clock clock;
-  private final Disk disk;
   private final HeapBudget heap;
   private final NodeWal log;
   private final ClusterMap map;
@@ -34,7 +30,6 @@ final class NodeMeter implements NodeReporter.Meter {
   NodeMeter(NodePlatform platform, NodeWal log, ClusterMap map) {
     this.log = log;
     this.map = map;
-    disk = platform.disk();
     heap = platform.heap();
     clock = platform.clock();
     warmup = new JitWarmup(platform::compileNanos, clock.nanos());
@@ -77,16 +72,12 @@ final class NodeMeter implements NodeReporter.Meter {
     if (!map.allows(FeatureLevel.BUDGETS)) {
       return NodeCapacity.UNKNOWN;
     }
-    try {
-      return new NodeCapacity(
-          disk.sizeBytes(),
-          disk.usableBytes(),
-          disk.usableBytes(),
-          !log.hasRoom(),
-          heap.account(HeapShare.MEMORY_ENGINE).freeBytes(),
-          ReplicaLimit.of(heap).replicasMax());
-    } catch (IOException e) {
-      throw new UncheckedIOException("the free disk space can't be read", e);
-    }
+    return new NodeCapacity(
+        log.space().sizeBytes(),
+        log.space().usableBytes(),
+        log.spareBytes(),
+        !log.hasRoom(),
+        heap.account(HeapShare.MEMORY_ENGINE).freeBytes(),
+        ReplicaLimit.of(heap).replicasMax());
   }
 }

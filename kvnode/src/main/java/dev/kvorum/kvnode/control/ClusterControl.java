@@ -38,9 +38,7 @@ public final class ClusterControl {
   private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
 
   static final RequestRefusal CHANGED =
-      new RequestRefusal(
-          RequestRefusal.Kind.CONFLICT,
-          "the cluster has changed meanwhile, and this with it: try again");
+      RequestRefusal.conflict("the cluster has changed meanwhile, and this with it: try again");
 
   private final ClusterMap map;
   private final RemoteCalls remoteCalls;

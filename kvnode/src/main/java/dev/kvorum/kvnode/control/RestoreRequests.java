@@ -143,6 +143,6 @@ public final class RestoreRequests {
   }
 
   private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(new RequestRefusal(RequestRefusal.Kind.CONFLICT, why));
+    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -58,7 +58,7 @@ final class AdminService implements Gate.Guarded {
     keyspaces = new KeyspaceService(cluster);
     users = new UserService(cluster);
     var memory = new RequestMemory(options.heap());
-    cuts = new CutService(cluster, metrics, memory);
+    cuts = new CutService(cluster, metrics, options.limits(), memory);
     restores = new RestoreService(cluster, options.limits(), memory);
   }
 

@@ -42,15 +42,15 @@ final class CutService {
   /** A page from another node is on the heap as its message, and decoded. */
   private static final int PAGE_COPIES = 2;
 
-  private static final long MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private final ClusterControl cluster;
   private final ValueMemory pages;
   private final Metrics metrics;
+  private final HttpLimits limits;
 
-  CutService(ClusterControl cluster, Metrics metrics, RequestMemory memory) {
+  CutService(ClusterControl cluster, Metrics metrics, HttpLimits limits, RequestMemory memory) {
     this.cluster = cluster;
     this.metrics = metrics;
+    this.limits = limits;
     pages = memory.stage(memory.account().guaranteedBytes() / PAGE_COPIES, PAGE_COPIES);
   }
 
@@ -128,7 +128,7 @@ final class CutService {
             query.flag("sum-only"));
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
-    if (!pages.reserve(bytes, System.nanoTime() + MEMORY_WAIT_NANOS)) {
+    if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
       return Problems.answer(HeapProblems.REQUESTS);
     }
     try {

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,8 +51,6 @@ final class RestoreService {
 
   /** The heap has a body, its rows as objects, and their commands. */
   private static final int BODY_COPIES = 6;
-
-  private static final long MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ClusterControl cluster;
   private final HttpLimits limits;
@@ -149,7 +146,10 @@ final class RestoreService {
     }
     try (var body =
         BodyReader.readValue(
-            request, ROWS_BYTES_MAX, bodies, System.nanoTime() + MEMORY_WAIT_NANOS)) {
+            request,
+            ROWS_BYTES_MAX,
+            bodies,
+            System.nanoTime() + limits.timeouts().request().toNanos())) {
       return cluster
           .backups()
           .load(keyspace, rows(body.value(), keyspace))

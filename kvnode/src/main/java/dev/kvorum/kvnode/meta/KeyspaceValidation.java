@@ -178,6 +178,6 @@ public final class KeyspaceValidation {
   }
 
   private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(new RequestRefusal(Kind.CONFLICT, why));
+    return Optional.of(RequestRefusal.conflict(why));
   }
 }

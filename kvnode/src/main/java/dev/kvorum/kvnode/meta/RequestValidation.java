@@ -258,6 +258,6 @@ public final class RequestValidation {
   }
 
   private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(new RequestRefusal(Kind.CONFLICT, why));
+    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -159,6 +159,6 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
   }
 
   private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(new RequestRefusal(RequestRefusal.Kind.CONFLICT, why));
+    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -77,7 +77,7 @@ final class NodeMeter implements NodeReporter.Meter {
         log.space().usableBytes(),
         log.spareBytes(),
         !log.hasRoom(),
-        heap.account(HeapShare.MEMORY_ENGINE).freeBytes(),
+        heap.freeBytesAtRest(HeapShare.MEMORY_ENGINE),
         ReplicaLimit.of(heap).replicasMax());
   }
 }

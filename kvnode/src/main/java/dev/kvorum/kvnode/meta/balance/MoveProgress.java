@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 final class MoveProgress {
 
+  /** The map has no other mark of this end. A new text costs one early retry at most. */
   private static final String FILLED = "the disk of the new replica is full";
 
   private MoveProgress() {}

@@ -65,6 +65,10 @@ final class ReliefPlanner {
                     cluster, best.shard(), from, best.to(), OperationCause.BALANCE, why));
   }
 
+  static boolean isUnderWay(BalancerContext cluster) {
+    return cluster.state().moves().anyMatch(move -> cluster.room().needsRelief(move.from()));
+  }
+
   /** On a full disk even an empty replica takes no writes. A merge would move a replica back. */
   private static boolean isWorthMoving(BalancerContext cluster, ShardDescriptor shard, long from) {
     return shard.memberOn(from).isPresent()

@@ -30,6 +30,9 @@ final class SpreadPlanner {
   }
 
   static Optional<BalancerStep> next(BalancerContext balancerContext) {
+    if (ReliefPlanner.isUnderWay(balancerContext)) {
+      return Optional.empty(); // the next move off that node needs the room first
+    }
     return balancerContext.serving().stream()
         .filter(shard -> balancerContext.state().reshardOf(shard.keyspace()).isEmpty())
         .filter(balancerContext::isAtRest)

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.meta.MemberCommand;
@@ -70,6 +71,20 @@ class NodeRoomTest {
     join(NEW, "");
     settle();
     assertTrue(replicas().stream().allMatch(count -> count < 8), replicas()::toString);
+  }
+
+  @Test
+  void evenCountsWaitWhileAFullNodeIsRelieved() {
+    disks.put(NEW, -1L);
+    join(NEW, "");
+    settle();
+    disks.clear();
+    disks.put(102L, 350L);
+    cluster.leaders.replaceAll((_, _) -> 100L);
+    long shard = cluster.next(MemberCommand.BeginMove.class).shard();
+    cluster.next(MemberCommand.AddLearner.class);
+    cluster.reaches(shard).next(MemberCommand.Promote.class);
+    assertFalse(cluster.next().orElseThrow() instanceof BalancerStep.Commit);
   }
 
   @Test

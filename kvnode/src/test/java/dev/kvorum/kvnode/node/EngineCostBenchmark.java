@@ -32,7 +32,7 @@ class EngineCostBenchmark {
 
   private static final int MIB = 1 << 20;
   private static final int READS = 20_000;
-  private static final int BATCHES = 2_000;
+  private static final int BATCHES = Integer.getInteger("batches", 5_000);
   private static final int BATCH_KEYS = 100;
   private static final int JOBS = 1_000;
 
@@ -54,7 +54,8 @@ class EngineCostBenchmark {
             IntStream.range(0, keys)
                 .mapToObj(key -> new KeyValue(key("user/", key), value()))
                 .iterator(),
-            1);
+            1); engine.compact(() -> false); // otherwise the puts would pay for the compactions of the restore
+
         IntConsumer get =
             _ -> assertTrue(engine.get(key("user/", random.nextInt(keys))).isPresent());
         IntConsumer scan =
@@ -64,7 +65,7 @@ class EngineCostBenchmark {
                     new KeyRange(key("user/", random.nextInt(keys)), key("user/", keys)),
                     Direction.FORWARD,
                     10);
-        put(engine, keys); // warms up, and lets the compactions of the restore end
+        put(engine, keys); // warms up
         var _ = threadMicros(get.andThen(scan), 0, READS);
         long begun = processNanos();
         put(engine, keys);

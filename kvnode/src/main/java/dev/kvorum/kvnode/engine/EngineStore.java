@@ -25,8 +25,10 @@ public interface EngineStore extends AutoCloseable {
   /**
    * Adapts to the free memory and disk space. One thread calls it about once a second, but not
    * beside {@link #close}.
+   *
+   * @param keptFreeBytes disk space that background work takes only in order to free more
    */
-  default void maintain() {}
+  default void maintain(long keptFreeBytes) {}
 
   @Override
   void close();

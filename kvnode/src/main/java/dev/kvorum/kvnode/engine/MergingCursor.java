@@ -51,6 +51,11 @@ public final class MergingCursor implements Cursor {
     return value == DELETED;
   }
 
+  /** The put that stands for a change in a layer. */
+  public static Batch.Put marked(Batch.Change change) {
+    return change instanceof Batch.Put put ? put : new Batch.Put(change.key(), DELETED);
+  }
+
   /** The change that a pair of a layer stands for. */
   public static Batch.Change changeOf(KeyValue pair) {
     return isDeleted(pair.value())

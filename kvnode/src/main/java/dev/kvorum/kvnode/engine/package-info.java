@@ -15,7 +15,8 @@
  * thread reads. {@code memory} and {@code rocksdb} implement an engine each. {@code lmdb} and
  * {@code leveldb} implement the tables of {@code buffered}, which keeps unflushed changes in memory
  * and has a thread that flushes them when they grow large. {@code transfer} wraps any engine and
- * its row cache, to move keys between replicas in splits and merges. {@code gaps} wraps an engine so that scans jump over deletions. Each library is imported by
- * its own package alone; {@code tree} and {@code disk} hold code that several engines use.
+ * its row cache, to move keys between replicas in splits and merges. {@code gaps} wraps an engine
+ * so that scans jump over deletions. Each library is imported by its own package alone; {@code
+ * tree} and {@code disk} hold code that several engines use.
  */
 package dev.kvorum.kvnode.engine;

@@ -16,6 +16,8 @@ import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbOptions;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbStore;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.DiskSpaceLimits;
+import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import java.io.IOException;
@@ -46,6 +48,10 @@ final class Engines implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final ExecutorService maintenance;
   private final Path directory;
+
+  /** Below this free space the node refuses puts. */
+  private final long lowBytes;
+
   private final long blockCacheBytes;
   private final long writeBufferBytes;
   private final NodeThreads nodeThreads;
@@ -71,6 +77,9 @@ final class Engines implements AutoCloseable {
     // The log drops entries that an engine has made durable, so a power cut must not remove the
     // engine's directory.
     Directories.make(directory);
+    lowBytes =
+        DiskSpaceLimits.of(WalOptions.ofVolume(Files.getFileStore(directory).getTotalSpace()))
+            .lowBytes();
     this.blockCacheBytes = blockCacheBytes;
     this.writeBufferBytes = writeBufferBytes;
     this.nodeThreads = nodeThreads;
@@ -101,7 +110,7 @@ final class Engines implements AutoCloseable {
     }
     for (EngineStore store : stores.values()) {
       try {
-        store.maintain();
+        store.maintain(lowBytes);
       } catch (EngineException e) {
         if (!e.isDiskFull()) {
           throw e;

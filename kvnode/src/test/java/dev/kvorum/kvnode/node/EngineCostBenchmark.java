@@ -54,7 +54,9 @@ class EngineCostBenchmark {
             IntStream.range(0, keys)
                 .mapToObj(key -> new KeyValue(key("user/", key), value()))
                 .iterator(),
-            1); engine.compact(() -> false); // otherwise the puts would pay for the compactions of the restore
+            1);
+        engine.compact(
+            () -> false); // otherwise the puts would pay for the compactions of the restore
 
         IntConsumer get =
             _ -> assertTrue(engine.get(key("user/", random.nextInt(keys))).isPresent());

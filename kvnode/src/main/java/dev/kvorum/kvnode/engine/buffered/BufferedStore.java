@@ -98,7 +98,7 @@ public final class BufferedStore implements EngineStore {
   }
 
   @Override
-  public void maintain() {
+  public void maintain(long keptFreeBytes) {
     buffers.maintain();
     tableLibrary.trim();
   }

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.engine.buffered;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Batch.Change;
-import dev.kvorum.kvnode.engine.Batch.Delete;
 import dev.kvorum.kvnode.engine.Batch.Put;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
@@ -36,11 +35,7 @@ record MemtableLayer(Tree changes, AppliedPosition position, long bytes, long co
     List<Change> marked = new ArrayList<>(batch.changes().size());
     long added = 0;
     for (Change change : batch.changes()) {
-      Put put =
-          switch (change) {
-            case Put(byte[] key, byte[] value) -> new Put(key, value);
-            case Delete(byte[] key) -> new Put(key, MergingCursor.DELETED);
-          };
+      Put put = MergingCursor.marked(change);
       marked.add(put);
       added += CHANGE_OVERHEAD_BYTES + put.key().length + put.value().length;
     }

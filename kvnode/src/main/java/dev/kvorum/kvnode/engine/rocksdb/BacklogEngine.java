@@ -127,13 +127,7 @@ final class BacklogEngine extends DelegatingEngine {
 
   private void hold(Batch batch) {
     List<Batch.Change> marked =
-        batch.changes().stream()
-            .map(
-                change ->
-                    change instanceof Batch.Put
-                        ? change
-                        : new Batch.Put(change.key(), MergingCursor.DELETED))
-            .toList();
+        batch.changes().stream().<Batch.Change>map(MergingCursor::marked).toList();
     Backlog held = backlog;
     Tree before = held == null ? Tree.EMPTY : held.changes();
     backlog = new Backlog(before.with(SortedChanges.of(marked)), batch.appliedIndex());

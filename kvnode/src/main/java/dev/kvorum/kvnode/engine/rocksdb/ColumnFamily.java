@@ -30,6 +30,9 @@ final class ColumnFamily {
    */
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
+  /** More garbage than the size divided by this is worth a moment of low disk space. */
+  private static final int GARBAGE_DIVISOR = 8;
+
   private final ReplicaName name;
   private final SharedDatabase sharedDatabase;
   private final ColumnFamilyHandle handle;
@@ -190,10 +193,14 @@ final class ColumnFamily {
 
   /**
    * @param roomBytes what a background compaction may take of the disk
+   * @param keptFreeBytes the part of it that is only for a family with much garbage
    */
-  void adaptCompactions(long roomBytes) {
+  void adaptCompactions(long roomBytes, long keptFreeBytes) {
+    long size = sizeBytes();
+    long live = size + keptFreeBytes <= roomBytes ? size : liveBytes();
+    long needed = size - live > size / GARBAGE_DIVISOR ? live : live + keptFreeBytes;
     try {
-      compaction.adaptTo(sizeBytes() <= roomBytes ? 0 : liveBytes() - roomBytes);
+      compaction.adaptTo(needed - roomBytes);
     } catch (RocksDBException e) {
       throw failure("changing", e);
     }

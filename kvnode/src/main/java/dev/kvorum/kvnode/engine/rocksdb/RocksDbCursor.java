@@ -56,8 +56,10 @@ final class RocksDbCursor extends LibraryCursor {
 
   @Override
   protected boolean isOnPair() {
-    if (isMoveDue) {
-      move();
+    if (isMoveDue && upper.isPresent()) {
+      moveAndCount();
+    } else if (isMoveDue) {
+      move(); // scans without an end record no gaps
     }
     return iterator.isValid() || throwIfFailed();
   }
@@ -79,11 +81,17 @@ final class RocksDbCursor extends LibraryCursor {
   /**
    * RocksDB counts for each native thread, and a virtual thread stays on its own in this method.
    */
-  private void move() {
+  private void moveAndCount() {
     RocksDB db = columnFamily.database().db();
     db.setPerfLevel(PerfLevel.ENABLE_COUNT);
     PerfContext counts = db.getPerfContext();
     long before = counts.getInternalDeleteSkippedCount();
+    move();
+    skippedDeletions += counts.getInternalDeleteSkippedCount() - before;
+    db.setPerfLevel(PerfLevel.DISABLE);
+  }
+
+  private void move() {
     if (!hasBegun) {
       goToBegin();
     } else if (direction == Direction.FORWARD) {
@@ -91,8 +99,6 @@ final class RocksDbCursor extends LibraryCursor {
     } else {
       iterator.prev();
     }
-    skippedDeletions += counts.getInternalDeleteSkippedCount() - before;
-    db.setPerfLevel(PerfLevel.DISABLE);
     hasBegun = true;
     isMoveDue = false;
   }

@@ -103,7 +103,7 @@ public final class RocksDbStore implements EngineStore {
   }
 
   @Override
-  public void maintain() {
+  public void maintain(long keptFreeBytes) {
     var _ = sharedDatabase.dropDiscarded();
     long roomBytes = sharedDatabase.freeBytes() - FamilyCompaction.SPARE_BYTES;
     List<ColumnFamily> used;
@@ -111,8 +111,8 @@ public final class RocksDbStore implements EngineStore {
       used = families.values().stream().filter(ColumnFamily::tryAcquire).toList();
     }
     try {
-      used.forEach(family -> family.adaptCompactions(roomBytes));
-      indexUpgrade.advance(used, roomBytes);
+      used.forEach(family -> family.adaptCompactions(roomBytes, keptFreeBytes));
+      indexUpgrade.advance(used, roomBytes - keptFreeBytes);
     } finally {
       used.forEach(ColumnFamily::release);
     }

@@ -44,7 +44,7 @@ class LevelDbTablesTest {
         }
         assertHolds(3, engine.view());
       }
-      store.maintain();
+      store.maintain(0);
       assertTrue(
           heapBytes.get() > SHARE_BYTES && heapBytes.get() <= 3 * SHARE_BYTES, "is " + heapBytes);
     }

@@ -89,9 +89,9 @@ class LargeFilesTest {
   @Test
   void backgroundCompactionsPauseWhileTheyWouldNotFit() throws RocksDBException {
     open(MIB, MIB);
-    family.adaptCompactions(family.sizeBytes() / 2);
+    family.adaptCompactions(family.sizeBytes(), MIB);
     assertTrue(database.db().getOptions(family.handle()).disableAutoCompactions());
-    family.adaptCompactions(family.sizeBytes());
+    family.adaptCompactions(family.sizeBytes() + MIB, MIB);
     assertFalse(database.db().getOptions(family.handle()).disableAutoCompactions());
   }
 

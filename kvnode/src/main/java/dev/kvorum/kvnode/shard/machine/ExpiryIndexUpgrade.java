@@ -60,10 +60,11 @@ final class ExpiryIndexUpgrade {
     }
   }
 
-  /** The shard takes over rows of another one. {@link #reload} follows. */
+  /** The shard takes over rows of another one. */
   void reset(Batch batch) {
     if (nextRow.isPresent()) {
       batch.delete(EngineKeys.EXPIRY_UPGRADE);
+      setNextRow(Optional.empty());
     }
   }
 

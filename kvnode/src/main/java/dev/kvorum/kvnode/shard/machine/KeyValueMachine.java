@@ -193,6 +193,7 @@ public final class KeyValueMachine implements StateMachine {
   public void reload() {
     setState(engine.get(EngineKeys.SHARD).map(ShardState::decode));
     counters = Counters.decode(engine.get(EngineKeys.COUNTERS));
+    expiryUpgrade.reload();
     dedupeTable.reload(engine, state.map(ShardState::range).orElse(HashRange.ALL));
     findNextRemoval();
     publishCounters();
@@ -445,7 +446,7 @@ public final class KeyValueMachine implements StateMachine {
   private void setState(Optional<ShardState> next) {
     state = next;
     expiryIndex.reload();
-    expiryUpgrade.reload();
+
     versionedValues.setDefaultTtl(
         next.map(ShardState::settings).map(ShardSettings::defaultTtlMillis).orElse(0L));
     changeIndex.reload(historyMillis(next));

@@ -52,12 +52,11 @@ final class KeyspaceWriter implements AutoCloseable {
     writing.getNow(null);
   }
 
-  /** Reads all keys so far through each node. */
-  void check() throws IOException {
-    Map<String, Optional<String>> known = Map.copyOf(values);
+  /** Reads all keys so far through each node. Writes wait meanwhile. */
+  synchronized void check() throws IOException {
     for (int node = 0; node < cluster.size(); node++) {
       try (var http = new RawHttp(cluster.clientPort(node), TIMEOUT_MILLIS)) {
-        for (var key : known.entrySet()) {
+        for (var key : values.entrySet()) {
           var answer = http.send("GET", key.getKey(), credentials, "");
           String what = "%s on node %d: %s".formatted(key, node, answer);
           assertEquals(key.getValue().isPresent() ? 200 : 404, answer.status(), what);
@@ -84,7 +83,7 @@ final class KeyspaceWriter implements AutoCloseable {
     }
   }
 
-  private void write(String keyspace, String key) {
+  private synchronized void write(String keyspace, String key) {
     String path = "/kv/%s/%s?timeout=60s".formatted(keyspace, key);
     boolean usesRaft = !keyspace.equals(LEADERLESS);
     Map<String, String> headers = new HashMap<>(credentials);

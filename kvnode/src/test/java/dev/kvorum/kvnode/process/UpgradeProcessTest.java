@@ -89,6 +89,7 @@ class UpgradeProcessTest {
       writer.awaitMore(KEYS_PER_STEP);
       roll(PackagedNode::command, writer, 8);
       roll(UpgradeProcessTest::released, writer, 4);
+      writer.check();
       roll(PackagedNode::command, writer, 8);
 
       kv("upgrade", "finish");
@@ -120,7 +121,6 @@ class UpgradeProcessTest {
       cluster.revive(node);
       writer.awaitMore(KEYS_PER_STEP);
     }
-    writer.check();
     assertTrue(usesLevel(RELEASED_LEVEL), "the upgrade stays open");
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.Semaphore;
 record WatchMemory(
     HeapAccount account, MemoryQueue ownPages, MemoryQueue sharedPages, MemoryQueue cursorChecks) {
   /** What a watch adds to its connection: the request, the response and a deeper stack. */
-  static final int WATCH_BYTES = 8 << 10;
+  static final int WATCH_BYTES = 10 << 10;
 
   /** Of a cursor, for each shard. */
   static final int POSITION_BYTES = 72;

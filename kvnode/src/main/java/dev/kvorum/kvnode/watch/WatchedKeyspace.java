@@ -11,7 +11,9 @@ import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The reads of watches in one keyspace. Another keyspace may get its name, but not its id. */
 record WatchedKeyspace(WatchContext context, String name, long id) {
@@ -30,6 +32,7 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
   private static final long NO_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
   private static final int SMALL_ROWS_MAX = 64;
+  private static final int PROBE_THREADS_MAX = 16;
 
   /**
    * @param result a page if all shards have answered; only then the cursor counts
@@ -64,8 +67,28 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
     }
   }
 
+  /** Asks all shards how far they have come, several at a time. */
   Probe probePresent() {
-    return probe(WatchCursor.now(id), HashRange.ALL, after(REQUEST_NANOS));
+    WatchCursor now = WatchCursor.now(id);
+    long deadline = after(REQUEST_NANOS);
+    List<HashRange> parts = HashRange.even(Math.clamp(shards().size(), 1, PROBE_THREADS_MAX));
+    List<CompletableFuture<Probe>> running =
+        parts.stream()
+            .map(
+                part ->
+                    CompletableFuture.supplyAsync(
+                        () -> probe(now, part, deadline), context.threads()))
+            .toList();
+    List<Probe> probes = running.stream().map(CompletableFuture::join).toList();
+    List<WatchPosition> positions = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      Probe probe = probes.get(i);
+      if (!(probe.result() instanceof ChangesResult.Page)) {
+        return probe;
+      }
+      positions.addAll(probe.cursor().in(parts.get(i)));
+    }
+    return new Probe(probes.getLast().result(), new WatchCursor(id, positions));
   }
 
   /** Waits for a small page; {@code Busy} if the next one is larger. */

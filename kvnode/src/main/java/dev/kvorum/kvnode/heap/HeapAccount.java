@@ -7,6 +7,9 @@ public final class HeapAccount {
   private final long guaranteedBytes;
   private final long limitBytes;
 
+  /** What this share leaves in the pool. */
+  private final long floorBytes;
+
   /**
    * What all shares may still borrow; negative after {@link #add}. Also the lock of all changes.
    */
@@ -14,7 +17,8 @@ public final class HeapAccount {
 
   private volatile long usedBytes;
 
-  HeapAccount(long guaranteedBytes, long limitBytes, AtomicLong pool) {
+  HeapAccount(long guaranteedBytes, long limitBytes, long floorBytes, AtomicLong pool) {
+    this.floorBytes = floorBytes;
     this.guaranteedBytes = guaranteedBytes;
     this.limitBytes = limitBytes;
     this.pool = pool;
@@ -58,7 +62,8 @@ public final class HeapAccount {
   /** As {@link #freeBytes}, after other shares have returned borrowed bytes. */
   long freeBytesWith(long returnedBytes) {
     long used = usedBytes;
-    long available = Math.max(0, guaranteedBytes - used) + Math.max(0, pool.get() + returnedBytes);
+    long available =
+        Math.max(0, guaranteedBytes - used) + Math.max(0, pool.get() + returnedBytes - floorBytes);
     return Math.clamp(limitBytes - used, 0, available);
   }
 

@@ -37,7 +37,9 @@ public final class HeapBudget {
     for (HeapShare share : HeapShare.values()) {
       long guaranteed = bytes * share.guaranteedPercent / 100;
       pool.addAndGet(-guaranteed);
-      accounts.put(share, new HeapAccount(guaranteed, bytes * share.limitPercent / 100, pool));
+      long floor = bytes * share.floorPercent() / 100;
+      accounts.put(
+          share, new HeapAccount(guaranteed, bytes * share.limitPercent / 100, floor, pool));
     }
   }
 

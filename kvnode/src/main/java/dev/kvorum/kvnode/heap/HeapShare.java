@@ -20,7 +20,7 @@ public enum HeapShare {
   /** Messages that wait to be sent to other nodes. */
   PEER_MESSAGES(2, 30),
   /** Buffers and threads of the clients' connections. */
-  CONNECTIONS(6, 48),
+  CONNECTIONS(6, 45),
   /** Watches, their readers, and changes that are not sent yet. */
   WATCHES(3, 30),
   /** Bodies, values and pages of requests in flight. */
@@ -32,6 +32,11 @@ public enum HeapShare {
   HeapShare(int guaranteedPercent, int limitPercent) {
     this.guaranteedPercent = guaranteedPercent;
     this.limitPercent = limitPercent;
+  }
+
+  /** What it leaves of the common part: idle clients would otherwise hold all of that for hours. */
+  int floorPercent() {
+    return this == CONNECTIONS || this == WATCHES ? 4 : 0;
   }
 
   /** The name in metrics and messages. */

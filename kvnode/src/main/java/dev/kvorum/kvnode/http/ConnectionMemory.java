@@ -21,6 +21,9 @@ final class ConnectionMemory {
   /** A request line and headers up to this size are part of the connection's cost. */
   private static final int SMALL_HEAD_BYTES = 2 << 10;
 
+  /** Never refused: enough to delete the longest key. */
+  private static final int GRANTED_HEAD_BYTES = 4 << 10;
+
   /** As read, and as parsed. */
   private static final int HEAD_COPIES = 2;
 
@@ -88,9 +91,13 @@ final class ConnectionMemory {
       if (more <= 0) {
         return true;
       }
-      boolean hasRoom = account.tryReserve(more);
-      headBytes += hasRoom ? more : 0;
-      return hasRoom;
+      if (kind == Kind.SPARE || bytes <= GRANTED_HEAD_BYTES) {
+        account.add(more);
+      } else if (!account.tryReserve(more)) {
+        return false;
+      }
+      headBytes += more;
+      return true;
     }
 
     void release() {

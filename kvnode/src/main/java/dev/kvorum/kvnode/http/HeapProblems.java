@@ -7,7 +7,7 @@ final class HeapProblems {
   static final Problem REQUESTS =
       of(
           HeapShare.REQUESTS,
-          "Send the request again a little later, send fewer or smaller values and batches at a time");
+          "Split a large batch into smaller ones, send fewer large values at a time, try again later");
   static final Problem CONNECTIONS =
       of(HeapShare.CONNECTIONS, "Ask another node, close idle connections and watches");
   static final Problem WATCHES = of(HeapShare.WATCHES, "Ask another node, end some watches");

@@ -63,7 +63,7 @@ public final class HttpServers implements AutoCloseable {
     metrics.watch(options.heap());
     Listener.Resources forClients = services.clientResources();
     // With an overdraft of their own the admin ports answer whatever clients hold.
-    var forAdmins = Listener.Resources.of(options);
+    var forAdmins = Listener.Resources.of(options, RequestMemory::new);
     CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
     CrossSiteFilter ofAdmin = CrossSiteFilter.ofAdmin(options.sites(), services.audit());
     var client =

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
@@ -56,11 +57,11 @@ final class Listener {
 
   /** The limits of a port, and the memory that it shares with others. */
   record Resources(HttpLimits limits, HeapAccount connections, RequestMemory memory) {
-    static Resources of(HttpOptions options) {
+    static Resources of(HttpOptions options, Function<HeapBudget, RequestMemory> memory) {
       return new Resources(
           options.limits(),
           options.heap().account(HeapShare.CONNECTIONS),
-          new RequestMemory(options.heap()));
+          memory.apply(options.heap()));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.tls.LiveTls;
 import io.prometheus.client.CollectorRegistry;
@@ -158,6 +159,11 @@ public final class Metrics {
 
   void watch(HeapBudget heap) {
     new HeapCollector(heap).register(registry);
+  }
+
+  /** Adds the metrics of the disk budget. */
+  public void watch(Wal wal) {
+    new DiskCollector(wal).register(registry);
   }
 
   void watchBegan() {

@@ -45,7 +45,7 @@ final class PortServices {
     var authenticator =
         new Authenticator(cluster::state, security.certificates(), InstantSource.system());
     gate = new Gate(security.access(), authenticator, audit, metrics);
-    clientResources = Listener.Resources.of(options);
+    clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     keys =
         gate.guard(
             new KvService(

@@ -14,15 +14,28 @@ import java.util.concurrent.Semaphore;
  */
 final class RequestMemory {
   /**
-   * With it the largest batch fits on the smallest node. The budget leaves as much unused there.
+   * With it the largest batch fits on the smallest node, unless other shares have borrowed much.
    */
-  private static final int OVERDRAFT_BYTES = 10 << 20;
+  private static final int CLIENT_OVERDRAFT_BYTES = 10 << 20;
+
+  private static final int ADMIN_OVERDRAFT_BYTES = 2 << 20;
 
   private final HeapAccount account;
-  private final Semaphore overdraft = new Semaphore(OVERDRAFT_BYTES);
+  private final Semaphore overdraft;
 
+  /** For admin requests. */
   RequestMemory(HeapBudget heap) {
+    this(heap, ADMIN_OVERDRAFT_BYTES);
+  }
+
+  private RequestMemory(HeapBudget heap, int overdraftBytes) {
     account = heap.account(HeapShare.REQUESTS);
+    overdraft = new Semaphore(overdraftBytes);
+  }
+
+  /** A node has one, for all client ports. */
+  static RequestMemory ofClients(HeapBudget heap) {
+    return new RequestMemory(heap, CLIENT_OVERDRAFT_BYTES);
   }
 
   /**

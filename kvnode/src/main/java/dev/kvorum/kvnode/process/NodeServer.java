@@ -40,6 +40,7 @@ public final class NodeServer {
     var forces = new FsyncTimer();
     Node node = Node.start(config, forces, new NodeThreads());
     var metrics = new Metrics(node.control(), node.cluster());
+    metrics.watch(node.wal());
     forces.report(metrics.walSyncNanos());
     HttpServers servers;
     try {

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,31 +22,29 @@ final class ChangeFeed {
   private static final int WIDENINGS_MAX = 2;
 
   private final WatchContext context;
-  private final HeapAccount account;
+  private final MemoryQueue memory;
   private final PrefixIndex<Subscription> subscriptions = new PrefixIndex<>();
 
   /** Invariant: the prefix of each subscription begins with it. Other keys are not read. */
   private byte[] commonPrefix;
 
   private int widenings;
+  private long lastAssignment;
 
-  /**
-   * Only pages of the newest readers count: others may lack keys, or have states that are old by
-   * now.
-   */
-  private volatile long generation;
+  /** Only their pages count: those of others may lack keys, or have states that are old by now. */
+  private final Set<Assignment> assignments = new HashSet<>();
 
   private volatile Subscription.Next.UpToDate head;
 
   /** The thread that starts readers. */
   private @Nullable Thread starter;
 
-  /** One set of readers, and the keys that they read. */
-  record Generation(long number, KeyRange keys) {}
+  /** The keys that one reader reads. */
+  record Assignment(long number, KeyRange keys) {}
 
-  ChangeFeed(WatchContext context, HeapAccount account, byte[] prefix, WatchCursor start) {
+  ChangeFeed(WatchContext context, MemoryQueue memory, byte[] prefix, WatchCursor start) {
     this.context = context;
-    this.account = account;
+    this.memory = memory;
     commonPrefix = prefix;
     head = new Subscription.Next.UpToDate(start, Optional.empty());
   }
@@ -78,24 +76,30 @@ final class ChangeFeed {
     return subscriptions.all();
   }
 
-  /** Replaces all readers. The current thread is woken when the new ones are retired. */
-  synchronized Generation nextGeneration() {
+  /** For a new reader. The current thread is woken when all readers are retired. */
+  synchronized Assignment assign() {
     starter = Thread.currentThread();
-    return new Generation(++generation, KeyRange.prefix(commonPrefix));
+    var reader = new Assignment(++lastAssignment, KeyRange.prefix(commonPrefix));
+    assignments.add(reader);
+    return reader;
   }
 
-  boolean isCurrent(Generation readers) {
-    return readers.number() == generation && head.end().isEmpty();
+  synchronized void retire(Assignment reader) {
+    assignments.remove(reader);
+  }
+
+  synchronized boolean isCurrent(Assignment reader) {
+    return assignments.contains(reader) && head.end().isEmpty();
   }
 
   /**
    * Takes the page that follows the feed's cursor, and wakes only the watches that want a key of
    * it.
    */
-  void publish(Generation readers, ChangesResult.Page page) {
+  void publish(Assignment reader, ChangesResult.Page page) {
     Set<Subscription> receivers = new LinkedHashSet<>();
     synchronized (this) {
-      if (!isCurrent(readers)) {
+      if (!isCurrent(reader)) {
         return;
       }
       List<KeyChange> wanted = new ArrayList<>();
@@ -118,7 +122,7 @@ final class ChangeFeed {
   private void deliver(
       List<KeyChange> changes, SharedPage.Cursors cursors, Set<Subscription> receivers) {
     Supplier<Optional<SharedPage>> encode =
-        () -> SharedPage.encode(changes, cursors, receivers.size(), context.format(), account);
+        () -> SharedPage.encode(changes, cursors, receivers.size(), context.format(), memory);
     Optional<SharedPage> page = encode.get();
     if (page.isEmpty()) { // slow clients lose their pages first
       subscriptions.all().stream().filter(Subscription::hasPages).forEach(Subscription::drop);
@@ -136,8 +140,8 @@ final class ChangeFeed {
     }
   }
 
-  synchronized void endIfCurrent(Generation readers, FeedEnd why) {
-    if (isCurrent(readers)) {
+  synchronized void endIfCurrent(Assignment reader, FeedEnd why) {
+    if (isCurrent(reader)) {
       end(why);
     }
   }
@@ -151,7 +155,7 @@ final class ChangeFeed {
   }
 
   private synchronized void retireReaders() {
-    generation++;
+    assignments.clear();
     LockSupport.unpark(starter);
   }
 }

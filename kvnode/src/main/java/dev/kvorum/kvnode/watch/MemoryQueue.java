@@ -19,6 +19,9 @@ public final class MemoryQueue {
   /** Other users of the budget don't say when they release memory, so the first in line looks. */
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
+  /** A queue that holds no more may always use the overdraft. */
+  static final int LITTLE_BYTES = 512 << 10;
+
   private final HeapAccount account;
   private final long bytesMax;
   private final Semaphore overdraft;
@@ -52,7 +55,7 @@ public final class MemoryQueue {
 
   private boolean tryOverdraw(long bytes) {
     int missing = Math.clamp(bytes - account.freeBytes(), 0, Integer.MAX_VALUE);
-    if (usedBytes > bytes / 4 || !overdraft.tryAcquire(missing)) {
+    if (usedBytes > Math.max(bytes / 4, LITTLE_BYTES) || !overdraft.tryAcquire(missing)) {
       return false;
     }
     overdrawnBytes += missing;

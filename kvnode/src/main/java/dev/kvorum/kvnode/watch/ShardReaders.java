@@ -7,7 +7,11 @@ import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps one thread for each shard of a keyspace, which reads its changes into a {@link ChangeFeed}.
@@ -20,7 +24,7 @@ final class ShardReaders {
   private final ChangeFeed feed;
   private final WatchMemory memory;
   private final Clock clock;
-  private List<Reader> readers = List.of();
+  private final Map<HashRange, Reader> readers = new LinkedHashMap<>();
 
   ShardReaders(WatchedKeyspace keyspace, ChangeFeed feed, WatchMemory memory) {
     this.keyspace = keyspace;
@@ -56,12 +60,22 @@ final class ShardReaders {
     List<HashRange> shards = keyspace.shards();
     if (shards.isEmpty()) {
       feed.end(new FeedEnd.Gone(WatchClient.Gone.KEYSPACE_NOT_FOUND, HashRange.ALL));
-    } else if (!shards.equals(readers.stream().map(reader -> reader.range).toList())
-        || !feed.isCurrent(readers.getFirst().generation)) {
-      ChangeFeed.Generation generation = feed.nextGeneration();
-      readers = shards.stream().map(range -> new Reader(range, generation)).toList();
-      readers.forEach(keyspace.context().threads()::execute);
-    } else if (readers.stream().anyMatch(Reader::isSilent)) {
+      return;
+    }
+    // Old readers are retired first, so that no hash ever has two.
+    Set<HashRange> ranges = new HashSet<>(shards);
+    readers.values().stream()
+        .filter(reader -> !ranges.contains(reader.range))
+        .forEach(reader -> feed.retire(reader.assignment));
+    readers.values().removeIf(reader -> !feed.isCurrent(reader.assignment));
+    for (HashRange range : shards) {
+      if (!readers.containsKey(range)) {
+        var reader = new Reader(range, feed.assign());
+        readers.put(range, reader);
+        keyspace.context().threads().execute(reader);
+      }
+    }
+    if (readers.values().stream().anyMatch(Reader::isSilent)) {
       feed.end(new FeedEnd.Stopped());
     }
   }
@@ -72,25 +86,25 @@ final class ShardReaders {
    */
   private final class Reader implements Runnable {
     private final HashRange range;
-    private final ChangeFeed.Generation generation;
+    private final ChangeFeed.Assignment assignment;
     private volatile long heardNanos = clock.nanos();
     private boolean expectsLargePage;
 
-    Reader(HashRange range, ChangeFeed.Generation generation) {
+    Reader(HashRange range, ChangeFeed.Assignment assignment) {
       this.range = range;
-      this.generation = generation;
+      this.assignment = assignment;
     }
 
     @Override
     public void run() {
       memory.account().add(WatchMemory.READER_BYTES); // a split can't be refused here
       try {
-        while (feed.isCurrent(generation)) {
+        while (feed.isCurrent(assignment)) {
           long begun = clock.nanos();
           long pause =
               expectsLargePage
                   ? readLargePage()
-                  : take(keyspace.awaitChanges(positions(), generation.keys()));
+                  : take(keyspace.awaitChanges(positions(), assignment.keys()));
           clock.parkNanos(this, begun + pause - clock.nanos());
         }
       } catch (RuntimeException e) {
@@ -111,7 +125,7 @@ final class ShardReaders {
     private long readLargePage() {
       try (var turn = memory.sharedPages().enqueue(WatchMemory.READ_BYTES)) {
         return turn.await(clock.nanos() + WatchedKeyspace.SILENCE_NANOS_MAX)
-            ? take(keyspace.readChanges(positions(), generation.keys()))
+            ? take(keyspace.readChanges(positions(), assignment.keys()))
             : 0;
       }
     }
@@ -121,12 +135,12 @@ final class ShardReaders {
       if (result instanceof ChangesResult.Page page) {
         heardNanos = clock.nanos();
         if (!keyspace.shards().isEmpty()) { // otherwise another keyspace may have answered
-          feed.publish(generation, page);
+          feed.publish(assignment, page);
         }
         expectsLargePage = page.rest() == ShardScan.Rest.MORE;
         return expectsLargePage ? 0 : PAUSE_NANOS;
       }
-      FeedEnd.of(result, range).ifPresent(why -> feed.endIfCurrent(generation, why));
+      FeedEnd.of(result, range).ifPresent(why -> feed.endIfCurrent(assignment, why));
       expectsLargePage =
           !expectsLargePage && result instanceof ChangesResult.Refused(Outcome.Busy _);
       return expectsLargePage ? 0 : WatchedKeyspace.REFUSED_PAUSE_NANOS;

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.watch;
 
-import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,15 +25,15 @@ final class SharedPage {
 
   private final List<Event> events;
   private final Cursors cursors;
-  private final HeapAccount account;
+  private final MemoryQueue memory;
   private final long bytes;
   private final AtomicInteger holders;
 
   private SharedPage(
-      List<Event> events, Cursors cursors, HeapAccount account, long bytes, int holders) {
+      List<Event> events, Cursors cursors, MemoryQueue memory, long bytes, int holders) {
     this.events = events;
     this.cursors = cursors;
-    this.account = account;
+    this.memory = memory;
     this.bytes = bytes;
     this.holders = new AtomicInteger(holders);
   }
@@ -48,7 +47,7 @@ final class SharedPage {
       Cursors cursors,
       int holders,
       WatchContext.Format format,
-      HeapAccount account) {
+      MemoryQueue memory) {
     int[] lengths =
         changes.stream().mapToInt(change -> write(format, change, new byte[0])).toArray();
     long bytes =
@@ -56,7 +55,7 @@ final class SharedPage {
             + Arrays.stream(lengths).sum()
             + (long) holders * HOLDER_BYTES
             + (long) cursors.after().positions().size() * WatchMemory.POSITION_BYTES;
-    if (!account.tryReserve(bytes)) {
+    if (!memory.tryReserve(bytes)) {
       return Optional.empty();
     }
     List<Event> events = new ArrayList<>(lengths.length);
@@ -65,7 +64,7 @@ final class SharedPage {
       write(format, event.change(), event.encoded());
       events.add(event);
     }
-    return Optional.of(new SharedPage(events, cursors, account, bytes, holders));
+    return Optional.of(new SharedPage(events, cursors, memory, bytes, holders));
   }
 
   List<Event> events() {
@@ -82,7 +81,7 @@ final class SharedPage {
 
   void release() {
     if (holders.decrementAndGet() == 0) {
-      account.release(bytes);
+      memory.release(bytes);
     }
   }
 

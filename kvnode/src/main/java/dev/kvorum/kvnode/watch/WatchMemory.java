@@ -11,10 +11,15 @@ import java.util.concurrent.Semaphore;
  *
  * @param ownPages for watches that read for themselves; a slow client may hold its page for long
  * @param sharedPages for shared readers, which so never wait for a client
+ * @param queuedPages for encoded pages until all their clients have them
  * @param cursorChecks for watches that ask whether the history still has their cursor
  */
 record WatchMemory(
-    HeapAccount account, MemoryQueue ownPages, MemoryQueue sharedPages, MemoryQueue cursorChecks) {
+    HeapAccount account,
+    MemoryQueue ownPages,
+    MemoryQueue sharedPages,
+    MemoryQueue queuedPages,
+    MemoryQueue cursorChecks) {
   /** What a watch adds to its connection: the request, the response and a deeper stack. */
   static final int WATCH_BYTES = 10 << 10;
 
@@ -39,11 +44,15 @@ record WatchMemory(
   private static final int READS_MAX = 64;
 
   static WatchMemory of(HeapAccount account, Clock clock) {
-    long bytes = Math.min(account.limitBytes() / 2, (long) READS_MAX * READ_BYTES);
+    // At least one read, and almost as much for pages that slow clients hold.
+    long bytes =
+        Math.clamp(account.limitBytes() / 2, 2L * READ_BYTES - 1, (long) READS_MAX * READ_BYTES);
     return new WatchMemory(
         account,
         new MemoryQueue(account, bytes, new Semaphore(READ_BYTES), clock),
         new MemoryQueue(account, bytes / 2, new Semaphore(READ_BYTES), clock),
+        new MemoryQueue(
+            account, account.limitBytes(), new Semaphore(MemoryQueue.LITTLE_BYTES), clock),
         new MemoryQueue(
             account, (long) CURSOR_CHECKS_MAX * READER_BYTES, new Semaphore(READER_BYTES), clock));
   }

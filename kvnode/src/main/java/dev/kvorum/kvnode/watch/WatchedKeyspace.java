@@ -28,9 +28,6 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
 
   static final long POLL_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** A shard keeps so much time to confirm its answer, and so doesn't wait for a change. */
-  private static final long NO_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
-
   private static final int SMALL_ROWS_MAX = 64;
   private static final int PROBE_THREADS_MAX = 16;
 
@@ -102,7 +99,7 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
   ChangesResult readChanges(List<WatchPosition> positions, KeyRange keys) {
     var request =
         new ChangesRequest(positions, keys, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX);
-    return context.store().changes(name, request, after(NO_WAIT_NANOS));
+    return context.store().changes(name, request, after(ChangesRequest.CONFIRM_NANOS));
   }
 
   /** The first keys of a range. The caller has reserved {@link WatchMemory#READ_BYTES}. */

@@ -56,7 +56,7 @@ public final class Watches {
    */
   Subscription subscribe(WatchedKeyspace keyspace, byte[] prefix, WatchCursor start) {
     while (true) {
-      var fresh = new ChangeFeed(context, memory.account(), prefix, start);
+      var fresh = new ChangeFeed(context, memory.queuedPages(), prefix, start);
       ChangeFeed feed = Objects.requireNonNullElse(feeds.putIfAbsent(keyspace, fresh), fresh);
       Optional<Subscription> subscription = feed.subscribe(prefix);
       if (feed.equals(fresh)) {

@@ -60,7 +60,7 @@ class ContentLengthTest {
               new Listener.ListenAddress("test", "127.0.0.1", 0, Optional.empty()),
               CrossSiteFilter.ofClients(AllowedSites.DEFAULT, new AuditLog()),
               _ -> stream,
-              Listener.Resources.of(HttpOptions.onAnyPort()),
+              Listener.Resources.of(HttpOptions.onAnyPort(), RequestMemory::ofClients),
               servers.metrics);
       try (var connection = new RawConnection(listener.port())) {
         for (int i = 0; i < 2; i++) {

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.RealDisk;
+import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,13 +42,17 @@ class DocsTest {
   }
 
   @Test
-  void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) {
+  void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) throws IOException {
     Set<String> documented = rows("^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
     metrics.watch(HeapBudget.ofThisJvm());
     metrics.watch(
         ClosedServers.CA.live(TlsSettings.Mode.REQUIRED, folder, ClosedServers.CA.issue()));
-    String scrape = new String(metrics.scrape(), StandardCharsets.UTF_8);
+    String scrape;
+    try (Wal wal = Wal.open(new RealDisk(folder), WalOptions.ofVolume(64 << 20))) {
+      metrics.watch(wal);
+      scrape = new String(metrics.scrape(), StandardCharsets.UTF_8);
+    }
     Set<String> real =
         scrape
             .lines()

@@ -68,13 +68,16 @@ class HeapSharesTest {
 
   @Test
   void atTheEndOfTheShareForConnectionsEachServesOneRequest() throws IOException {
+    RawConnection lasting = connect();
+    assertFalse(ask(lasting, "GET /kv/default/a").closes());
     HeapAccount account = heap.account(HeapShare.CONNECTIONS);
     account.add(account.limitBytes());
     assertOthersGoOn();
     assertTrue(servers.client("GET /kv/default/a").closes());
     assertRefused("connections", servers.client("GET /watch/default"));
-    assertRefused(
-        "connections", servers.client("GET /kv/default/a\r\nCookie: " + "c".repeat(6000)));
+    String cookies = "GET /kv/default/a\r\nCookie: " + "c".repeat(6000);
+    assertEquals(404, servers.client(cookies).status());
+    assertRefused("connections", lasting.exchange(TestServers.versioned(cookies), new byte[0]));
     account.release(account.limitBytes());
     assertFalse(servers.client("GET /kv/default/a").closes());
   }
@@ -92,6 +95,15 @@ class HeapSharesTest {
     assertTrue(status.contains("503") && open.size() > 300, status + " for watch " + open.size());
     assertOthersGoOn();
     assertFalse(servers.client("GET /kv/default/a").closes());
+  }
+
+  @Test
+  void idleClientsLeaveSomeOfTheCommonPart() {
+    for (HeapShare share : List.of(HeapShare.CONNECTIONS, HeapShare.WATCHES)) {
+      assertTrue(heap.account(share).tryReserve(heap.account(share).freeBytes()));
+    }
+    HeapAccount other = heap.account(HeapShare.MEMORY_ENGINE);
+    assertTrue(other.freeBytes() > other.guaranteedBytes() + (1 << 20));
   }
 
   private static String largestBatch() {

@@ -158,6 +158,8 @@ class WatchesTest {
     account.add(account.limitBytes());
     assertTrue(watches.open("default", new byte[0], () -> false).isEmpty());
     client.expect("a " + store.put("a", 1));
+    assertEquals(0, store.ownReads.get(), "small pages are still shared");
+    client.expect("a " + store.put("a", 1 << 20));
     account.release(account.limitBytes());
     fromNow("");
   }

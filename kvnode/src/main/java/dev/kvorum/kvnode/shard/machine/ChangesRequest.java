@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -20,6 +21,12 @@ public record ChangesRequest(
    * of a page of more than twice this size; nodes of 0.2.0 send the page.
    */
   public static final int SMALL_PAGE_BYTES = 4 << 10;
+
+  /**
+   * A shard keeps so much time to prove that there were no changes. With no more it answers at
+   * once.
+   */
+  public static final long CONFIRM_NANOS = Duration.ofSeconds(2).toNanos();
 
   public ChangesRequest {
     positions = List.copyOf(positions);

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.watch.WatchCursor;
 import dev.kvorum.kvnode.watch.Watches;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class WatchService implements Gate.Guarded {
     }
     TrackedConnection connection = TrackedConnection.current();
     if (!connection.hasRoomForWatch()) {
-      return refusal(Problems.answer(HeapProblems.CONNECTIONS), request);
+      return noRoom(HeapProblems.CONNECTIONS, request);
     }
     Optional<ChangeStream> stream =
         watches.open(
@@ -100,7 +101,7 @@ final class WatchService implements Gate.Guarded {
             prefix,
             () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
     if (stream.isEmpty()) {
-      return refusal(Problems.answer(HeapProblems.WATCHES), request);
+      return noRoom(HeapProblems.WATCHES, request);
     }
     connection.beginWatch(stream.get());
     return begin(stream.get(), keyspace, from, request);
@@ -150,6 +151,11 @@ final class WatchService implements Gate.Guarded {
     return isBrowser && problem.status().code() == Status.GONE_410.code()
         ? EventWriter.onlyGone()
         : problem;
+  }
+
+  /** Closes the connection: otherwise refused watches keep the places that are left for others. */
+  private static HttpResponse noRoom(Problem problem, ServerRequest request) {
+    return refusal(Problems.answer(problem), request).with(HeaderValues.CONNECTION_CLOSE);
   }
 
   private static WatchCursor cursor(String text) {

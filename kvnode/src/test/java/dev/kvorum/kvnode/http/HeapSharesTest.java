@@ -93,6 +93,7 @@ class HeapSharesTest {
       status = watch.line();
     } while (status.contains("200") && open.size() < 1000);
     assertTrue(status.contains("503") && open.size() > 300, status + " for watch " + open.size());
+    assertTrue(servers.client("GET /watch/default").closes(), "a refused watch keeps no place");
     assertOthersGoOn();
     assertFalse(servers.client("GET /kv/default/a").closes());
   }

@@ -21,6 +21,8 @@ import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.TableCache;
 import org.iq80.leveldb.impl.VersionSet;
 import org.iq80.leveldb.iterator.InternalIterator;
+import org.iq80.leveldb.iterator.InternalTableIterator;
+import org.iq80.leveldb.iterator.SliceIterator;
 import org.iq80.leveldb.table.CacheKey;
 import org.iq80.leveldb.util.ILRUCache;
 import org.iq80.leveldb.util.Slice;
@@ -36,6 +38,8 @@ final class LevelDbInternals {
   private static final Field EXECUTOR = field(DbImpl.class, "compactionExecutor");
   private static final Field FAILURE = field(DbImpl.class, "backgroundException");
   private static final Field BLOCK_CACHE = field(TableCache.class, "blockCache");
+  private static final Field TABLE_CACHE = field(VersionSet.class, "tableCache");
+  private static final Field SOURCE = field(InternalTableIterator.class, "tableIterator");
   private static final Method ITERATOR = method("internalIterator", ReadOptions.class);
   private static final Method FLUSH = method("testCompactMemTable");
   private static final Method COMPACT =
@@ -59,8 +63,17 @@ final class LevelDbInternals {
     versions = (VersionSet) access(() -> VERSIONS.get(database));
   }
 
-  void useBlockCache(ILRUCache<CacheKey, Slice> blocks) {
+  /** Installs the shared block cache and a {@link KeyCopyingTableCache}. */
+  void replaceCaches(ILRUCache<CacheKey, Slice> blocks) {
     set(BLOCK_CACHE, versions.getTableCache(), blocks);
+    set(
+        TABLE_CACHE,
+        versions,
+        new KeyCopyingTableCache(versions.getTableCache(), new SyncedFiles()));
+  }
+
+  static SliceIterator sourceOf(InternalTableIterator entries) {
+    return (SliceIterator) access(() -> SOURCE.get(entries));
   }
 
   /** Replaces the permanent thread for compactions by one that ends when it is idle. */
@@ -129,9 +142,9 @@ final class LevelDbInternals {
     versions.getTableCache().evict(number);
   }
 
-  /** The numbers of the tables that gets or open iterators may read. */
-  List<Long> tablesInUse() {
-    return locked(() -> versions.getLiveFiles().stream().map(FileMetaData::getNumber).toList());
+  /** The tables that gets or open iterators may read. */
+  List<FileMetaData> tablesInUse() {
+    return locked(versions::getLiveFiles);
   }
 
   /**

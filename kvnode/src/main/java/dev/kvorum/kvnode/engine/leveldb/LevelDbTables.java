@@ -101,7 +101,7 @@ public final class LevelDbTables implements TableLibrary {
     return table(directory, split, mayDelete);
   }
 
-  private LevelDbTable table(Path directory, List<byte[]> splitKeys, BooleanSupplier mayDelete) {
+  LevelDbTable table(Path directory, List<byte[]> splitKeys, BooleanSupplier mayDelete) {
     var files = new DatabaseFiles(mayDelete);
     DbImpl database;
     try {
@@ -112,7 +112,7 @@ public final class LevelDbTables implements TableLibrary {
     var table = new LevelDbTable(directory, database, memtables);
     try {
       LevelDbInternals internals = table.internals();
-      internals.useBlockCache(blocks);
+      internals.replaceCaches(blocks);
       internals.endIdleThread();
       files.opened = Optional.of(internals);
       internals.deleteObsoleteFiles();

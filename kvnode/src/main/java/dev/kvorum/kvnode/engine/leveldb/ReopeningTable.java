@@ -164,7 +164,8 @@ final class ReopeningTable implements Table {
     current.internals().stopWriting();
     stopped.add(current);
     Set<Long> inUse = new HashSet<>();
-    stopped.forEach(table -> inUse.addAll(table.internals().tablesInUse()));
+    stopped.forEach(
+        table -> table.internals().tablesInUse().forEach(file -> inUse.add(file.getNumber())));
     current.deleteOrphans(inUse);
   }
 

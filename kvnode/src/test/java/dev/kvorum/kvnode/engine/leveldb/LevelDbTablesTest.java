@@ -11,11 +11,13 @@ import dev.kvorum.kvnode.engine.EngineSeeds;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.iq80.leveldb.env.WritableFile;
@@ -84,6 +86,22 @@ class LevelDbTablesTest {
     assertTrue(failures > rounds);
     try (EngineStore store = open()) {
       assertHolds(rounds, store.open(1).view());
+    }
+  }
+
+  @Test
+  void theBoundsOfFilesKeepNoLargeValuesOnTheHeap() {
+    try (LevelDbTable table = LevelDbUnderTest.small().table(directory, List.of(), () -> true)) {
+      for (byte key = 1; key <= 8; key++) {
+        table.commit(
+            new Batch(0).put(new byte[] {key}, new byte[500_000]).changes().iterator(),
+            AppliedPosition.NEW);
+      }
+      table.compact(() -> false);
+      for (var file : table.internals().tablesInUse()) {
+        assertTrue(file.getSmallest().getUserKey().getRawArray().length < 100);
+        assertTrue(file.getLargest().getUserKey().getRawArray().length < 100);
+      }
     }
   }
 

@@ -16,6 +16,8 @@ public final class DiskSpaceMonitor {
   /** More space than the node's identity needs. */
   private static final long ENTRY_BYTES = 1 << 20;
 
+  private static final long BLOCK_BYTES = 4 << 10;
+
   private final Disk disk;
   private final DiskSpaceLimits limits;
   private volatile DiskSpace diskSpace = DiskSpace.OK;
@@ -34,6 +36,12 @@ public final class DiskSpaceMonitor {
   public static void releaseIfFull(Disk disk) throws IOException {
     if (disk.usableBytes() < ENTRY_BYTES) {
       disk.delete(RESERVE);
+    }
+    // Others may have taken the space of a reserve that was released earlier.
+    for (String name : disk.list(Wal.DIRECTORY)) {
+      if (name.startsWith(Wal.SPARE_PREFIX) && disk.usableBytes() < BLOCK_BYTES) {
+        disk.delete(Wal.DIRECTORY + "/" + name);
+      }
     }
   }
 

@@ -127,4 +127,17 @@ class DiskSpaceMonitorTest {
     disk.crash();
     assertEquals(100, Wal.open(disk, options).recovered().getFirst().lastIndex());
   }
+
+  @Test
+  void aStartWithoutAReserveGetsTheSpaceOfASpareSegment() throws IOException {
+    var options = new WalOptions(16 << 10, 1 << 10, 1 << 10, 1, SyncPolicy.ALWAYS);
+    Wal wal = Wal.open(disk, options);
+    wal.append(begin(1, NOTHING));
+    drain(wal);
+    disk.kill();
+    disk.faults().limitCapacity(disk.usedBytes());
+    DiskSpaceMonitor.releaseIfFull(disk);
+    new AtomicFile(disk, "identity").replace("boot 2");
+    assertEquals(1, Wal.open(disk, options).recovered().size());
+  }
 }

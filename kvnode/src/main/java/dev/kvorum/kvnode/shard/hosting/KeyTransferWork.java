@@ -125,8 +125,7 @@ final class KeyTransferWork {
 
   private void begin(LocalReplica localReplica) {
     TransferringEngine engine = localReplica.engine();
-    if (!localReplica.raftReplica().orElseThrow().isEngineFree()
-        || engine.isTransferring() && space.space().isFull()) {
+    if (!localReplica.raftReplica().orElseThrow().isEngineFree()) {
       return;
     }
     if (engine.isUnfinished()) {
@@ -153,7 +152,11 @@ final class KeyTransferWork {
         .map(own -> pair -> !EngineKeys.belongsTo(own, pair.key()));
   }
 
+  /** On a full disk only slices of deleted keys go on, so that deletions can end a transfer. */
   private void copy(TransferringEngine engine, TransferSlice transferSlice) {
+    if (space.space().isFull() && engine.isTransferring() && transferSlice.bytes() > 0) {
+      return;
+    }
     engine.applySlice(transferSlice);
     copiedBytes.add(transferSlice.bytes());
   }

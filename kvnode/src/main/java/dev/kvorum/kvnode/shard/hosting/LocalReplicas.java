@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -275,7 +276,13 @@ public final class LocalReplicas {
 
   private void reconcile(ClusterState state, ShardDescriptor shard, long replica) {
     if (!open.containsKey(replica) && !gone.contains(replica)) {
-      waits |= !findsRoom(() -> engineOf(state, shard, replica)) || !open(state, shard, replica);
+      boolean foundRoom =
+          findsRoom(
+              () ->
+                  waits |=
+                      !mayBegin(engineOf(state, shard, replica).engine())
+                          || !open(state, shard, replica));
+      waits |= !foundRoom;
     }
   }
 
@@ -301,6 +308,11 @@ public final class LocalReplicas {
       return false;
     }
     return openData(state, shard, replica);
+  }
+
+  /** A new engine gets its first batch when its replica is opened. */
+  private boolean mayBegin(Engine engine) {
+    return wal.space().space() == DiskSpace.OK || engine.appliedIndex() > 0 || engine.hasRoom();
   }
 
   private static boolean isFounding(ClusterState state, ShardDescriptor shard) {

@@ -19,10 +19,10 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import dev.kvorum.kvnode.shard.replica.SnapshotFiles;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Opens replicas: from the log, the engine and a snapshot, or new ones as founding members of their
@@ -97,7 +97,8 @@ public final class ReplicaOpener {
   }
 
   /**
-   * Opens a replica; called once per replica and start.
+   * Opens a replica; called once per replica and start, and again if its engine has found the disk
+   * full.
    *
    * @param engine opened with the content of its own files
    */
@@ -105,9 +106,10 @@ public final class ReplicaOpener {
     long replica = opening.replica();
     Invariant.check(
         !context.wal().tombstones().contains(replica), "a removed replica is never opened again");
-    RecoveredReplica log =
-        Optional.ofNullable(recovered.remove(replica)).orElseGet(() -> begin(opening));
+    RecoveredReplica log = recovered.computeIfAbsent(replica, _ -> begin(opening));
     restore(log, engine);
+    recovered.remove(replica); // only now: a second attempt needs its vote, too
+
     var options =
         new ReplicaOptions(
             opening.shard().id(),
@@ -166,6 +168,9 @@ public final class ReplicaOpener {
     }
     if (engine.appliedIndex() < begins
         && log.base().state() instanceof LogBase.State.InSnapshot(String file)) {
+      if (engine.appliedIndex() > 0) {
+        engine.restore(Collections.emptyIterator(), 0); // there may be no room for both states
+      }
       var files = new SnapshotFiles(context.disk(), log.replica());
       SnapshotFiles.restore(files, file, engine, context.background()::throwIfStopping);
     }

@@ -23,7 +23,7 @@ import java.util.function.LongPredicate;
  * and puts may be refused just then.
  *
  * <p>Engines only estimate their garbage. So where puts are refused, the others that have changed
- * are compacted too, with pauses; and a compaction that seems not to fit is tried.
+ * are compacted too, with pauses, if a copy fits.
  */
 final class SpaceReclaimer {
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
@@ -64,6 +64,9 @@ final class SpaceReclaimer {
   private final DiskSpaceMonitor space;
   private final Clock clock;
 
+  /** Engines forget their garbage at a restart, so each is tried even if it seems not to fit. */
+  private final boolean hasStartedLow;
+
   /** The last compaction of each replica, the latest last. */
   private final SequencedMap<Long, Compaction> compacted = new LinkedHashMap<>();
 
@@ -89,6 +92,7 @@ final class SpaceReclaimer {
     this.room = room;
     this.space = space;
     this.clock = clock;
+    hasStartedLow = space.usableBytes() < space.limits().clearBytes();
     nextNanos = clock.nanos();
     nextUrgentNanos = nextNanos;
     nextGuessNanos = nextNanos;
@@ -164,6 +168,10 @@ final class SpaceReclaimer {
             each ->
                 (isLow() || hasGained && isSpaceShort() || isAboveQuota.test(each.replica()))
                     && hasChanged(each))
+        .filter(
+            each ->
+                each.liveBytes() <= room.freeBytes() - bytesToLeave(each, Reason.REFUSED_PUTS)
+                    || hasStartedLow && !compacted.containsKey(each.replica()))
         .min(Comparator.comparing(each -> order.indexOf(each.replica())));
   }
 
@@ -180,7 +188,7 @@ final class SpaceReclaimer {
     Engine engine = candidate.engine();
     long begun = clock.nanos();
     long applied = engine.appliedIndex();
-    long leftBytes = bytesToLeave(reason);
+    long leftBytes = bytesToLeave(candidate, reason);
     backgroundQueues.throwIfStopping();
     try {
       engine.compact(() -> backgroundQueues.isStopping() || room.freeBytes() < leftBytes);
@@ -209,10 +217,16 @@ final class SpaceReclaimer {
     }
   }
 
-  /** A compaction causes no refused put. Once puts are refused, it may use more of the disk. */
-  private long bytesToLeave(Reason reason) {
+  /**
+   * A compaction causes no refused put, unless most of the engine is garbage. Once puts are
+   * refused, it may use more of the disk.
+   */
+  private long bytesToLeave(Candidate candidate, Reason reason) {
     if (!isLow()) {
-      return space.limits().lowBytes() + room.floorBytes();
+      return room.floorBytes()
+          + (candidate.garbageBytes() > candidate.liveBytes()
+              ? space.limits().fullBytes()
+              : space.limits().lowBytes());
     }
     return switch (reason) {
       case GARBAGE -> Math.min(room.floorBytes(), room.freeBytes() / 2);

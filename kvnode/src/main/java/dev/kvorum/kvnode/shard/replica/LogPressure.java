@@ -8,11 +8,11 @@ public enum LogPressure {
   /** Long logs are compacted, even if a follower then needs a snapshot. */
   ABOVE_LIMIT;
 
-  /** The limit is twice the share. */
+  /** The limit is four times the share, which gives a snapshot time to arrive. */
   public static LogPressure of(long bytes, long shareBytes) {
     if (bytes <= shareBytes) {
       return NONE;
     }
-    return bytes / 2 <= shareBytes ? ABOVE_SHARE : ABOVE_LIMIT;
+    return bytes / 4 <= shareBytes ? ABOVE_SHARE : ABOVE_LIMIT;
   }
 }

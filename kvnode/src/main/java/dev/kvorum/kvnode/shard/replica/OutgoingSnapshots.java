@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
@@ -15,7 +14,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +34,7 @@ final class OutgoingSnapshots {
   private final SnapshotFiles files;
   private final SnapshotMaker snapshots;
   private final Runnable clean;
+  private final Consumer<Runnable> onReplicaThread;
 
   /** Peers that need a snapshot that is not written yet. */
   private final Set<Long> waiting = new LinkedHashSet<>();
@@ -58,7 +60,8 @@ final class OutgoingSnapshots {
   private long lastLiveBytes = 1;
 
   private double snapshotBytesPerLiveByte = 1;
-  private boolean hasPermit;
+  private Optional<Semaphore> permit = Optional.empty();
+  private Optional<SnapshotStream> measuring = Optional.empty();
   private boolean writing;
   private long pinned = Long.MAX_VALUE;
 
@@ -72,6 +75,7 @@ final class OutgoingSnapshots {
       Consumer<Runnable> onReplicaThread,
       Runnable clean) {
     this.clean = clean;
+    this.onReplicaThread = onReplicaThread;
     this.options = options;
     this.context = context;
     this.files = files;
@@ -152,18 +156,25 @@ final class OutgoingSnapshots {
     if (!offers.isEmpty()) {
       advanceOffers(core, engine, now);
     }
-    if (!waiting.isEmpty()
-        && !writing
-        && snapshots.mayBegin()
-        && !ready(core, core.appliedMark()).isEmpty()
-        && acquirePermit()) {
-      write(core, engine);
+    if (!waiting.isEmpty() && !writing && !ready(core, core.appliedMark()).isEmpty()) {
+
+      if (snapshots.mayBegin()
+          && context.room().freeBytes() - 2 * liveBytes(engine)
+              >= context.limits().freeBytesMin()) {
+        if (acquire(context.room().senders())) {
+          write(core, engine);
+        }
+      } else if (acquire(context.room().streams())) {
+        stream(core, engine);
+      }
     }
   }
 
   void close() {
     List.copyOf(sending.keySet()).forEach(this::end);
     releasePermit();
+    measuring.ifPresent(stream -> context.background().copy(stream::close));
+    measuring = Optional.empty();
   }
 
   private void offer(long peer, RaftCore core, long now) {
@@ -205,20 +216,20 @@ final class OutgoingSnapshots {
   /** A refused snapshot is kept only while it is current, and in nobody's way. */
   private boolean isWorthKeeping(SnapshotSender sender, RaftStatus status) {
     return sender.position().index() == status.applied()
-        && context.room().senders().availablePermits() > 0
+        && permit.filter(held -> held.availablePermits() > 0).isPresent()
         && context.wal().space().usableBytes() - sender.bytes() > context.limits().freeBytesMin();
   }
 
-  private boolean acquirePermit() {
-    hasPermit = hasPermit || context.room().senders().tryAcquire();
-    return hasPermit;
+  private boolean acquire(Semaphore permits) {
+    if (permit.isEmpty() && permits.tryAcquire()) {
+      permit = Optional.of(permits);
+    }
+    return permit.isPresent();
   }
 
   private void releasePermit() {
-    if (hasPermit) {
-      hasPermit = false;
-      context.room().senders().release();
-    }
+    permit.ifPresent(Semaphore::release);
+    permit = Optional.empty();
   }
 
   /**
@@ -280,30 +291,67 @@ final class OutgoingSnapshots {
         .toList();
   }
 
-  private void write(RaftCore core, Engine engine) {
+  private SnapshotMark pin(RaftCore core, Engine engine) {
     writing = true;
     lastLiveBytes = liveBytes(engine);
     SnapshotMark mark = core.appliedMark();
     pinned = Math.min(pinned, mark.position().index());
+    return mark;
+  }
+
+  /** For one peer; the next gets a stream of its own. */
+  private void stream(RaftCore core, Engine engine) {
+    SnapshotMark mark = pin(core, engine);
+    var stream = new SnapshotStream(mark, engine.view());
+    measuring = Optional.of(stream);
+    context
+        .background()
+        .copy(
+            () -> {
+              stream.measure(context.background()::throwIfStopping);
+              onReplicaThread.accept(() -> measured(stream, mark, core));
+            });
+  }
+
+  private void measured(SnapshotStream stream, SnapshotMark mark, RaftCore core) {
+    measuring = Optional.empty();
+    ready(core, mark).stream()
+        .filter(_ -> core.leads())
+        .findFirst()
+        .ifPresentOrElse(peer -> begin(peer, () -> stream, mark, core), stream::close);
+    writing = false;
+    unpin();
+  }
+
+  private void write(RaftCore core, Engine engine) {
+    SnapshotMark mark = pin(core, engine);
     snapshots.begin(mark, engine.view(), name -> written(name, mark, core), () -> over(mark));
   }
 
   private void written(String name, SnapshotMark mark, RaftCore core) {
     if (core.leads()) {
       for (long peer : ready(core, mark)) {
-        waiting.remove(peer);
-        begin(peer, name, mark, core);
+        begin(
+            peer,
+            () -> new SnapshotSource.OfFile(context.disk().open(SnapshotFiles.path(name))),
+            mark,
+            core);
       }
     }
     over(mark);
   }
 
-  private void begin(long peer, String name, SnapshotMark mark, RaftCore core) {
+  private interface SourceOpener {
+    SnapshotSource open() throws IOException;
+  }
+
+  private void begin(long peer, SourceOpener source, SnapshotMark mark, RaftCore core) {
+    waiting.remove(peer);
     try {
       long now = context.clock().nanos();
-      DiskFile file = context.disk().open(SnapshotFiles.path(name));
+
       var id = new SnapshotId(now, mark.position());
-      var sender = new SnapshotSender(file, id, mark, context.limits().chunkBytes(), now);
+      var sender = new SnapshotSender(source.open(), id, mark, context.limits().chunkBytes(), now);
       files.hold(mark.position());
       sending.put(peer, sender);
       snapshotBytesPerLiveByte = (double) sender.bytes() / lastLiveBytes;

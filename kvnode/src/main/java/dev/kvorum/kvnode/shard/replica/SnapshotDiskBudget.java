@@ -27,6 +27,7 @@ public final class SnapshotDiskBudget {
   private static final int FLOOR_DIVISOR = 12;
 
   private final Semaphore senders = new Semaphore(SENDERS_MAX);
+  private final Semaphore streams = new Semaphore(1);
   private final Disk disk;
   private final long freeBytesMin;
   private final AtomicLong promised = new AtomicLong();
@@ -56,6 +57,11 @@ public final class SnapshotDiskBudget {
   /** The space that stays free even for work that frees space in the end. */
   public long floorBytes() {
     return freeBytesMin / FLOOR_DIVISOR;
+  }
+
+  /** The same for a {@link SnapshotStream}, which holds a view and a few blocks. */
+  Semaphore streams() {
+    return streams;
   }
 
   /** A replica holds a permit while it writes or sends snapshots for peers. */

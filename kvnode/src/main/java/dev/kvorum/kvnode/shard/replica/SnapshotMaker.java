@@ -109,7 +109,7 @@ final class SnapshotMaker {
     context.background().throwIfStopping();
     if (reader == Reader.PEERS && !context.room().isLeft()) {
       throw new IOException(
-          "it would leave less than %d MiB of disk space, and lagging replicas wait for it; free space or grow the volume"
+          "it would leave less than %d MiB of disk space, so it is sent without a file"
               .formatted(context.limits().freeBytesMin() >> 20));
     }
   }

@@ -1,13 +1,11 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 
 /**
  * Sends one snapshot to one peer, a chunk at a time. The peer asks for each offset, so lost
@@ -39,7 +37,7 @@ final class SnapshotSender implements AutoCloseable {
    */
   private static final long NEARBY_NANOS = 1_000_000;
 
-  private final DiskFile file;
+  private final SnapshotSource source;
   private final SnapshotId id;
   private final SnapshotMark mark;
   private final int chunkBytes;
@@ -66,13 +64,14 @@ final class SnapshotSender implements AutoCloseable {
   /** When the peer last had a part of the snapshot; at first the time of the start. */
   private long takenAt;
 
-  SnapshotSender(DiskFile file, SnapshotId id, SnapshotMark mark, int chunkBytes, long nowNanos)
+  SnapshotSender(
+      SnapshotSource source, SnapshotId id, SnapshotMark mark, int chunkBytes, long nowNanos)
       throws IOException {
-    this.file = file;
+    this.source = source;
     this.id = id;
     this.mark = mark;
     this.chunkBytes = chunkBytes;
-    total = file.size();
+    total = source.size();
     begunAt = nowNanos;
     heardAt = nowNanos;
     takenAt = nowNanos;
@@ -109,14 +108,13 @@ final class SnapshotSender implements AutoCloseable {
     if (chunksOfSlice == 0) {
       sliceBegunAt = nowNanos;
     }
-    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(chunkBytes, total - offset));
+    byte[] bytes;
     try {
-      file.read(bytes, offset);
+      bytes = source.read(offset, (int) Math.min(chunkBytes, total - offset));
     } catch (IOException e) {
       throw new UncheckedIOException("a snapshot of shard " + route.shard() + " can't be read", e);
     }
-    return new Message.SnapshotChunk(
-        route, term, id, mark.membership(), offset, total, bytes.array());
+    return new Message.SnapshotChunk(route, term, id, mark.membership(), offset, total, bytes);
   }
 
   /** The chunk that the peer asked for last, which may be further back. */
@@ -172,7 +170,7 @@ final class SnapshotSender implements AutoCloseable {
   @Override
   public void close() {
     try {
-      file.close();
+      source.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

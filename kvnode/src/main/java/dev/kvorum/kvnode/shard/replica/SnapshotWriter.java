@@ -40,39 +40,73 @@ public final class SnapshotWriter {
    */
   static final int BLOCK_BYTES_MAX = 32 << 20;
 
-  private final DiskFile file;
-  private final CancellationCheck between;
+  /** Takes the blocks of a snapshot in order; a buffer is valid only during the call. */
+  @FunctionalInterface
+  interface Sink {
+    void write(ByteBuffer block, long position) throws IOException;
+  }
+
+  private final SnapshotMark mark;
+  private final View view;
+  private final Sink sink;
   private ByteBuffer block = newBlock(BLOCK_BYTES);
   private long position;
+  private KeyRange rest = KeyRange.ALL;
+  private boolean hasEnded;
 
-  private SnapshotWriter(DiskFile file, CancellationCheck between) {
-    this.file = file;
-    this.between = between;
+  SnapshotWriter(SnapshotMark mark, View view, Sink sink) {
+    this.mark = mark;
+    this.view = view;
+    this.sink = sink;
   }
 
   /** Writes and forces the whole stream. */
   public static void write(DiskFile file, SnapshotMark mark, View view, CancellationCheck between)
       throws IOException {
-    var writer = new SnapshotWriter(file, between);
-    writer.header(mark);
-    Optional<HashRange> range =
-        view.get(EngineKeys.SHARD).map(state -> ShardState.decode(state).range());
-    try (Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
-      while (pairs.hasNext()) {
-        KeyValue pair = pairs.next();
-        if (range.isEmpty() || EngineKeys.belongsTo(range.get(), pair.key())) {
-          writer.pair(pair);
-        }
-      }
-    }
-    if (writer.hasPairs()) { // otherwise two empty blocks: the reader finds bytes after the end
-      writer.endBlock();
-    }
-    writer.endBlock(); // the empty one
+    Sink sink =
+        (block, position) -> {
+          between.throwIfCancelled();
+          file.write(new ByteBuffer[] {block}, position);
+        };
+    new SnapshotWriter(mark, view, sink).writeUpTo(Long.MAX_VALUE);
     file.force();
   }
 
-  private void header(SnapshotMark mark) throws IOException {
+  /** The number of bytes written. */
+  long position() {
+    return position;
+  }
+
+  /** Goes on until so many bytes are written, or the whole stream. */
+  void writeUpTo(long end) throws IOException {
+    if (position == 0) {
+      header();
+    }
+    if (hasEnded || position >= end) {
+      return;
+    }
+    Optional<HashRange> range =
+        view.get(EngineKeys.SHARD).map(state -> ShardState.decode(state).range());
+    try (Cursor pairs = view.scan(rest, Direction.FORWARD)) {
+      while (pairs.hasNext()) {
+        KeyValue pair = pairs.next();
+        if (position >= end) {
+          rest = new KeyRange(pair.key(), rest.end());
+          return;
+        }
+        if (range.isEmpty() || EngineKeys.belongsTo(range.get(), pair.key())) {
+          pair(pair);
+        }
+      }
+    }
+    if (hasPairs()) { // otherwise two empty blocks: the reader finds bytes after the end
+      endBlock();
+    }
+    endBlock(); // the empty one
+    hasEnded = true;
+  }
+
+  private void header() throws IOException {
     block
         .putInt(MAGIC)
         .put(VERSION)
@@ -99,14 +133,13 @@ public final class SnapshotWriter {
   }
 
   private void endBlock() throws IOException {
-    between.throwIfCancelled();
     int length = block.position() - BLOCK_HEADER_BYTES;
     block.putInt(0, length);
     block.putInt(
         Integer.BYTES, crc(block.slice(0, Integer.BYTES), block.slice(BLOCK_HEADER_BYTES, length)));
     block.flip();
     int written = block.remaining();
-    file.write(new ByteBuffer[] {block}, position);
+    sink.write(block, position);
     position += written;
     block.clear().position(BLOCK_HEADER_BYTES);
   }

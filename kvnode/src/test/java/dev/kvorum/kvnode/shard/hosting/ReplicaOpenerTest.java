@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.DelegatingEngine;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -13,11 +18,13 @@ import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
@@ -127,7 +134,29 @@ class ReplicaOpenerTest {
     assertEquals(java.util.List.of(kept, "r" + replica + "99-9-8.snap"), alone.snapshots());
   }
 
-  private void open(Member member, dev.kvorum.kvnode.engine.Engine engine) {
+  @Test
+  void aStartThatFindsTheDiskFullKeepsItsLogForTheNextAttempt() {
+    Member alone = alone(EngineUnderTest.MEMORY);
+    fillUntilCompacted(alone);
+    var full =
+        new DelegatingEngine(new MemoryStore().open(1)) {
+          @Override
+          public void restore(Iterator<KeyValue> pairs, long index) {
+            throw new EngineException(EngineException.Reason.DISK_FULL, "no space");
+          }
+        };
+    ReplicaOpener opener = opener(alone);
+    assertThrows(EngineException.class, () -> open(opener, alone, full));
+    assertEquals(
+        alone.replica.status().term(),
+        open(opener, alone, new MemoryStore().open(1)).status().term());
+  }
+
+  private void open(Member member, Engine engine) {
+    open(opener(member), member, engine);
+  }
+
+  private ReplicaOpener opener(Member member) {
     var context =
         new ReplicaContext(
             group.clock,
@@ -141,16 +170,19 @@ class ReplicaOpenerTest {
             TestGroup.SMALL,
             new LongAdder(),
             NodePressure.withoutPeers());
-    new ReplicaOpener(context, dev.kvorum.kvnode.raft.RaftOptions.DEFAULT)
-        .open(
-            new ReplicaOpener.Opening(
-                group.shard,
-                group.shard.replicaOn(member.node).orElseThrow(),
-                new ReplicaOpener.Origin.Founder(),
-                ReplicaOptions.Keeping.IN_ENGINE,
-                1),
-            engine,
-            (opened, _) -> ScriptedLog.machine(opened));
+    return new ReplicaOpener(context, dev.kvorum.kvnode.raft.RaftOptions.DEFAULT);
+  }
+
+  private RaftReplica open(ReplicaOpener opener, Member member, Engine engine) {
+    return opener.open(
+        new ReplicaOpener.Opening(
+            group.shard,
+            group.shard.replicaOn(member.node).orElseThrow(),
+            new ReplicaOpener.Origin.Founder(),
+            ReplicaOptions.Keeping.IN_ENGINE,
+            1),
+        engine,
+        (opened, _) -> ScriptedLog.machine(opened));
   }
 
   private Member alone(EngineUnderTest kind) {

@@ -90,13 +90,13 @@ class SnapshotRoomTest {
   }
 
   @Test
-  void aLeaderWritesNoSnapshotThatLeavesTooLittleFree() {
+  void aLeaderWithoutRoomSendsItsSnapshotWithoutAFile() {
     leader.disk.faults().limitCapacity(leader.disk.usedBytes() + FREE + 1_000);
-    group.delivers = _ -> true;
-    group.passMillis(30_000);
-    assertEquals(List.of(), leader.snapshots());
-    assertEquals(0, snapshotsSent());
-    leader.disk.faults().limitCapacity(Long.MAX_VALUE);
+    group.delivers =
+        _ -> {
+          assertEquals(List.of(), leader.snapshots());
+          return true;
+        };
     catchUp();
   }
 

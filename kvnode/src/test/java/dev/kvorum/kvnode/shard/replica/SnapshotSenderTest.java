@@ -99,7 +99,11 @@ class SnapshotSenderTest {
       DiskFile file = new SimDisk(1).create("snapshots/s");
       file.write(new ByteBuffer[] {ByteBuffer.allocate(60)}, 0);
       return new SnapshotSender(
-          file, ID, new SnapshotMark(ID.position(), Membership.of(1L, 2L)), 10, 0);
+          new SnapshotSource.OfFile(file),
+          ID,
+          new SnapshotMark(ID.position(), Membership.of(1L, 2L)),
+          10,
+          0);
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

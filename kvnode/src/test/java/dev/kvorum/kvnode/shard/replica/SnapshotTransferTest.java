@@ -137,7 +137,11 @@ class SnapshotTransferTest {
             new LogPosition(9, 2), dev.kvorum.kvnode.raft.Membership.of(List.of(1L), List.of(), 1));
     try (var sender =
         new SnapshotSender(
-            disk.open("file"), new Message.SnapshotId(1, mark.position()), mark, 100, 0)) {
+            new SnapshotSource.OfFile(disk.open("file")),
+            new Message.SnapshotId(1, mark.position()),
+            mark,
+            100,
+            0)) {
       assertTrue(!sender.isCoveredBy(8));
       assertTrue(sender.isCoveredBy(9));
     }
@@ -192,15 +196,11 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aSnapshotThatFindsNoRoomIsTriedAgainLater() {
+  void aSnapshotThatFindsNoRoomIsSentWithoutAFile() {
     Member leader = leaderOf(EngineUnderTest.MEMORY, 3);
     Member behind = followers(leader).getFirst();
     leaveBehind(leader, Set.of(behind.replica.id()));
     leader.disk.faults().limitCapacity(0);
-    group.delivers = _ -> true;
-    group.passMillis(500);
-    assertEquals(List.of(), chunks());
-    leader.disk.faults().limitCapacity(Long.MAX_VALUE);
     rejoin(leader);
     assertSameEverywhere();
   }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -28,7 +29,7 @@ func (a *answers) count(load, status string) int {
 func (a *answers) unexpected(load, status, detail string) {
 	a.failures.Add(1)
 	if a.count(load, status+" (unexpected)") == 1 {
-		fmt.Printf("! %s, %s: %s\n", load, status, detail)
+		fmt.Printf("! %s, %s: %s\n", load, status, strings.TrimSpace(detail))
 	}
 }
 

@@ -17,6 +17,7 @@ const (
 type sample struct {
 	heapMiB              float64 // at its end
 	residentMiB, diskMiB float64 // the most in any second
+	anonymousMiB         float64 // the same for resident memory that the kernel can't drop and read again
 	peakMiB              float64 // the most resident memory since the start
 	cpuMicros            float64 // of all nodes, for a request
 }
@@ -29,6 +30,7 @@ var figures = []struct {
 }{
 	{"heap MiB", 15, func(s sample) float64 { return s.heapMiB }},
 	{"resident MiB", 5, func(s sample) float64 { return s.residentMiB }},
+	{"anonymous MiB", 5, func(s sample) float64 { return s.anonymousMiB }},
 	{"disk MiB", 15, func(s sample) float64 { return s.diskMiB }},
 	{"CPU µs/request", 15, func(s sample) float64 { return s.cpuMicros }},
 }
@@ -76,11 +78,13 @@ func (s *sample) take(nodes []node, end time.Time) error {
 		time.Sleep(min(time.Second, time.Until(end)))
 		for _, each := range nodes {
 			resident, residentErr := each.memoryMiB("VmRSS")
+			anonymous, anonymousErr := each.memoryMiB("RssAnon")
 			disk, diskErr := each.diskMiB()
-			if err := errors.Join(residentErr, diskErr); err != nil {
+			if err := errors.Join(residentErr, anonymousErr, diskErr); err != nil {
 				return err
 			}
 			s.residentMiB, s.diskMiB = max(s.residentMiB, resident), max(s.diskMiB, disk)
+			s.anonymousMiB = max(s.anonymousMiB, anonymous)
 		}
 	}
 	for _, each := range nodes {

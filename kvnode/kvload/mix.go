@@ -140,8 +140,8 @@ func watchUntilLast(endpoint string, key int, counted *answers, patience time.Du
 	}
 	defer response.Body.Close()
 	if response.StatusCode != 200 {
-		problem, err := io.ReadAll(response.Body)
-		counted.unexpected("watches", fmt.Sprint(response.StatusCode), fmt.Sprint(string(problem), err))
+		problem, _ := io.ReadAll(response.Body) // the status is the failure
+		counted.unexpected("watches", fmt.Sprint(response.StatusCode), string(problem))
 		return
 	}
 	counted.count("watches", "200")

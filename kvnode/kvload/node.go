@@ -37,7 +37,7 @@ func (n node) heapMiB() (float64, error) {
 	return used / (1 << 20), err
 }
 
-// VmRSS is the resident memory now, and VmHWM the most since the start.
+// VmRSS is the resident memory now, RssAnon its part outside files, and VmHWM the most since the start.
 func (n node) memoryMiB(field string) (float64, error) {
 	status, err := os.ReadFile("/proc/" + n.pid + "/status")
 	if err != nil {

@@ -111,6 +111,14 @@ class ImageLauncherTest {
   }
 
   @Test
+  void onlyASmallContainerTrimsItsNativeMemory() throws Exception {
+    limit(256);
+    assertTrue(run(Map.of(), "serve").text().contains("TrimNativeHeap"));
+    limit(1024);
+    assertFalse(run(Map.of(), "serve").text().contains("TrimNativeHeap"));
+  }
+
+  @Test
   void settingsStayAndTheHeapShrinks() throws Exception {
     limit(1024);
     Files.writeString(folder.resolve("kvorum.yaml"), "sync: always\nwrite-buffers: 200Mi\n");

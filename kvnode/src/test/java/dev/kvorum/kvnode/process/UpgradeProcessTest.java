@@ -87,10 +87,10 @@ class UpgradeProcessTest {
   private void upgrade(Map<String, String> credentials) throws Exception {
     try (var writer = new KeyspaceWriter(cluster, KEYSPACES, credentials)) {
       writer.awaitMore(KEYS_PER_STEP);
-      roll(PackagedNode::command, writer, 8);
-      roll(UpgradeProcessTest::released, writer, 4);
+      roll(PackagedNode::command, writer, "lmdb");
+      roll(UpgradeProcessTest::released, writer, "leveldb");
       writer.check();
-      roll(PackagedNode::command, writer, 8);
+      roll(PackagedNode::command, writer, "memory");
 
       kv("upgrade", "finish");
       assertTrue(usesLevel(FeatureLevel.NEWEST));
@@ -105,14 +105,16 @@ class UpgradeProcessTest {
 
   /**
    * The second node is killed, so that one version replays the log of the other. Both versions take
-   * part in a reshard and in a backup.
+   * part in a split and in a backup. A merge would wait for minutes, as restarts let the times of
+   * shards with TTLs drift apart.
    */
-  private void roll(Function<List<String>, ProcessBuilder> next, KeyspaceWriter writer, int shards)
+  private void roll(
+      Function<List<String>, ProcessBuilder> next, KeyspaceWriter writer, String splitKeyspace)
       throws Exception {
     version = next;
     for (int node = 0; node < NODES; node++) {
       if (node == 1) {
-        kv("shards", "set", Integer.toString(shards));
+        kv("keyspaces", "set", splitKeyspace, "--shards=2");
         kv("backup", "create", "--to=" + folder.resolve("backups"));
         cluster.kill(node);
       } else {

@@ -7,8 +7,8 @@ import java.util.Locale;
  * to its limit it borrows from the part that is guaranteed to none.
  */
 public enum HeapShare {
-  /** What each replica takes even if it is empty. */
-  REPLICAS(4, 18),
+  /** What each replica takes even if it is empty. It needs no guarantee: it is never refused. */
+  REPLICAS(0, 18),
   /** Keys and values of keyspaces with the engine {@code memory}. */
   MEMORY_ENGINE(5, 42),
   /** Outcomes of writes with an idempotency key. */

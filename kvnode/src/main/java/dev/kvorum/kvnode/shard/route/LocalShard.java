@@ -36,9 +36,6 @@ public final class LocalShard implements Shard {
   /** Enough for a round of heartbeats to all members, whose answers are counted a tick later. */
   private static final long FULL_ROUND_NANOS = Duration.ofMillis(200).toNanos();
 
-  /** The time before the deadline that is reserved to prove that there were no changes. */
-  private static final long CONFIRM_NANOS = Duration.ofSeconds(2).toNanos();
-
   private final RaftReplica replica;
   private final EngineReader reader;
   private final Clock clock;
@@ -133,7 +130,7 @@ public final class LocalShard implements Shard {
   }
 
   private ShardChanges nextChanges(ChangesRequest request, long deadlineNanos) {
-    long quietUntil = deadlineNanos - CONFIRM_NANOS;
+    long quietUntil = deadlineNanos - ChangesRequest.CONFIRM_NANOS;
     ChangesRequest rest = request;
     while (true) {
       try (var waiter = replica.changeWaiters().begin(rest.keys())) {

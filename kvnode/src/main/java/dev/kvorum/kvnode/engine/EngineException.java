@@ -45,4 +45,11 @@ public final class EngineException extends RuntimeException {
   public boolean isDiskFull() {
     return reason == Reason.DISK_FULL;
   }
+
+  /** For callers that wait for room and try again. */
+  public void throwUnlessDiskFull() {
+    if (!isDiskFull()) {
+      throw this;
+    }
+  }
 }

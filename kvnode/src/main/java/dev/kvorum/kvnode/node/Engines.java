@@ -112,9 +112,7 @@ final class Engines implements AutoCloseable {
       try {
         store.maintain(lowBytes);
       } catch (EngineException e) {
-        if (!e.isDiskFull()) {
-          throw e;
-        }
+        e.throwUnlessDiskFull();
         LOG.log(System.Logger.Level.WARNING, String.valueOf(e.getMessage()));
       }
     }

@@ -2,16 +2,20 @@ package dev.kvorum.kvnode.sim;
 
 import dev.kvorum.kvnode.engine.CachedEngine;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,6 +38,7 @@ final class SimEngines {
   private static final long CACHE_BYTES = 2_000;
 
   private final EngineKind kind;
+  private final Set<Long> withoutRoom = new HashSet<>();
   private final SimEngine.ReadDelays delays;
   private Optional<Path> directory = Optional.empty();
   private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
@@ -44,18 +49,31 @@ final class SimEngines {
     this.delays = delays;
   }
 
+  /** Replicas whose engines find the disk full when they are opened. */
+  Set<Long> withoutRoom() {
+    return withoutRoom;
+  }
+
   Engine open(EngineKind of, long replica) {
+    if (withoutRoom.contains(replica)) {
+      throw new EngineException(EngineException.Reason.DISK_FULL, "no space");
+    }
     Engine real = stores.computeIfAbsent(of, this::store).open(replica);
     var engine =
         new SimEngine(
             switch (of) { // caches as in production, but small
               case MEMORY -> real;
-              case ROCKSDB -> new CachedEngine(real, CACHE_BYTES);
-              case LMDB, LEVELDB -> new CachedEngine(new FullEngine(real), CACHE_BYTES);
+              case ROCKSDB -> cached(real);
+              case LMDB, LEVELDB -> cached(new FullEngine(real));
             },
             delays);
     engines.add(engine);
     return engine;
+  }
+
+  private static Engine cached(Engine engine) {
+    return new CachedEngine(
+        new GapSkippingEngine(engine, new MemoryShare(() -> CACHE_BYTES, _ -> {})), CACHE_BYTES);
   }
 
   void drop(long replica) {

@@ -69,9 +69,7 @@ final class BacklogEngine extends DelegatingEngine {
       drain();
       super.apply(batch);
     } catch (EngineException e) {
-      if (!e.isDiskFull()) {
-        throw e;
-      }
+      e.throwUnlessDiskFull();
       hold(batch);
     }
   }
@@ -85,9 +83,7 @@ final class BacklogEngine extends DelegatingEngine {
       drain();
       return true;
     } catch (EngineException e) {
-      if (!e.isDiskFull()) {
-        throw e;
-      }
+      e.throwUnlessDiskFull();
       return false;
     }
   }

@@ -97,6 +97,11 @@ public final class TransferringEngine extends DelegatingEngine {
     transferStage = new OverlayStage(own, found, sourceEngine);
   }
 
+  /** Whether {@link #resume} has yet to be called. */
+  public boolean awaitsSource() {
+    return transferStage instanceof AwaitingSource;
+  }
+
   /** Any thread. */
   public boolean isTransferring() {
     return transfer().isPresent();

@@ -187,7 +187,10 @@ final class LocalLineage implements ShardLineage {
         .ifPresent(replica -> replica.knowCommitted(halfway.sourceIndex()));
     Optional<LocalReplica> source =
         open.filter(other -> other.engine().appliedIndex() >= halfway.sourceIndex());
-    source.ifPresent(other -> localReplica.engine().resume(source(other, rangeOf(halfway))));
+    source
+        .filter(
+            _ -> localReplica.engine().awaitsSource()) // not after an attempt that found no room
+        .ifPresent(other -> localReplica.engine().resume(source(other, rangeOf(halfway))));
     return source.map(_ -> new Origin.NewMember());
   }
 

@@ -17,11 +17,13 @@ import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -99,10 +101,15 @@ public final class LocalReplicas {
    */
   public record ReplicaEngine(Engine engine, ReplicaOptions.Keeping keeping, long seed) {}
 
+  private static final System.Logger LOG = System.getLogger(LocalReplicas.class.getName());
   private static final long REVIEW_NANOS = 50_000_000;
+
+  /** Each attempt to open a replica may fill the disk again. */
+  private static final long NO_ROOM_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final long self;
   private final Wal wal;
+  private final Clock clock;
   private final ClusterMap map;
   private final BackgroundQueues backgroundQueues;
   private final ReplicaScheduler replicaScheduler;
@@ -137,6 +144,9 @@ public final class LocalReplicas {
   /** Removed replicas whose engines had no room to note their deletion. */
   private final Set<Long> undeleted = new HashSet<>();
 
+  /** When to try again with replicas for which the disk had no room. */
+  private final Map<Long, Long> retryAtNanos = new HashMap<>();
+
   /** Created before anything is written to the log, as it reads what the log holds. */
   public LocalReplicas(
       long self,
@@ -146,6 +156,7 @@ public final class LocalReplicas {
       RaftOptions options) {
     this.self = self;
     wal = context.wal();
+    clock = context.clock();
     map = context.map();
     backgroundQueues = context.background();
     this.replicaScheduler = replicaScheduler;
@@ -228,6 +239,13 @@ public final class LocalReplicas {
   private void reconcile(ClusterState state) {
     waits = false;
     List.copyOf(undeleted).forEach(this::deleteFiles);
+    if (!opensRecoveredEngines(state)) {
+      state
+          .shard(ShardDescriptor.META)
+          .ifPresent(
+              meta -> meta.replicaOn(self).ifPresent(replica -> reconcile(state, meta, replica)));
+      return;
+    }
     Set<Long> placed = new HashSet<>();
     for (ShardDescriptor shard : state.shards()) {
       for (Placement place : shard.replicas()) {
@@ -257,6 +275,23 @@ public final class LocalReplicas {
                     .ifPresent(shard -> reconcile(state, shard, each.getKey())));
   }
 
+  /**
+   * No data replica is opened or removed before all engines are open. Only its engine knows that a
+   * replica still copies keys from another one, which would otherwise delete them.
+   */
+  private boolean opensRecoveredEngines(ClusterState state) {
+    return recovered.isEmpty()
+        || state.shards().stream()
+            .allMatch(
+                shard ->
+                    shard.replicaOn(self).stream()
+                        .filter(
+                            replica ->
+                                recovered.containsKey(replica) && !engines.containsKey(replica))
+                        .allMatch(
+                            replica -> findsRoom(replica, () -> engineOf(state, shard, replica))));
+  }
+
   /** Empty until a replica that depends on this one has been prepared. */
   private Optional<ShardDescriptor> retiredShard(ClusterState state, long shard, long replica) {
     return lineage
@@ -276,13 +311,12 @@ public final class LocalReplicas {
 
   private void reconcile(ClusterState state, ShardDescriptor shard, long replica) {
     if (!open.containsKey(replica) && !gone.contains(replica)) {
-      boolean foundRoom =
-          findsRoom(
-              () ->
-                  waits |=
-                      !mayBegin(engineOf(state, shard, replica).engine())
-                          || !open(state, shard, replica));
-      waits |= !foundRoom;
+      findsRoom(
+          replica,
+          () ->
+              waits |=
+                  !mayBegin(replica, engineOf(state, shard, replica).engine())
+                      || !open(state, shard, replica));
     }
   }
 
@@ -311,8 +345,10 @@ public final class LocalReplicas {
   }
 
   /** A new engine gets its first batch when its replica is opened. */
-  private boolean mayBegin(Engine engine) {
-    return wal.space().space() == DiskSpace.OK || engine.appliedIndex() > 0 || engine.hasRoom();
+  private boolean mayBegin(long replica, Engine engine) {
+    return wal.space().space() == DiskSpace.OK
+        || recovered.containsKey(replica)
+        || engine.hasRoom();
   }
 
   private static boolean isFounding(ClusterState state, ShardDescriptor shard) {
@@ -438,23 +474,30 @@ public final class LocalReplicas {
   }
 
   private void deleteFiles(long replica) {
-    if (findsRoom(() -> storage.deleteFiles(replica))) {
+    if (findsRoom(replica, () -> storage.deleteFiles(replica))) {
       undeleted.remove(replica);
     } else {
       undeleted.add(replica);
-      waits = true;
     }
   }
 
-  private static boolean findsRoom(Runnable work) {
-    try {
-      work.run();
-      return true;
-    } catch (EngineException e) {
-      if (e.isDiskFull()) {
-        return false;
+  /** If it returns false, a later review repeats the work. */
+  private boolean findsRoom(long replica, Runnable work) {
+    Long retryAt = retryAtNanos.get(replica);
+    if (retryAt == null || clock.nanos() - retryAt >= 0) {
+      try {
+        work.run();
+        retryAtNanos.remove(replica);
+        return true;
+      } catch (EngineException e) {
+        e.throwUnlessDiskFull();
+        retryAtNanos.put(replica, clock.nanos() + NO_ROOM_PAUSE_NANOS);
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "replica %d waits for disk space: %s".formatted(replica, e.getMessage()));
       }
-      throw e;
     }
+    waits = true;
+    return false;
   }
 }

@@ -193,9 +193,7 @@ final class SpaceReclaimer {
     try {
       engine.compact(() -> backgroundQueues.isStopping() || room.freeBytes() < leftBytes);
     } catch (EngineException e) {
-      if (!e.isDiskFull()) {
-        throw e;
-      }
+      e.throwUnlessDiskFull();
       applied = FAILED;
       LOG.log(
           System.Logger.Level.WARNING,

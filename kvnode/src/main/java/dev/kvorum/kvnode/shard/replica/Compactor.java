@@ -192,9 +192,7 @@ final class Compactor {
     try {
       engine.flush();
     } catch (EngineException e) {
-      if (!e.isDiskFull()) {
-        throw e;
-      }
+      e.throwUnlessDiskFull();
       onReplicaThread.accept(this::flushFoundNoRoom);
       return;
     }

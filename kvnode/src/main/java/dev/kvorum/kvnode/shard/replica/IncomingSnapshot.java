@@ -143,9 +143,7 @@ final class IncomingSnapshot {
                 SnapshotFiles.restore(files, name, engine, context.background()::throwIfStopping);
                 onReplicaThread.accept(restored);
               } catch (EngineException e) {
-                if (!e.isDiskFull()) {
-                  throw e;
-                }
+                e.throwUnlessDiskFull();
                 LOG.log(
                     System.Logger.Level.WARNING,
                     "shard "

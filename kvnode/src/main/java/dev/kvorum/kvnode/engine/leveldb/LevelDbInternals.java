@@ -133,8 +133,15 @@ final class LevelDbInternals {
     return access(() -> Optional.ofNullable((Throwable) FAILURE.get(database)));
   }
 
+  /**
+   * Runs between compactions: while one writes the manifest, the library takes its new tables for
+   * obsolete.
+   */
   void deleteObsoleteFiles() {
-    var _ = locked(() -> DELETE_OBSOLETE.invoke(database));
+    var _ =
+        CompletableFuture.supplyAsync(
+                () -> locked(() -> DELETE_OBSOLETE.invoke(database)), executor())
+            .join();
   }
 
   /** Drops a table's index and filter, and closes its file when no iterator uses it. */

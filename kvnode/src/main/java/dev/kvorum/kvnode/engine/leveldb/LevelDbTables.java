@@ -115,14 +115,14 @@ public final class LevelDbTables implements TableLibrary {
       internals.replaceCaches(blocks);
       internals.endIdleThread();
       files.opened = Optional.of(internals);
-      internals.deleteObsoleteFiles();
       table.deleteAgain(splitKeys);
+      files.compactions.release();
+      internals.deleteObsoleteFiles();
     } catch (RuntimeException e) {
       files.compactions.release(); // close() waits for them
       table.close();
       throw e;
     }
-    files.compactions.release();
     return table;
   }
 

@@ -105,6 +105,22 @@ class LevelDbTablesTest {
     }
   }
 
+  @Test
+  void openingBesideACompactionDeletesNoneOfItsTables() {
+    for (int index = 1;
+        index <= 60;
+        index++) { // each start adds a table, and every fourth compacts
+      try (EngineStore store = open();
+          Engine engine = store.open(1)) {
+        if (index > 1) {
+          assertHolds(index - 1, engine.view());
+        }
+        engine.apply(batch(index));
+        engine.flush();
+      }
+    }
+  }
+
   private EngineStore open() {
     var tables =
         new LevelDbTables(

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.ReadableByteChannel;
 import java.util.Optional;
 
@@ -18,7 +17,8 @@ final class FrameReader {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final PeerCounters counters;
-  private ByteBuffer buffer = direct(BUFFER_BYTES);
+  private final FrameBuffers buffers = new FrameBuffers(BUFFER_BYTES);
+  private ByteBuffer buffer = buffers.take(BUFFER_BYTES);
 
   FrameReader(PeerCounters counters) {
     this.counters = counters;
@@ -56,11 +56,7 @@ final class FrameReader {
     if (wanted == buffer.capacity() || (wanted < buffer.capacity() && buffer.hasRemaining())) {
       buffer.compact();
     } else {
-      buffer = direct(wanted).put(buffer);
+      buffer = buffers.take(wanted).put(buffer.compact().flip());
     }
-  }
-
-  private static ByteBuffer direct(int bytes) {
-    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

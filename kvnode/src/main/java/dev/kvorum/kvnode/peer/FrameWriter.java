@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -22,7 +21,8 @@ final class FrameWriter {
   private final Deque<OutgoingMessage> lowPriority = new ArrayDeque<>();
   private final PeerCounters counters;
 
-  private ByteBuffer buffer = direct(BUFFER_BYTES);
+  private final FrameBuffers buffers = new FrameBuffers(BUFFER_BYTES);
+  private ByteBuffer buffer = buffers.take(BUFFER_BYTES);
   private long takenBytes;
   private boolean finished;
 
@@ -47,7 +47,7 @@ final class FrameWriter {
   ByteBuffer assemble() {
     takenBytes = 0;
     if (buffer.capacity() > BUFFER_BYTES) {
-      buffer = direct(BUFFER_BYTES);
+      buffer = buffers.take(BUFFER_BYTES);
     }
     buffer.clear();
     for (Optional<OutgoingMessage> next = fitting(); next.isPresent(); next = fitting()) {
@@ -137,16 +137,12 @@ final class FrameWriter {
     OutgoingMessage item = queue.element();
     if (buffer.position() == 0 && item.bytes() > buffer.capacity()) {
       Invariant.check(item.bytes() <= Frame.BYTES_MAX, "a frame is bounded");
-      buffer = direct(item.bytes());
+      buffer = buffers.take(item.bytes());
     }
     return item.bytes() <= buffer.remaining() ? Optional.of(item) : Optional.empty();
   }
 
   private void take() {
     takenBytes += first().remove().bytes();
-  }
-
-  private static ByteBuffer direct(int bytes) {
-    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

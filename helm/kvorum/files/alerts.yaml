@@ -120,14 +120,17 @@ groups:
       runbook: docs/operations.md#alerts
 
   - alert: KvorumDiskNearlyFull
-    # A tenth, or 512 MiB: twice the space below which writes are refused.
-    expr: kvorum_disk_free_bytes < clamp_min(kvorum_disk_size_bytes / 10, 536870912)
+    # A tenth, or twice the space below which puts are refused. That is 256 MiB on nodes that don't report it.
+    expr: |
+      kvorum_disk_free_bytes < kvorum_disk_size_bytes / 10
+        or kvorum_disk_free_bytes < 2 * kvorum_disk_low_bytes
+        or (kvorum_disk_free_bytes < 536870912 and kvorum_disk_size_bytes unless kvorum_disk_low_bytes)
     for: 5m
     labels:
       severity: warning
     annotations:
       summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is nearly full
-      description: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} has {{ humanize1024 $value }}B left. Writes are refused below 256 MiB.
+      description: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} has {{ humanize1024 $value }}B left.
       runbook: docs/operations.md#alerts
 
   - alert: KvorumHeapShareNearlyFull

@@ -246,6 +246,12 @@ tests:
     values: 1073741824x20
   - series: kvorum_disk_free_bytes{job="orders", instance="small"}
     values: 805306368x4 209715200x9 805306368x9
+  - series: kvorum_disk_size_bytes{job="orders", instance="half"}
+    values: 1073741824x20
+  - series: kvorum_disk_free_bytes{job="orders", instance="half"}
+    values: 419430400x20
+  - series: kvorum_disk_low_bytes{job="orders", instance="half"}
+    values: 134217728x20
   - series: kvorum_disk_writable{job="orders", instance="small"}
     values: 1x4 0x9 1x9
   alert_rule_test:
@@ -258,7 +264,7 @@ tests:
         severity: warning
       exp_annotations:
         summary: The disk of large of orders is nearly full
-        description: The disk of large of orders has 5GiB left. Writes are refused below 256 MiB.
+        description: The disk of large of orders has 5GiB left.
         runbook: docs/operations.md#alerts
     - exp_labels:
         job: orders
@@ -266,7 +272,7 @@ tests:
         severity: warning
       exp_annotations:
         summary: The disk of small of orders is nearly full
-        description: The disk of small of orders has 200MiB left. Writes are refused below 256 MiB.
+        description: The disk of small of orders has 200MiB left.
         runbook: docs/operations.md#alerts
   promql_expr_test:
   - expr: ALERTS{alertstate="firing"}

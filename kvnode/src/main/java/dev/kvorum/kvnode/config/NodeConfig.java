@@ -48,7 +48,7 @@ import java.util.OptionalInt;
  *     it lacks writes
  * @param blockCacheBytes RocksDB's block cache
  * @param writeBufferBytes memory of RocksDB, LMDB or LevelDB for unflushed writes, over all
- *     replicas; for the latter two it is on the heap, and at most a quarter of it
+ *     replicas; for the latter two it is on the heap, and within its budget
  */
 public record NodeConfig(
     String name,

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.meta.StopPermit;
 import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
@@ -99,6 +100,9 @@ final class ClusterHistory {
   /** A replica has applied an entry, with this outcome. */
   void applied(long shard, long replica, Entry entry, WriteResult end, boolean asked) {
     groupOf(shard, replica).applied(replica, entry, end, asked);
+    if (entry.kind() == EntryKind.SHARD) {
+      keys().stepApplied(shard, entry.index());
+    }
   }
 
   /** A replica's state machine has applied these entries. */

@@ -121,6 +121,10 @@ final class CutClient {
     }
     cutAtNanos = context.now();
     context.trace().note("cuts", 0, cut.hashCode(), cut::toString);
+    cut.keyspaces()
+        .getFirst()
+        .shards()
+        .forEach(view -> context.history().keys().cutHasView(CutRows.id(cut), view));
     CutRows.read(node, cut, random.nextInt(1, 400))
         .ifPresent(found -> check(cut, askedAt, found.rows()));
     finished.add(CutRows.id(cut));

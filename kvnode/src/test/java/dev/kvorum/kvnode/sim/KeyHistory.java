@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -21,6 +22,11 @@ final class KeyHistory {
   private final RunTotals runTotals;
   private final Map<String, Outcome.OfWrite> outcomeOfName = new HashMap<>();
   private final Map<Long, Long> lastHolds = new LinkedHashMap<>();
+
+  /** The index of each shard's last step, as a split: now, and when a cut's last hold arrived. */
+  private final Map<Long, Long> lastSteps = new HashMap<>();
+
+  private final Map<Long, Map<Long, Long>> stepsAtLastHold = new HashMap<>();
   private final KeyChanges keyChanges = new KeyChanges();
 
   /** The highest version of a key that was acknowledged by a time. */
@@ -75,6 +81,22 @@ final class KeyHistory {
   /** A leader gets the request for its view of a cut. */
   void holdArrives(long cut) {
     lastHolds.put(cut, moment());
+    stepsAtLastHold.put(cut, Map.copyOf(lastSteps));
+  }
+
+  void stepApplied(long shard, long index) {
+    lastSteps.merge(shard, index, Math::max);
+  }
+
+  /** A step that a view lacks lets another shard take writes for its keys (safety rule B1). */
+  void cutHasView(long cut, CutShard view) {
+    long step =
+        stepsAtLastHold.getOrDefault(cut, Map.of()).getOrDefault(Long.parseLong(view.id()), 0L);
+    SimFailure.check(
+        step <= view.index(),
+        "a cut has the steps that were committed when its last view was taken",
+        view,
+        step);
   }
 
   /** The ids of all cuts that have reached a leader, the oldest first. */

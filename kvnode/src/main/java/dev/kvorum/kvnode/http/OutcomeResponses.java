@@ -88,7 +88,7 @@ final class OutcomeResponses {
           ProblemType.MEMORY_FULL,
           "Nothing was written. Keyspaces with the engine memory have used up their share of a"
               + " node's heap. Reads and deletions go on: delete keys, use an engine on disk, or give"
-              + " the nodes more memory.");
+              + " the nodes more memory. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
   private static final HttpResponse.Whole DISK_FULL =
       problem(
           ProblemType.DISK_FULL,

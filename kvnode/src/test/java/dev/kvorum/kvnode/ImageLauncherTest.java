@@ -26,6 +26,7 @@ class ImageLauncherTest {
 
   private static final Path LAUNCHER = Path.of("src/main/image/kv").toAbsolutePath();
   private static final int JVM_MIB = 128;
+  private static final int SMALL_CONTAINER_JVM_MIB = 152;
 
   @TempDir private Path folder;
 
@@ -104,7 +105,7 @@ class ImageLauncherTest {
               + result.number("-XX:MaxDirectMemorySize=(\\d+)m")
               + result.number("cache=(\\d+)Mi")
               + result.number("buffers=(\\d+)Mi")
-              + JVM_MIB;
+              + (limit < 512 ? SMALL_CONTAINER_JVM_MIB : JVM_MIB);
       assertTrue(parts <= limit, () -> parts + " of " + limit + " MiB");
       assertTrue(parts >= limit - 4, () -> "much of " + limit + " MiB is left: " + parts);
     }

@@ -103,7 +103,7 @@ class EngineCostBenchmark {
   }
 
   private Engines engines() throws IOException {
-    return new Engines(folder, 23 * MIB, 19 * MIB, HeapBudget.ofHeap(54 * MIB), new NodeThreads());
+    return new Engines(folder, 9 * MIB, 9 * MIB, HeapBudget.ofHeap(54 * MIB), new NodeThreads());
   }
 
   /** Overwrites random keys. Reads each first, as the state machine does. */

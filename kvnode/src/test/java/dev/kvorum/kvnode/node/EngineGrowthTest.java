@@ -52,7 +52,7 @@ class EngineGrowthTest {
 
   @BeforeEach
   void open() throws IOException {
-    engines = new Engines(folder, 23 * MIB, 19 * MIB, heap, new NodeThreads());
+    engines = new Engines(folder, 9 * MIB, 9 * MIB, heap, new NodeThreads());
     engine = engines.open(kind, 1);
   }
 

@@ -52,7 +52,7 @@ class ExpiryIndexUpgradeTest {
               put("deleted", "", MONTH),
               put("renewed", "", MONTH),
               put("permanent", "", MONTH),
-              put("shortened", "", MONTH - 10 * round));
+              put("shortened", "", MONTH - 10L * round));
       log.passMillis(1).applyAll(delete("deleted"), touch("renewed", MONTH), put("permanent", ""));
       log.apply(transaction(delete("renewed")));
     }

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -133,8 +134,24 @@ class ReleasedDataTest {
       var words = new ArrayList<>(List.of("backup", "restore", "latest", "--as=" + copy));
       words.addAll(List.of("--in=" + folder.resolve(backups), "--keyspace=" + keyspace));
       words.addAll(List.of(options));
+      ProcessCluster.await("the coordinator hears all nodes", this::areAllHeard);
       kv(words.toArray(String[]::new));
       assertEquals(expected(keyspace), scan(0, copy), copy);
+    }
+  }
+
+  /** Only such nodes get replicas of a new keyspace. */
+  private boolean areAllHeard() {
+    try (InputStream answer =
+        URI.create("http://127.0.0.1:" + adminPort(0) + "/admin/cluster").toURL().openStream()) {
+      JsonNode cluster = new ObjectMapper().readTree(answer);
+      return cluster.path("conductorHeard").asBoolean()
+          && cluster
+              .path("nodes")
+              .valueStream()
+              .allMatch(node -> node.path("reachable").asBoolean());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.shard.route;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -92,18 +95,36 @@ final class CarrierThreads {
 
   /**
    * Doubles the number of held carriers, since the threads that wait may be reads, too. The
-   * scheduler counts the carriers that wait in file methods against its limit, so all that run
-   * nothing are added.
+   * scheduler counts the carriers that wait in file methods against its limit, so those are added.
    */
   private void addCarriers(int held) {
     VirtualThreadSchedulerMXBean scheduler = scheduler();
-    int notRunning =
-        Math.max(0, scheduler.getPoolSize() - scheduler.getMountedVirtualThreadCount());
-    int count = Math.min(2 * held + defaultCount + notRunning, Math.max(defaultCount, COUNT_MAX));
+    int blocked = Math.max(0, busyCarriers() - scheduler.getMountedVirtualThreadCount());
+    int count = Math.min(2 * held + defaultCount + blocked, Math.max(defaultCount, COUNT_MAX));
     scheduler.setParallelism(count);
     if (scheduler.getMountedVirtualThreadCount() < count && emptyTasks.get() < EMPTY_TASKS_MAX) {
       Thread.ofPlatform().daemon().name(THREAD_NAME).start(this::submitEmptyTasks);
     }
+  }
+
+  /**
+   * Counts the carriers that don't wait for a task. The scheduler ends idle ones only when it has
+   * no work at all: if they counted, each short stall would add threads for good.
+   */
+  private static int busyCarriers() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    var threads = new Thread[root.activeCount() + COUNT_MAX];
+    return (int)
+        Arrays.stream(threads, 0, root.enumerate(threads))
+            .filter(
+                thread ->
+                    thread instanceof ForkJoinWorkerThread worker
+                        && !worker.getPool().equals(ForkJoinPool.commonPool())
+                        && !worker.getPool().equals(LockSupport.getBlocker(worker)))
+            .count();
   }
 
   /**

@@ -37,6 +37,10 @@ class CarrierThreadsTest {
     disk.open();
     processes.forEach(Process::destroyForcibly);
     threads.close();
+    awaitDefaultParallelism();
+  }
+
+  private void awaitDefaultParallelism() throws InterruptedException {
     while (scheduler.getParallelism() != CARRIERS) {
       Thread.sleep(20);
     }
@@ -89,7 +93,36 @@ class CarrierThreadsTest {
     await(begun);
   }
 
+  @Test
+  void idleCarriersAreUsedAgainInsteadOfAddingMore() throws InterruptedException {
+    assumeTrue(CARRIERS <= 8, "the idle carriers must be many more than the held ones");
+    parallelismWhileHeld(60);
+    awaitDefaultParallelism();
+
+    int parallelism = parallelismWhileHeld(CARRIERS + 1);
+
+    assertTrue(parallelism < 60, scheduler::toString);
+  }
+
+  private int parallelismWhileHeld(int reads) throws InterruptedException {
+    var stall = new NativeLatch();
+    var begun = new CountDownLatch(reads);
+    try {
+      for (int count = 0; count < reads; count++) {
+        threads.execute(() -> read(begun::countDown, stall));
+      }
+      await(begun);
+      return scheduler.getParallelism();
+    } finally {
+      stall.open();
+    }
+  }
+
   private void read(Runnable begun) {
+    read(begun, disk);
+  }
+
+  private static void read(Runnable begun, NativeLatch disk) {
     ReadLimit.OF_PROCESS.read(
         () -> {
           begun.run();

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.disk.FileErrors;
 import java.io.IOException;
 
 /**
@@ -106,7 +107,7 @@ public final class DiskSpaceMonitor {
   /** Whether a write has just failed because the disk is full. */
   public boolean isLackOfSpace(IOException failure) throws IOException {
     // The message may be in another language, and the space may be back by now.
-    return String.valueOf(failure.getMessage()).contains("No space left")
+    return FileErrors.isNoSpace(failure)
         || limits.next(DiskSpace.OK, disk.usableBytes()) == DiskSpace.EXHAUSTED;
   }
 

@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.log.WalOptions;
 import java.io.IOException;
 
 /** The log of a node, and the monitor of its disk space. */
-public record NodeWal(DiskSpaceMonitor space, Wal wal) {
+public record NodeWal(Wal wal) {
 
   /** Recovers the log, or creates it. */
   public static NodeWal open(
@@ -19,16 +19,21 @@ public record NodeWal(DiskSpaceMonitor space, Wal wal) {
 
     Wal wal = Wal.open(disk, options, listener);
     membership.logOpened(options.sync());
-    return new NodeWal(wal.space(), wal);
+    return new NodeWal(wal);
+  }
+
+  public DiskSpaceMonitor space() {
+    return wal.space();
   }
 
   /** Whether the disk takes more than deletions. */
   public boolean hasRoom() {
-    return space.space() == DiskSpace.OK;
+    return space().space() == DiskSpace.OK;
   }
 
   /** What new replicas may take before the disk comes near its low limit. */
   public long spareBytes() {
+    DiskSpaceMonitor space = space();
     long logGrowth = Math.max(0, space.logShareBytes() - wal.fileBytes());
     return Math.max(0, space.usableBytes() - space.limits().clearBytes() - logGrowth);
   }

@@ -89,7 +89,7 @@ class EngineGrowthTest {
       engine.apply(new Batch(1).put(key("k", i), value(10_000)).put(key("index", i), value(8)));
     }
     engine.flush();
-    assertEquals(engine.sizeBytes(), engine.liveBytes());
+    assertNoGarbage();
     for (int i = 0; i < 800; i++) {
       if (i % 8 != 0) {
         engine.apply(new Batch(2).delete(key("k", i)));
@@ -97,7 +97,7 @@ class EngineGrowthTest {
     }
     assertTrue(engine.liveBytes() < engine.allocatedBytes() / 2, "is " + engine.liveBytes());
     engine.compact(() -> false);
-    assertEquals(engine.sizeBytes(), engine.liveBytes());
+    assertNoGarbage();
     try (Stream<Path> files = Files.walk(folder)) {
       long bytes = files.mapToLong(file -> file.toFile().length()).sum();
       assertTrue(bytes < 2 * MIB, "is " + bytes);
@@ -130,6 +130,17 @@ class EngineGrowthTest {
           } while (account.usedBytes() > account.guaranteedBytes() * 3 / 4);
         });
     assertTrue(account.usedBytes() > MIB, "is " + account.usedBytes());
+  }
+
+  /** A compaction in the background may change the size between two calls. */
+  private void assertNoGarbage() {
+    long sizeBytes;
+    long liveBytes;
+    do {
+      sizeBytes = engine.sizeBytes();
+      liveBytes = engine.liveBytes();
+    } while (sizeBytes != engine.sizeBytes());
+    assertEquals(sizeBytes, liveBytes);
   }
 
   private static byte[] key(String prefix, int number) {

@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +55,64 @@ class DiskBudgetTest {
       for (int i = 0; i < 300; i++) {
         write(cluster, node, put("new" + i, VALUE));
       }
+    }
+  }
+
+  @Test
+  void lowSpaceReplacesASnapshotAfterDeletionsThatLeaveTheLogShort() {
+    try (var cluster = cluster(1, 1, EngineKind.MEMORY)) {
+      SimNode node = cluster.leader();
+      for (int i = 0; i < 2; i++) {
+        write(cluster, node, put("k" + i, VALUE));
+      }
+      cluster.replica(node).checkpoint();
+      cluster.pass(1_000);
+      keepSpaceLow(cluster, node);
+      assertTrue(snapshotBytes(node) > 2_000, "is " + snapshotBytes(node));
+      for (int i = 0; i < 2; i++) {
+        write(cluster, node, delete("k" + i));
+      }
+      keepSpaceLow(cluster, node);
+      assertTrue(snapshotBytes(node) < 1_000, snapshotBytes(node) + " bytes are held");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "MEMORY", mode = EnumSource.Mode.EXCLUDE)
+  void lowSpaceShrinksTheFilesOfAnEngineAfterTheDeletions(EngineKind kind) {
+    try (var cluster = cluster(1, 1, kind)) {
+      SimNode node = cluster.leader();
+      var random = new SplittableRandom(1);
+      byte[] noise = new byte[8_000];
+      for (int i = 0; i < 40; i++) {
+        random.nextBytes(noise);
+        write(cluster, node, put("k" + i, Base64.getEncoder().encodeToString(noise)));
+      }
+      cluster.replica(node).machine().engine().compact(() -> false);
+      long filledBytes = node.engines().fileBytes();
+      for (int i = 0; i < 40; i++) {
+        write(cluster, node, delete("k" + i));
+      }
+      keepSpaceLow(cluster, node);
+      long bytes = node.engines().fileBytes();
+      assertTrue(bytes < filledBytes / 2, bytes + " of " + filledBytes + " bytes are held");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFullFollowerStaysUpAndCatchesUpWhenThereIsRoom(EngineKind engine) {
+    try (var cluster = cluster(3, 1, engine)) {
+      SimNode full = cluster.others(cluster.leader()).getFirst();
+      for (int i = 0; i < 200; i++) {
+        takeAllSpace(full);
+        write(cluster, cluster.leader(), put("k" + i, VALUE));
+      }
+      assertTrue(full.runs(), "it is up");
+      assertTrue(cluster.replica(full).waitsForRoom(), "it waits for room");
+      full.disk().faults().limitCapacity(Long.MAX_VALUE);
+      cluster.untilConverged();
+      assertInstanceOf(Outcome.Found.class, cluster.readLocally(full, "k199"));
     }
   }
 
@@ -129,6 +190,21 @@ class DiskBudgetTest {
             DirectedCluster.WAL);
     cluster.pass(1_000);
     return cluster;
+  }
+
+  /** For ten seconds, takes away what the node frees. */
+  private static void keepSpaceLow(DirectedCluster cluster, SimNode node) {
+    long lowBytes = DiskSpaceLimits.of(DirectedCluster.WAL).lowBytes();
+    for (int i = 0; i < 100; i++) {
+      node.disk().faults().limitCapacity(node.disk().usedBytes() + lowBytes - 1);
+      cluster.pass(100);
+    }
+  }
+
+  private static long snapshotBytes(SimNode node) {
+    return node.disk().list("snapshots").stream()
+        .mapToLong(name -> node.disk().bytes("snapshots/" + name).length)
+        .sum();
   }
 
   private static void takeAllSpace(SimNode node) {

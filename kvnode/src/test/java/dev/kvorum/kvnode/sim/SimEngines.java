@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The real engines of one node, in memory or in a temporary directory. They can crash without a
@@ -97,6 +98,15 @@ final class SimEngines {
     return stores.values().stream()
         .flatMap(store -> store.replicas().stream())
         .collect(Collectors.toSet());
+  }
+
+  /** The size of the real files, which the simulated disk doesn't count. */
+  long fileBytes() {
+    try (Stream<Path> files = Files.walk(directory.orElseThrow())) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   void crash() {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,15 +127,24 @@ class WriteBufferLimitTest {
 
   @Test
   void aFullDiskMeansNoRoomUntilAFlushSucceeds() {
+    var attempts = new AtomicInteger();
     tables.first =
         () -> {
+          attempts.incrementAndGet();
           throw new EngineException(Reason.DISK_FULL, "no space");
         };
     fill(engine);
     tables.allowed.release(1_000);
     assertTrue(
         assertThrows(EngineException.class, () -> apply(engine, BATCHES_MAX + 1)).isDiskFull());
-    assertFalse(engine.hasRoom());
+    int before = attempts.get();
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          while (attempts.get() < before + 2) {
+            assertFalse(engine.hasRoom(), "also after a repeated flush has failed");
+          }
+        });
     tables.first = () -> {};
     assertTimeoutPreemptively(
         Duration.ofMinutes(1),

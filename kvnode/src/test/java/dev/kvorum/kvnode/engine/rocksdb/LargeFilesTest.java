@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
@@ -75,14 +74,26 @@ class LargeFilesTest {
     assertTrue(family.unpartitionedBytes() > MIB);
     try (var upgrade = new IndexUpgrade(MIB)) {
       upgrade.advance(List.of(family), Long.MAX_VALUE);
-      assertTimeoutPreemptively(
-          Duration.ofMinutes(1),
-          () -> {
-            while (family.unpartitionedBytes() > 0) {
-              Thread.onSpinWait();
-            }
-          });
+      // On this thread: another one would crash the JVM if it outlived the database.
+      long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+      while (family.unpartitionedBytes() > 0) {
+        assertTrue(System.nanoTime() - deadline < 0, "the old file is still there");
+      }
     }
+    assertGetsReadLittle();
+  }
+
+  @Test
+  void aGetReadsLittleOfANewFilterThatIsLargerThanTheCache() throws RocksDBException {
+    open(64 * MIB, 64 * MIB);
+    try (var writes = new WriteOptions().setDisableWAL(true)) {
+      for (int key = 1_000_000; key < 2_700_000; key++) {
+        database.db().put(family.handle(), writes, key(key), new byte[0]);
+      }
+    }
+    database.db().compactRange(family.handle());
+    close();
+    open(MIB, MIB);
     assertGetsReadLittle();
   }
 

@@ -205,9 +205,9 @@ func main() {
 		return
 	}
 	if *watches > 0 {
-		begin, cpuBefore := time.Now(), cpuTime(servers)
+		cpuBefore := cpuTime(servers)
 		base, _, _ := strings.Cut(flag.Arg(0), ",")
-		events := measureWatches(clients, base, *watches, *rate, *duration)
+		events, begin := measureWatches(clients, base, *watches, *rate, *duration)
 		print([]tally{events}, begin, 1, 0, cpuTime(servers)-cpuBefore)
 		return
 	}

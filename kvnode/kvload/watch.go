@@ -54,8 +54,8 @@ func (w *watching) watch(base string, group int) {
 	w.fail("a watch has ended: " + response.Status)
 }
 
-// Returns the latencies of all changes to all clients that should have them.
-func measureWatches(clients []client, base string, count, rate int, duration time.Duration) tally {
+// Returns the latencies of all changes to all clients that should have them, and when the puts began.
+func measureWatches(clients []client, base string, count, rate int, duration time.Duration) (tally, time.Time) {
 	w := &watching{answered: map[string]time.Time{}, arrived: map[string][]time.Time{}}
 	for i := range count {
 		go w.watch(base, i%groups)
@@ -104,5 +104,5 @@ func measureWatches(clients []client, base string, count, rate int, duration tim
 		mine.lastError = *why
 		mine.errors = max(1, mine.errors)
 	}
-	return mine
+	return mine, begin
 }

@@ -22,8 +22,11 @@ class ExportTest {
 
   @TempDir private Path folder;
 
-  private static String page(String body) {
-    return "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+  static String page(String body) {
+    return "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
+        + body.length()
+        + "\r\n\r\n"
+        + body;
   }
 
   /** The first connection is only a look whether somebody listens. */

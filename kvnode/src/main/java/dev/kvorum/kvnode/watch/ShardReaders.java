@@ -104,7 +104,7 @@ final class ShardReaders {
           long pause =
               expectsLargePage
                   ? readLargePage()
-                  : take(keyspace.awaitChanges(positions(), assignment.keys()));
+                  : take(keyspace.awaitChanges(positions(), assignment.keys(), begun - heardNanos));
           clock.parkNanos(this, begun + pause - clock.nanos());
         }
       } catch (RuntimeException e) {

@@ -88,11 +88,20 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
     return new Probe(probes.getLast().result(), new WatchCursor(id, positions));
   }
 
-  /** Waits for a small page; {@code Busy} if the next one is larger. */
-  ChangesResult awaitChanges(List<WatchPosition> positions, KeyRange keys) {
+  /**
+   * Waits for a small page; {@code Busy} if the next one is larger.
+   *
+   * @param silentNanos since the shard's last page. If a whole poll would end after {@link
+   *     #SILENCE_NANOS_MAX}, the shard must answer at once: otherwise one short election ends all
+   *     idle watches
+   */
+  ChangesResult awaitChanges(List<WatchPosition> positions, KeyRange keys, long silentNanos) {
     int rows = Math.min(SMALL_ROWS_MAX, context.limits().rowsMax());
     var request = new ChangesRequest(positions, keys, rows, ChangesRequest.SMALL_PAGE_BYTES);
-    return context.store().changes(name, request, after(POLL_NANOS));
+    boolean mayWait = silentNanos + POLL_NANOS < SILENCE_NANOS_MAX;
+    return context
+        .store()
+        .changes(name, request, after(mayWait ? POLL_NANOS : ChangesRequest.CONFIRM_NANOS));
   }
 
   /** The changes that are there. The caller has reserved {@link WatchMemory#READ_BYTES}. */

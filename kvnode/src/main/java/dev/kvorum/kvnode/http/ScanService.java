@@ -112,7 +112,8 @@ final class ScanService {
       var request =
           new ScanRequest(
               rest, parameters.from().direction(), parameters.consistency(), rows, PAGE_BYTES_MAX);
-      if (!gathering.reserve(GATHERED_BYTES, deadlineNanos)) {
+      // A small node gathers for one scan at a time, and that one may wait for an election.
+      if (!gathering.reserveUntil(GATHERED_BYTES, deadlineNanos)) {
         return Optional.empty();
       }
       try {

@@ -48,7 +48,12 @@ final class ValueMemory {
       return true;
     }
     long now = System.nanoTime();
-    return queue.reserve(counted(bytes), now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
+    return reserveUntil(bytes, now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
+  }
+
+  /** As {@link #reserve}, for a large amount and however long that takes. */
+  boolean reserveUntil(int bytes, long deadlineNanos) {
+    return queue.reserve(counted(bytes), deadlineNanos);
   }
 
   void release(int bytes) {

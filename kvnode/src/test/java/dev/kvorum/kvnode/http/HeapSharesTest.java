@@ -10,11 +10,14 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +99,29 @@ class HeapSharesTest {
     assertTrue(servers.client("GET /watch/default").closes(), "a refused watch keeps no place");
     assertOthersGoOn();
     assertFalse(servers.client("GET /kv/default/a").closes());
+  }
+
+  @Test
+  void aScanWaitsItsWholeTimeoutForOneThatHoldsTheMemory() throws IOException {
+    var holds = new CompletableFuture<Boolean>();
+    var answer = new CompletableFuture<Optional<ScanResult>>();
+    servers.store.pages =
+        _ -> {
+          holds.complete(true);
+          return answer.join();
+        };
+    RawConnection first = connect();
+    first.send(RawConnection.latin1("GET /kv/default HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+    holds.join();
+    long begun = System.nanoTime();
+
+    Response second = servers.client("GET /kv/default?timeout=3s");
+
+    Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+    answer.complete(Optional.empty());
+    assertRefused("requests", second);
+    assertTrue(waited.toSeconds() >= 3, waited::toString);
+    assertTrue(first.line().contains("200"));
   }
 
   @Test

@@ -24,8 +24,11 @@ import java.util.Optional;
  * }</pre>
  */
 final class EventWriter implements WatchClient {
+  static final String MEDIA_TYPE = "text/event-stream";
+
+  /** Without the charset, Python's requests reads any text as Latin-1. */
   static final Header CONTENT_TYPE =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "text/event-stream");
+      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, MEDIA_TYPE + "; charset=utf-8");
 
   /** Tells nginx to pass each event on at once. */
   static final Header NOT_BUFFERED = HeaderValues.createCached("X-Accel-Buffering", "no");
@@ -34,10 +37,16 @@ final class EventWriter implements WatchClient {
   private static final int PIECE_BYTES = 4 << 10;
 
   private final OutputStream out;
+  private final boolean namesIdleEvents;
   private final Runnable onHistoryGone;
 
-  EventWriter(OutputStream out, Runnable onHistoryGone) {
+  /**
+   * @param namesIdleEvents whether an idle cursor comes in a named event with data. Firefox and
+   *     npm's eventsource drop an id without data, but plain readers take all data for changes
+   */
+  EventWriter(OutputStream out, boolean namesIdleEvents, Runnable onHistoryGone) {
     this.out = out;
+    this.namesIdleEvents = namesIdleEvents;
     this.onHistoryGone = onHistoryGone;
   }
 
@@ -99,19 +108,19 @@ final class EventWriter implements WatchClient {
 
   @Override
   public void listed(WatchCursor cursor) throws IOException {
-    write("event: listed\n");
-    id(cursor);
-    write("data: {}\n\n");
+    namedEvent("listed", cursor);
     flush();
   }
 
   @Override
   public void idle(Optional<WatchCursor> cursor) throws IOException {
-    if (cursor.isPresent()) {
+    if (cursor.isEmpty()) {
+      write(":\n\n"); // a comment
+    } else if (namesIdleEvents) {
+      namedEvent("idle", cursor.get());
+    } else {
       id(cursor.get());
       write("\n");
-    } else {
-      write(":\n\n"); // a comment
     }
     flush();
   }
@@ -134,6 +143,12 @@ final class EventWriter implements WatchClient {
   @Override
   public void flush() throws IOException {
     out.flush();
+  }
+
+  private void namedEvent(String name, WatchCursor cursor) throws IOException {
+    write("event: " + name + "\n");
+    id(cursor);
+    write("data: {}\n\n");
   }
 
   private void id(WatchCursor cursor) throws IOException {

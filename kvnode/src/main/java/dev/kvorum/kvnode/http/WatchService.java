@@ -18,7 +18,7 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -116,7 +116,12 @@ final class WatchService implements Gate.Guarded {
         };
     return switch (begun) {
       case ChangesResult.Page _ ->
-          EventWriter.stream(out -> run(stream, from.equals("start"), out));
+          EventWriter.stream(
+              out ->
+                  run(
+                      stream,
+                      from.equals("start"),
+                      new EventWriter(out, acceptsEvents(request), metrics::watchHistoryGone)));
       case ChangesResult.Refused(Outcome.Refusal why) -> refusal(OutcomeResponses.of(why), request);
       case ChangesResult.HistoryOff _ ->
           Problems.answer(
@@ -143,7 +148,7 @@ final class WatchService implements Gate.Guarded {
         request
             .headers()
             .first(HeaderNames.ACCEPT)
-            .filter(EventWriter.CONTENT_TYPE.get()::equals)
+            .filter(EventWriter.MEDIA_TYPE::equals)
             .isPresent();
     if (isBrowser && problem.status().code() == Status.SERVICE_UNAVAILABLE_503.code()) {
       return EventWriter.again();
@@ -151,6 +156,11 @@ final class WatchService implements Gate.Guarded {
     return isBrowser && problem.status().code() == Status.GONE_410.code()
         ? EventWriter.onlyGone()
         : problem;
+  }
+
+  private static boolean acceptsEvents(ServerRequest request) {
+    return request.headers().values(HeaderNames.ACCEPT).stream()
+        .anyMatch(type -> type.toLowerCase(Locale.ROOT).contains(EventWriter.MEDIA_TYPE));
   }
 
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */
@@ -170,10 +180,10 @@ final class WatchService implements Gate.Guarded {
                     .asException());
   }
 
-  private void run(ChangeStream stream, boolean lists, OutputStream out) throws IOException {
+  private void run(ChangeStream stream, boolean lists, EventWriter events) throws IOException {
     metrics.watchBegan();
     try {
-      var events = new EventWriter(out, metrics::watchHistoryGone);
+
       if (lists) {
         stream.listAndRun(events);
       } else {

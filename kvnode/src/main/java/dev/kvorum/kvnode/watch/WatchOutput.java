@@ -13,7 +13,8 @@ import java.util.function.BooleanSupplier;
 
 /** What one client has been told, and whether its watch goes on. For the thread of the watch. */
 final class WatchOutput {
-  private static final long IDLE_NANOS = Duration.ofSeconds(5).toNanos();
+  /** Well below the read timeouts of clients: Python's httpx has 5 seconds. */
+  private static final long IDLE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final WatchClient client;
   private final Clock clock;

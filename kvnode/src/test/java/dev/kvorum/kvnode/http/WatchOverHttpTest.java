@@ -102,9 +102,24 @@ class WatchOverHttpTest {
         new ChangesResult.Gone());
     Response response = get("/watch/default?from=start");
     assertEquals(200, response.status());
-    assertEquals("text/event-stream", response.header("content-type"));
+    assertEquals("text/event-stream; charset=utf-8", response.header("content-type"));
     assertEquals("no-cache", response.header("cache-control"));
     HttpGoldenFiles.check("watch.sse", response.text());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "text/event-stream, true",
+    "'application/json, Text/Event-Stream;q=0.9', true",
+    "*/*, false"
+  })
+  void anIdleCursorHasANameAndDataOnlyForClientsThatAskForEvents(String accept, boolean isNamed)
+      throws IOException {
+    serve(new ChangesResult.Gone());
+    String text = get("/watch/default\r\nAccept: " + accept).text();
+    assertEquals(
+        isNamed ? "event: idle\nid: C\ndata: {}" : "id: C",
+        text.substring(0, text.indexOf("\n\n")).replaceFirst("id: .+", "id: C"));
   }
 
   @Test

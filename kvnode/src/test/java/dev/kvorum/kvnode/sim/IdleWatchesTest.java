@@ -20,35 +20,69 @@ import dev.kvorum.kvnode.watch.Watches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Watches on a node that has to wait at other nodes for the changes of most shards. */
 class IdleWatchesTest {
   private static final int WATCHES = 250;
 
+  private final DirectedCluster cluster =
+      DirectedCluster.of(
+          new Scenario.Shape(5, 16, 1, EngineKind.MEMORY),
+          DirectedCluster.ROOMY,
+          DirectedCluster.WAL);
+  private final SimNode node = cluster.node(0);
   private int ended;
   private int told;
+  private int heartbeats;
+
+  @BeforeEach
+  void openWatches() {
+    cluster.raiseLevel();
+    cluster.propose(new KeyspaceCommand.SetHistory(Keyspace.FIRST, 60_000));
+    cluster.pass(1_000);
+    Watches watches = watchesOf(cluster, node);
+    for (int i = 0; i < WATCHES; i++) {
+      node.requestThreads().execute(() -> watch(watches));
+    }
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
 
   @Test
   void manyIdleWatchesOfRemoteShardsStayOpenAndHearTheNextPut() {
-    try (var cluster =
-        DirectedCluster.of(
-            new Scenario.Shape(5, 16, 1, EngineKind.MEMORY),
-            DirectedCluster.ROOMY,
-            DirectedCluster.WAL)) {
-      cluster.raiseLevel();
-      cluster.propose(new KeyspaceCommand.SetHistory(Keyspace.FIRST, 60_000));
-      cluster.pass(1_000);
-      SimNode node = cluster.node(0);
-      Watches watches = watchesOf(cluster, node);
-      for (int i = 0; i < WATCHES; i++) {
-        node.requestThreads().execute(() -> watch(watches));
-      }
-      cluster.pass(20_000); // longer than a watch bears a silent shard
-      assertEquals(0, ended, "ended watches");
-      cluster.write(node, put("k", "v"));
-      cluster.until("all are told", () -> told == WATCHES);
-    }
+    cluster.pass(20_000); // longer than a watch bears a silent shard
+
+    assertAllHearTheNextPut();
+  }
+
+  @Test
+  void aShortOutageAtTheEndOfAPollEndsNoWatch() {
+    cluster.pass(7_500);
+    cluster.isolate(node);
+    cluster.pass(3_000);
+    cluster.rejoin(node);
+    cluster.pass(10_000);
+
+    assertAllHearTheNextPut();
+  }
+
+  @Test
+  void heartbeatsComeWellWithinAReadTimeoutOfFiveSeconds() {
+    cluster.pass(3_000);
+
+    assertEquals(2 * WATCHES, heartbeats, "one at once, and one after two seconds");
+  }
+
+  private void assertAllHearTheNextPut() {
+    assertEquals(0, ended, "ended watches");
+    cluster.write(node, put("k", "v"));
+    cluster.until("all are told", () -> told == WATCHES);
   }
 
   private static Watches watchesOf(DirectedCluster cluster, SimNode node) {
@@ -84,7 +118,9 @@ class IdleWatchesTest {
     public void listed(WatchCursor cursor) {}
 
     @Override
-    public void idle(Optional<WatchCursor> cursor) {}
+    public void idle(Optional<WatchCursor> cursor) {
+      heartbeats++;
+    }
 
     @Override
     public void gone(Gone why) {}

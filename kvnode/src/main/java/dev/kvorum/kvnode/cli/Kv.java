@@ -15,11 +15,14 @@ import dev.kvorum.kvnode.cli.bulk.Import;
 import dev.kvorum.kvnode.cli.local.Local;
 import dev.kvorum.kvnode.cli.lock.Lock;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -133,6 +136,7 @@ public final class Kv implements Runnable {
     verbs.forEach(verb -> kv.addSubcommand(verb.get()));
     ErrorPrinter errorPrinter = new ErrorPrinter(commandEnvironment.err());
     kv.setExpandAtFiles(false); // "@file" is a value's file here, never a file of arguments
+    kv.registerConverter(Path.class, text -> path(text, commandEnvironment));
     kv.setCaseInsensitiveEnumValuesAllowed(true);
     kv.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
     kv.setUsageHelpWidth(100);
@@ -141,6 +145,14 @@ public final class Kv implements Runnable {
     kv.setParameterExceptionHandler(errorPrinter::ofUsage);
     kv.setExecutionExceptionHandler(errorPrinter::ofExecution);
     return kv;
+  }
+
+  private static Path path(String text, CommandEnvironment commandEnvironment) {
+    try {
+      return FileArguments.path(text, commandEnvironment.environment());
+    } catch (CommandFailedException wrong) {
+      throw new CommandLine.TypeConversionException(wrong.getMessage() + ". " + wrong.advice());
+    }
   }
 
   @Override

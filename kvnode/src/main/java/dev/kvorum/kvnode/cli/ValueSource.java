@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ final class ValueSource {
       return readAll("standard input", commandEnvironment.in());
     }
     if (source.startsWith("@")) {
-      return readFile(Path.of(source.substring(1)));
+      return readFile(FileArguments.path(source.substring(1), commandEnvironment.environment()));
     }
     if (source.indexOf('\ufffd') >= 0) {
       throw CommandFailedException.usage(

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
       "  kv keyspaces undrop 3",
       "  kv keyspaces undrop 0 --replace       undo 'kv backup restore --replace'",
       "",
-      "It gets its name back. If another keyspace has that name, --replace drops that one."
+      "It gets its name back. If another keyspace has that name, --replace drops that one.",
+      "Locks that are held in that one are lost: a second command can take them."
     })
 final class KeyspacesUndrop implements Callable<Integer> {
   private final CommandEnvironment commandEnvironment;

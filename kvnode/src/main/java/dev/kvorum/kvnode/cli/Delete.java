@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.client.KeyTarget;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
@@ -9,6 +10,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,20 +49,14 @@ final class Delete implements Callable<Integer> {
     BufferedResponse bufferedResponse =
         new KvClient(endpointOptions.endpoints(commandEnvironment))
             .write(writeOptions.on(delete), writeOptions);
-    return switch (bufferedResponse.status()) {
-      case 200, 204 -> print("deleted", ExitCode.OK);
-      case 404 -> missing(bufferedResponse);
-      default -> throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
-    };
-  }
-
-  private int missing(BufferedResponse bufferedResponse) {
-    ProblemDetail problemDetail =
-        ProblemDetail.of(bufferedResponse.status(), bufferedResponse.body());
-    if (!problemDetail.isMissingKey()) {
-      throw problemDetail.asFailure();
+    Optional<ProblemDetail> problem = bufferedResponse.problem();
+    if (problem.isEmpty()) {
+      return print("deleted", ExitCode.OK);
     }
-    return print("not found", ExitCode.NOT_FOUND);
+    if (problem.get().isMissingKey()) {
+      return print("not found", ExitCode.NOT_FOUND);
+    }
+    throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
   }
 
   private int print(String outcome, ExitCode code) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.client.KeyTarget;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
@@ -9,6 +10,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,12 +46,10 @@ final class Get implements Callable<Integer> {
     BufferedResponse bufferedResponse =
         new KvClient(endpointOptions.endpoints(commandEnvironment))
             .read(Request.get(targetOf(key)));
-    return switch (bufferedResponse.status()) {
-      case 200 -> print(key, bufferedResponse);
-      case 404 -> missing(bufferedResponse);
-      default ->
-          throw ProblemDetail.of(bufferedResponse.status(), bufferedResponse.body()).asFailure();
-    };
+    return bufferedResponse
+        .problem()
+        .map(this::missing)
+        .orElseGet(() -> print(key, bufferedResponse));
   }
 
   private String targetOf(byte[] key) {
@@ -80,11 +80,9 @@ final class Get implements Callable<Integer> {
         .end();
   }
 
-  private int missing(BufferedResponse bufferedResponse) {
-    ProblemDetail problemDetail =
-        ProblemDetail.of(bufferedResponse.status(), bufferedResponse.body());
+  private int missing(ProblemDetail problemDetail) {
     if (!problemDetail.isMissingKey()) {
-      throw problemDetail.asFailure();
+      throw RequestFailures.of(problemDetail);
     }
     commandEnvironment.err().println("kv get: there is no such key");
     return ExitCode.NOT_FOUND.number();

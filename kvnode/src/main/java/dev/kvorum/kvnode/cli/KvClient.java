@@ -3,10 +3,12 @@ package dev.kvorum.kvnode.cli;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.util.Optional;
 
 /** Sends one request; a failure is thrown as a {@link CommandFailedException}. */
 final class KvClient {
@@ -35,8 +37,10 @@ final class KvClient {
     try {
       return exchange(request);
     } catch (NoResponseException lost) {
-      throw outcomeUnknown(
-          lost.getMessage() + "; it is not known whether the write was applied", writeOptions);
+      throw new CommandFailedException(
+          ExitCode.UNKNOWN,
+          lost.getMessage() + "; it is not known whether the write was applied",
+          WriteFailure.adviceIfUnknown(writeOptions));
     }
   }
 
@@ -44,11 +48,8 @@ final class KvClient {
     while (true) {
       try (HttpConnection connection = connect()) {
         BufferedResponse bufferedResponse = BufferedResponse.of(connection.exchange(request));
-        boolean served =
-            bufferedResponse.status() < 400; // then the body is a value, whatever it looks like
-        if (served
-            || !moveToNextNode(
-                connection, ProblemDetail.of(bufferedResponse.status(), bufferedResponse.body()))) {
+        Optional<ProblemDetail> problem = bufferedResponse.problem();
+        if (problem.isEmpty() || !moveToNextNode(connection, problem.get())) {
           return bufferedResponse;
         }
       }
@@ -58,22 +59,11 @@ final class KvClient {
   /** Whether to try the next node: this one isn't ready, so it did nothing, and others are left. */
   boolean moveToNextNode(HttpConnection connection, ProblemDetail problemDetail) {
     Endpoints others = endpoints.after(connection.endpoint());
-    if (!problemDetail.isOfNodeNotReady() || others.all().isEmpty()) {
+    if (!problemDetail.is("not-ready") || others.all().isEmpty()) {
       return false;
     }
     endpoints = others;
     return true;
-  }
-
-  static CommandFailedException outcomeUnknown(String what, WriteOptions writeOptions) {
-    String advice =
-        writeOptions.repeatable()
-            ? "Repeat the same command: with its --idempotency-key it is applied once."
-            : "Read the key to see. With --idempotency-key NAME a write can be repeated safely.";
-    return new CommandFailedException(
-        ExitCode.UNKNOWN,
-        what,
-        "It may have been applied, may still be applied later, or never will be.\n" + advice);
   }
 
   HttpConnection connect() {

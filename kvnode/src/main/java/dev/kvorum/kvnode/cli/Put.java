@@ -106,11 +106,10 @@ final class Put implements Callable<Integer> {
   }
 
   private int report(BufferedResponse bufferedResponse) {
-    return switch (bufferedResponse.status()) {
-      case 200 -> print("replaced", bufferedResponse);
-      case 201 -> print("created", bufferedResponse);
-      default -> throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
-    };
+    if (bufferedResponse.problem().isPresent()) {
+      throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
+    }
+    return print(bufferedResponse.status() == 201 ? "created" : "replaced", bufferedResponse);
   }
 
   private int print(String outcome, BufferedResponse bufferedResponse) {

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -32,12 +34,12 @@ final class ScanPages {
   Page print(String target) {
     try (HttpConnection connection = kvClient.connect()) {
       Response response = connection.exchange(Request.get(target));
-      if (response.status() != 200) {
-        ProblemDetail problemDetail = ProblemDetail.of(response.status(), response.bytes());
-        if (kvClient.moveToNextNode(connection, problemDetail)) {
+      Optional<ProblemDetail> problem = response.problem();
+      if (problem.isPresent()) {
+        if (kvClient.moveToNextNode(connection, problem.get())) {
           return print(target);
         }
-        throw problemDetail.asFailure();
+        throw RequestFailures.of(problem.get());
       }
       return printRows(response);
     } catch (NoResponseException lost) {

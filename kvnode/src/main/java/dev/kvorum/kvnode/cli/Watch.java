@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.KeyTarget;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -14,6 +15,7 @@ import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +48,7 @@ final class Watch implements Callable<Integer> {
   private static final String START = "start";
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** A node sends something every 5 seconds. */
+  /** A node sends something at least every 5 seconds. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
   private final CommandEnvironment commandEnvironment;
@@ -110,7 +112,9 @@ final class Watch implements Callable<Integer> {
       }
       return others;
     } catch (Endpoints.NoneReachable nobody) {
-      commandEnvironment.err().println("no node can be reached: trying again");
+      commandEnvironment
+          .err()
+          .println("no node can be reached: trying again (" + nobody.getMessage() + ")");
       LockSupport.parkNanos(PAUSE.toNanos());
       return nodes;
     }
@@ -136,8 +140,9 @@ final class Watch implements Callable<Integer> {
   }
 
   private void follow(Response response) throws IOException {
-    if (response.status() != 200) {
-      refused(ProblemDetail.of(response.status(), response.bytes()));
+    Optional<ProblemDetail> problem = response.problem();
+    if (problem.isPresent()) {
+      refused(problem.get());
       return;
     }
     said = "";
@@ -153,16 +158,22 @@ final class Watch implements Callable<Integer> {
   }
 
   private void refused(ProblemDetail problem) {
-    if (problem.type().endsWith(":history-gone")) {
+    if (problem.is("history-gone")) {
       beginAnew(problem.summary());
-    } else if (problem.type().endsWith(":keyspace-not-found") && cursor.isPresent()) {
+    } else if (problem.is("keyspace-not-found") && cursor.isPresent()) {
       throw dropped();
-    } else if (problem.status() != 503) {
-      throw problem.asFailure();
+    } else if (!isWorthWaiting(problem)) {
+      printCursor();
+      throw RequestFailures.of(problem);
     } else if (!problem.summary().equals(said)) {
       said = problem.summary();
       commandEnvironment.err().println("waiting: " + said);
     }
+  }
+
+  /** A proxy answers 502 or 504 while a node restarts, but also if its route has never worked. */
+  private boolean isWorthWaiting(ProblemDetail problem) {
+    return cursor.isPresent() ? problem.isOutage() : problem.status() == 503;
   }
 
   private void take(ServerEvents.Event event) throws IOException {
@@ -179,10 +190,13 @@ final class Watch implements Callable<Integer> {
         }
         beginAnew(why);
       }
-      default -> {
+      case "listed" -> {
         if (output.isJson()) {
-          commandEnvironment.out().println("{\"type\":\"" + event.name() + "\"}");
+          commandEnvironment.out().println("{\"type\":\"listed\"}");
         }
+      }
+      default -> {
+        // Heartbeats and the events of newer nodes only move the cursor.
       }
     }
     event.id().ifPresent(next -> cursor = Optional.of(next));

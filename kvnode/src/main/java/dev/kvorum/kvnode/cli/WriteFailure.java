@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli;
 
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 
 /** Turns an unsuccessful response to a write into a {@link CommandFailedException}. */
 final class WriteFailure {
@@ -10,14 +12,21 @@ final class WriteFailure {
 
   static CommandFailedException ofWrite(
       BufferedResponse bufferedResponse, WriteOptions writeOptions) {
-    ProblemDetail problemDetail =
-        ProblemDetail.of(bufferedResponse.status(), bufferedResponse.body());
-    if (bufferedResponse.status() == 412) {
-      return conditionFailed(bufferedResponse);
+    ProblemDetail problem = bufferedResponse.problem().orElseThrow();
+    if (problem.is("outcome-unknown")) { // the node's advice names headers, not options
+      return new CommandFailedException(
+          ExitCode.UNKNOWN, problem.summary(), adviceIfUnknown(writeOptions));
     }
-    return bufferedResponse.status() < 500 || problemDetail.isRefusal()
-        ? problemDetail.asFailure()
-        : KvClient.outcomeUnknown(problemDetail.summary(), writeOptions);
+    return problem.isFailedCondition()
+        ? conditionFailed(bufferedResponse)
+        : RequestFailures.ofWrite(problem, adviceIfUnknown(writeOptions));
+  }
+
+  static String adviceIfUnknown(WriteOptions writeOptions) {
+    return "It may have been applied, may still be applied later, or never will be.\n"
+        + (writeOptions.repeatable()
+            ? "Repeat the same command: with its --idempotency-key it is applied once."
+            : "Read the key to see. With --idempotency-key NAME a write can be repeated safely.");
   }
 
   private static CommandFailedException conditionFailed(BufferedResponse bufferedResponse) {

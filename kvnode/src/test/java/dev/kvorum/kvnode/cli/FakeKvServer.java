@@ -100,6 +100,7 @@ public final class FakeKvServer implements AutoCloseable {
         values.put(key, body);
         reply(exchange, exists ? 200 : 201, "");
       }
+      case "PATCH" -> reply(exchange, exists ? 200 : 404, exists ? "" : notFound());
       case "DELETE" ->
           reply(exchange, values.remove(key) == null ? 404 : 204, exists ? "" : notFound());
       default -> {

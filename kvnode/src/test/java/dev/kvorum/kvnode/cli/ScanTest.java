@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class ScanTest {
 
-  private static final String HEAD = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+  private static final String HEAD =
+      "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nTransfer-Encoding: chunked\r\n\r\n";
 
   private static String page(String... lines) {
     StringBuilder text = new StringBuilder(HEAD);

@@ -6,8 +6,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A server that reads a request's head, sends a scripted response byte for byte, and closes the
@@ -17,13 +19,41 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ScriptedServer implements AutoCloseable {
 
   private final ServerSocket socket;
-  private final List<String> scripts;
+  private final UnaryOperator<String> answers;
   public final AtomicInteger requests = new AtomicInteger();
 
   public ScriptedServer(String... scripts) throws IOException {
-    this.scripts = List.of(scripts);
-    this.socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this(0, inTurn(scripts));
+  }
+
+  /**
+   * @param port 0 for any
+   * @param answers returns the response to the head of a request
+   */
+  public ScriptedServer(int port, UnaryOperator<String> answers) throws IOException {
+    this.answers = answers;
+    this.socket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().start(this::serve);
+  }
+
+  static UnaryOperator<String> inTurn(String... scripts) {
+    var next = new AtomicInteger();
+    return _ -> scripts[Math.min(next.getAndIncrement(), scripts.length - 1)];
+  }
+
+  /** A whole response. */
+  static String response(int status, String body, String... headers) {
+    return "HTTP/1.1 %d X\r\n%sConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+        .formatted(
+            status,
+            Stream.of(headers).map(header -> header + "\r\n").collect(Collectors.joining()),
+            body.length(),
+            body);
+  }
+
+  /** A node's error, whose title is its type. */
+  static String problem(int status, String type) {
+    return response(status, FakeKvServer.problem(type, type, ""));
   }
 
   public String url() {
@@ -33,8 +63,8 @@ public final class ScriptedServer implements AutoCloseable {
   private void serve() {
     while (!socket.isClosed()) {
       try (Socket client = socket.accept()) {
-        readHead(client.getInputStream());
-        String script = scripts.get(Math.min(requests.getAndIncrement(), scripts.size() - 1));
+        String script = answers.apply(readHead(client.getInputStream()));
+        requests.incrementAndGet();
         client.getOutputStream().write(script.getBytes(StandardCharsets.ISO_8859_1));
       } catch (IOException ended) {
         // The next client, or the end of the test.
@@ -42,7 +72,7 @@ public final class ScriptedServer implements AutoCloseable {
     }
   }
 
-  private static void readHead(InputStream in) throws IOException {
+  private static String readHead(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
@@ -54,6 +84,7 @@ public final class ScriptedServer implements AutoCloseable {
     while (in.available() > 0) {
       in.read();
     }
+    return head.toString();
   }
 
   @Override

@@ -63,4 +63,30 @@ class WatchTest {
         start.out());
     assertTrue(start.err().contains("all keys follow again"), start::err);
   }
+
+  @Test
+  void anUnknownEventOnlyMovesTheCursor() throws IOException {
+    Typed typed =
+        run(
+            1,
+            new String[] {"watch", "--json"},
+            STREAM.replace("stream", "stream; charset=utf-8")
+                + "event: idle\nid: one\ndata: {}\n\nevent: newer\nid: two\ndata: text\n\n",
+            NO_KEYSPACE);
+    assertEquals("", typed.out());
+    assertTrue(typed.err().endsWith("--from two\n"), typed::err);
+  }
+
+  @Test
+  void aRunningWatchOutlastsABadGatewayAndPrintsItsCursorWhenItFails() throws IOException {
+    Typed typed =
+        run(
+            3,
+            new String[] {"watch"},
+            STREAM + "id: one\n\n",
+            ScriptedServer.response(502, ""),
+            STREAM + "id: two\n\n",
+            ScriptedServer.response(401, ""));
+    assertTrue(typed.err().contains("--from two\n"), typed::err);
+  }
 }

@@ -2,15 +2,16 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.ConnectFailedException;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Sends requests to admin ports. Every node knows the cluster, but a node that is about to leave
@@ -26,14 +28,21 @@ import java.util.Optional;
 public final class AdminClient {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int PRECONDITION_FAILED = 412;
-  private static final int UNKNOWN_OUTCOME = 504;
+  private static final String IF_UNKNOWN =
+      "The outcome is unknown. 'kv status' and 'kv operations' show what has begun; asking for the same again does no harm.";
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(300);
+
+  /** Nodes may restart during a change, and a restarted one may not know of it yet. */
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
 
   /** Why a node that runs has not told its state. */
   private Optional<CommandFailedException> refusal = Optional.empty();
+
+  /** What went wrong at each endpoint in the last call of {@link #newest}. */
+  private final List<String> failures = new ArrayList<>();
 
   public AdminClient(List<Endpoint> endpoints, Duration timeout) {
     this.endpoints = new ArrayList<>(endpoints);
@@ -42,11 +51,13 @@ public final class AdminClient {
 
   /** The newest state of the cluster that a node has. */
   JsonNode cluster() {
-    return newest()
-        .orElseThrow(
-            () ->
-                refusal.orElseGet(
-                    () -> nobodyAnswers("no node of a cluster answers (" + endpoints + ")")));
+    return newest().orElseThrow(this::whyNoState);
+  }
+
+  /** For when {@link #newest} has found nothing. */
+  CommandFailedException whyNoState() {
+    return refusal.orElseGet(
+        () -> nobodyAnswers("no node of a cluster answers (" + String.join("; ", failures) + ")"));
   }
 
   /**
@@ -66,6 +77,8 @@ public final class AdminClient {
 
   /** The newest state of the cluster; empty where no node that belongs to a cluster answers. */
   public Optional<JsonNode> newest() {
+    refusal = Optional.empty();
+    failures.clear();
     Optional<JsonNode> newest = Optional.empty();
     for (Endpoint endpoint : List.copyOf(endpoints)) {
       Optional<JsonNode> told = cluster(endpoint);
@@ -85,25 +98,26 @@ public final class AdminClient {
   private Optional<JsonNode> cluster(Endpoint endpoint) {
     try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
       Response response = connection.exchange(Request.get("/admin/cluster"));
-      byte[] body = response.bytes();
-      if (response.status() != 200) {
-        ProblemDetail problem = ProblemDetail.of(response.status(), body);
-        refusal = problem.isOfAccess() ? Optional.of(problem.asFailure()) : refusal;
+      Optional<ProblemDetail> problem = response.problem();
+      if (problem.isEmpty()) {
+        return Optional.of(json(response.bytes()));
       }
-      return response.status() == 200
-          ? Optional.of(JSON.readTree(body)).filter(told -> told.has("operations"))
-          : Optional.empty();
+      failures.add(endpoint + ": " + problem.get().summary());
+      if (problem.get().isOfAccess()) {
+        refusal = problem.map(RequestFailures::of);
+      }
     } catch (ConnectFailedException failed) {
+      failures.add(failed.getMessage());
       if (failed.isOfTls()) {
         refusal =
             Optional.of(
                 new CommandFailedException(
                     ExitCode.FAILED, String.valueOf(failed.getMessage()), ""));
       }
-      return Optional.empty();
-    } catch (IOException silent) {
-      return Optional.empty();
+    } catch (NoResponseException lost) {
+      failures.add(lost.getMessage());
     }
+    return Optional.empty();
   }
 
   List<Endpoint> endpoints() {
@@ -112,6 +126,27 @@ public final class AdminClient {
 
   JsonNode get(String path) {
     return send(Request.get(path));
+  }
+
+  /**
+   * Reads the progress of a change that a node has accepted, and retries through restarts.
+   *
+   * @param change for the message if that fails: the outcome is then unknown
+   */
+  JsonNode poll(String path, String change, String advice) {
+    long deadline = System.nanoTime() + POLL_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return get(path);
+      } catch (CommandFailedException failed) {
+        if (System.nanoTime() - deadline >= 0) {
+          throw new CommandFailedException(
+              ExitCode.UNKNOWN, change + " may still be running: " + failed.getMessage(), advice);
+        }
+        newest();
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      }
+    }
   }
 
   JsonNode send(String method, String path) {
@@ -127,16 +162,14 @@ public final class AdminClient {
     List<String> refused = new ArrayList<>();
     for (Endpoint endpoint : endpoints) {
       try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
-        Response response = connection.exchange(request);
-        return understood(response.status(), response.bytes());
+        return understood(request, connection.exchange(request));
       } catch (ConnectFailedException nobody) {
         refused.add(nobody.getMessage());
       } catch (NoResponseException lost) {
-        throw new CommandFailedException(
-            request.method().equals("GET") ? ExitCode.FAILED : ExitCode.UNKNOWN,
-            String.valueOf(lost.getMessage()),
-            "'kv status' and 'kv operations' show what has begun; asking for the same again does no"
-                + " harm.");
+        throw isRead(request)
+            ? new CommandFailedException(
+                ExitCode.FAILED, lost.getMessage(), "Reading changes nothing: try again.")
+            : new CommandFailedException(ExitCode.UNKNOWN, lost.getMessage(), IF_UNKNOWN);
       }
     }
     throw new CommandFailedException(
@@ -146,22 +179,24 @@ public final class AdminClient {
             + " are.");
   }
 
-  private static JsonNode understood(int status, byte[] body) {
-    if (status >= 300) {
-      ProblemDetail problemDetail = ProblemDetail.of(status, body);
-      if (problemDetail.isRefusal()) {
-        SilentNodes.refuseIfAny(problemDetail, json(body));
-      }
-      throw switch (status) {
-        case UNKNOWN_OUTCOME -> problemDetail.asFailure(ExitCode.UNKNOWN);
-        case PRECONDITION_FAILED -> problemDetail.asFailure(ExitCode.NOT_FOUND);
-        default ->
-            problemDetail.type().matches(".*:(keyspace|user|token)-not-found")
-                ? problemDetail.asFailure(ExitCode.NOT_FOUND)
-                : problemDetail.asFailure();
-      };
+  private static JsonNode understood(Request request, Response response)
+      throws NoResponseException {
+    Optional<ProblemDetail> found = response.problem();
+    if (found.isEmpty()) {
+      return json(response.bytes());
     }
-    return json(body);
+    ProblemDetail problem = found.get();
+    if (problem.isFailedCondition() || problem.type().matches("(keyspace|user|token)-not-found")) {
+      SilentNodes.refuseIfAny(problem, json(response.bytes()));
+      throw RequestFailures.of(problem, ExitCode.NOT_FOUND);
+    }
+    throw isRead(request)
+        ? RequestFailures.of(problem)
+        : RequestFailures.ofWrite(problem, IF_UNKNOWN);
+  }
+
+  private static boolean isRead(Request request) {
+    return request.method().equals("GET");
   }
 
   private static JsonNode json(byte[] body) {

@@ -72,7 +72,7 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
 
   private Optional<JsonNode> find(String id) {
     return client
-        .get(Keyspaces.PATH)
+        .poll(Keyspaces.PATH, "the change", "'kv keyspaces list' shows the keyspace's phase.")
         .path("keyspaces")
         .valueStream()
         .filter(keyspace -> keyspace.path("id").asText().equals(id))

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.PrintableText;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,7 +76,11 @@ final class NodesDrain implements Callable<Integer> {
       if (now.filter(known -> known.path("replicas").asLong() == 0).isPresent()) {
         return;
       }
-      String line = now.map(known -> line(resolvedNode.name(), known, cluster.get())).orElse(said);
+      String line =
+          now.map(known -> line(resolvedNode.name(), known, cluster.get()))
+              .orElseGet(
+                  () ->
+                      "waiting: " + PrintableText.escaped(client.whyNoState().getMessage()) + "\n");
       if (!line.equals(said)) {
         commandEnvironment.err().print(line);
         said = line;

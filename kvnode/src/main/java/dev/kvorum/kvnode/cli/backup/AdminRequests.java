@@ -1,18 +1,20 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.admin.AdminClient;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.client.ConnectFailedException;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
+import dev.kvorum.kvnode.http.DurationText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -38,10 +40,13 @@ final class AdminRequests implements AutoCloseable {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Set<Integer> TRANSIENT = Set.of(502, 503, 504);
+
+  /** Jobs set it: some network plugins admit a new pod only after several seconds. */
+  private static final String CONNECT_WAIT = "KVORUM_CONNECT_WAIT";
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
+  private final Duration connectWait;
   private final PrintStream err;
   private final Queue<HttpConnection> idle = new ConcurrentLinkedQueue<>();
 
@@ -54,22 +59,35 @@ final class AdminRequests implements AutoCloseable {
     err = commandEnvironment.err();
     endpoints = target.endpoints(commandEnvironment);
     timeout = target.timeout().compareTo(TIMEOUT_MIN) > 0 ? target.timeout() : TIMEOUT_MIN;
+    connectWait = connectWait(commandEnvironment.environment().getOrDefault(CONNECT_WAIT, ""));
   }
 
-  /** The answer of a node. */
-  record HttpReply(int status, byte[] body) {
+  private static Duration connectWait(String text) {
+    return text.isBlank()
+        ? Duration.ZERO
+        : DurationText.parse(text)
+            .orElseThrow(
+                () ->
+                    CommandFailedException.usage(
+                        "%s is '%s', which is not a duration".formatted(CONNECT_WAIT, text),
+                        "Write for example 30s."));
+  }
+
+  /**
+   * @param problem empty only for a node's success
+   */
+  record HttpReply(int status, Optional<ProblemDetail> problem, byte[] body) {
 
     boolean isProblem(String type) {
-      return status >= 300 && ProblemDetail.of(status, body).type().endsWith(":" + type);
+      return problem.filter(found -> found.is(type)).isPresent();
     }
 
     /** The body of a success. */
     byte[] bytes() {
-      if (status >= 300) {
-        ProblemDetail problem = ProblemDetail.of(status, body);
+      if (problem.isPresent()) {
         throw isProblem("keyspace-not-found")
-            ? problem.asFailure(ExitCode.NOT_FOUND)
-            : problem.asFailure();
+            ? RequestFailures.of(problem.get(), ExitCode.NOT_FOUND)
+            : RequestFailures.of(problem.get());
       }
       return body;
     }
@@ -107,10 +125,11 @@ final class AdminRequests implements AutoCloseable {
       String why;
       try {
         HttpReply answer = exchange(request);
-        if (!TRANSIENT.contains(answer.status()) || isLast) {
+        Optional<ProblemDetail> outage = answer.problem().filter(ProblemDetail::isOutage);
+        if (outage.isEmpty() || isLast) {
           return answer;
         }
-        why = ProblemDetail.of(answer.status(), answer.body()).detail();
+        why = outage.get().isFromNode() ? outage.get().detail() : outage.get().summary();
         preferNext();
       } catch (IOException e) {
         if (isLast || isFirstContact) {
@@ -120,17 +139,26 @@ final class AdminRequests implements AutoCloseable {
       }
       if (!hasTold && waited >= SILENCE_MAX.toNanos()) {
         hasTold = true;
-        err.println("trying again for up to %d s: %s".formatted(RETRY_TIMEOUT.toSeconds(), why));
+        reportRetry(RETRY_TIMEOUT, why);
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 
-  /** Sends a request to the first node that takes a connection, and never again. */
+  /**
+   * Sends a request to the first node that takes a connection, and never again.
+   *
+   * @throws CommandFailedException without an answer, or with one that leaves the outcome unknown
+   */
   HttpReply once(Request request) {
     closeIdle(); // a kept connection may be dead
     try {
-      return exchange(request);
+      HttpReply answer = exchange(request);
+      Optional<ProblemDetail> unknown = answer.problem().filter(ProblemDetail::isOutcomeUnknown);
+      if (unknown.isPresent()) {
+        throw RequestFailures.of(unknown.get());
+      }
+      return answer;
     } catch (IOException e) {
       throw unreachable(e);
     }
@@ -138,10 +166,10 @@ final class AdminRequests implements AutoCloseable {
 
   private HttpReply exchange(Request request) throws IOException {
     HttpConnection kept = idle.poll();
-    HttpConnection connection = kept != null ? kept : connect();
+    HttpConnection connection = kept != null ? kept : wasAnswered ? connect() : connectFirst();
     try {
       Response response = connection.exchange(request);
-      var answer = new HttpReply(response.status(), response.bytes());
+      var answer = new HttpReply(response.status(), response.problem(), response.bytes());
       wasAnswered = true;
       if (connection.reusableAfter(response)) {
         idle.add(connection);
@@ -154,6 +182,28 @@ final class AdminRequests implements AutoCloseable {
       preferNext();
       throw e;
     }
+  }
+
+  /** Nothing has been sent yet, so this is safe for any request. */
+  private HttpConnection connectFirst() throws IOException {
+    long begun = System.nanoTime();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return connect();
+      } catch (IOException e) {
+        if (Duration.ofNanos(System.nanoTime() - begun).compareTo(connectWait) >= 0) {
+          throw e;
+        }
+        if (attempt == 1) {
+          reportRetry(connectWait, String.valueOf(e.getMessage()));
+        }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
+  }
+
+  private void reportRetry(Duration limit, String why) {
+    err.println("trying again for up to %d s: %s".formatted(limit.toSeconds(), why));
   }
 
   private HttpConnection connect() throws IOException {

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
@@ -106,7 +105,7 @@ final class ClusterCut implements CutSource {
     if (answer.isProblem("busy")) {
       throw BackupFailures.failed(
           "the rows of shard %s are out of reach".formatted(shard.id()),
-          ProblemDetail.of(answer.status(), answer.body()).detail()
+          answer.problem().orElseThrow().detail()
               + "\nRun it again: the next cut uses the nodes that are up.");
     }
     return answer.bytes();

@@ -2,10 +2,12 @@ package dev.kvorum.kvnode.cli.bench;
 
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -199,11 +201,11 @@ final class BenchConnection {
 
   private void finish(long now) throws IOException {
     BenchRequest done = inFlight.orElseThrow(() -> new IOException("a response without a request"));
-    int status = responseParser.status();
-    if (done.operation().isDoneBy(status)) {
+    Optional<ProblemDetail> problem = done.operation().problemIn(responseParser);
+    if (problem.isEmpty()) {
       benchStats.done(done.operation(), done.startNanos(), now);
     } else {
-      benchStats.failed(responseParser.problem().summary());
+      benchStats.failed(RequestTemplate.withoutKey(problem.get().summary()));
     }
     inFlight = Optional.empty();
     if (!responseParser.leavesConnectionUsable()) {
@@ -212,6 +214,10 @@ final class BenchConnection {
   }
 
   private void fail(IOException broken) {
+    if (broken instanceof ProtocolException) {
+      fail(RequestTemplate.withoutKey(String.valueOf(broken.getMessage())));
+      return;
+    }
     fail(
         (broken instanceof EOFException
                 ? NoResponseException.Kind.CLOSED

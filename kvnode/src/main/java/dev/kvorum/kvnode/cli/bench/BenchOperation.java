@@ -1,15 +1,19 @@
 package dev.kvorum.kvnode.cli.bench;
 
+import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
+import java.util.Optional;
+
 /** The operations; each kind is measured by itself. */
 enum BenchOperation {
   PUT,
   GET;
 
-  /** Whether this status is a success; a get of a missing key is one. */
-  boolean isDoneBy(int status) {
+  /** Empty for a success; a get of a missing key is one. */
+  Optional<ProblemDetail> problemIn(ResponseParser response) {
     return switch (this) {
-      case PUT -> status == 200 || status == 201;
-      case GET -> status == 200 || status == 404;
+      case PUT -> response.problem(ExpectedAnswer.KEY_WRITTEN);
+      case GET -> response.problem(ExpectedAnswer.VALUE).filter(problem -> !problem.isMissingKey());
     };
   }
 }

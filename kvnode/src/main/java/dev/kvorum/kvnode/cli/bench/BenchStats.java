@@ -19,6 +19,7 @@ final class BenchStats {
 
   private static final long LATENCY_NANOS_MAX = Duration.ofMinutes(10).toNanos();
   private static final int SIGNIFICANT_DIGITS = 3;
+  private static final int ERROR_KINDS_MAX = 32;
 
   private final Map<BenchOperation, Recorder> recorders = new EnumMap<>(BenchOperation.class);
   private final Map<BenchOperation, Histogram> totals = new EnumMap<>(BenchOperation.class);
@@ -44,7 +45,8 @@ final class BenchStats {
   }
 
   void failed(String kind) {
-    errors.computeIfAbsent(kind, first -> new LongAdder()).increment();
+    boolean hasRoom = errors.size() < ERROR_KINDS_MAX || errors.containsKey(kind);
+    errors.computeIfAbsent(hasRoom ? kind : "other errors", first -> new LongAdder()).increment();
   }
 
   /** Counts an operation that was due before the end and had not begun: the rate was not kept. */

@@ -63,6 +63,11 @@ final class RequestTemplate {
     return both;
   }
 
+  /** A redirect names the key, which would make each error a kind of its own. */
+  static String withoutKey(String error) {
+    return error.replaceAll("bench-[0-9]{" + DIGITS + "}", "bench-N");
+  }
+
   private static String target(BenchPlan.Load load) {
     return KeyTarget.of(load.keyspace(), KEY.getBytes(StandardCharsets.US_ASCII));
   }

@@ -1,13 +1,17 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.ProblemDetail;
+import dev.kvorum.kvnode.cli.client.AnswerJudge;
+import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.ResponseHead;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Parses the responses that one connection receives, without blocking. Bodies are discarded, except
@@ -24,9 +28,9 @@ final class ResponseParser {
   private ByteBuffer buffer = ByteBuffer.allocate(4 * 1024);
   private boolean inBody;
   private long bodyLeft;
-  private int status;
+  private Optional<ResponseHead> lastHead = Optional.empty();
   private boolean reusable;
-  private final ByteArrayOutputStream refusal = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream bodyStart = new ByteArrayOutputStream();
 
   /**
    * Reads what has arrived.
@@ -40,10 +44,9 @@ final class ResponseParser {
     if (!inBody && !parseHead()) {
       return false;
     }
-    if (status >= REFUSED_FROM) {
-      int room = REFUSAL_BYTES_MAX - refusal.size();
-      refusal.write(buffer.array(), 0, Math.min(buffer.position(), room));
-    }
+    // Of a success, the judge only needs to know whether it has a body.
+    int room = (status() >= REFUSED_FROM ? REFUSAL_BYTES_MAX : 1) - bodyStart.size();
+    bodyStart.write(buffer.array(), 0, Math.min(buffer.position(), room));
     bodyLeft -= buffer.position();
     buffer.clear();
     if (bodyLeft < 0) {
@@ -55,12 +58,12 @@ final class ResponseParser {
 
   /** The status of the last complete response. */
   int status() {
-    return status;
+    return lastHead.orElseThrow().status();
   }
 
-  /** The error in the last complete response. */
-  ProblemDetail problem() {
-    return ProblemDetail.of(status, refusal.toByteArray());
+  /** Judges the last complete response; empty for a node's success. */
+  Optional<ProblemDetail> problem(ExpectedAnswer expected) {
+    return AnswerJudge.judge(expected, lastHead.orElseThrow(), bodyStart.toByteArray());
   }
 
   /** Whether the connection takes another request. */
@@ -77,15 +80,16 @@ final class ResponseParser {
   /** Parses a head; the bytes after it stay in the buffer. */
   private boolean parseHead() throws IOException {
     for (int end = endOfHead(); end >= 0; end = endOfHead()) {
-      ResponseHead head = new ResponseHead(buffer.array(), end - END_OF_HEAD.length / 2);
+      ResponseHead head =
+          new ResponseHead(Arrays.copyOf(buffer.array(), end), end - END_OF_HEAD.length / 2);
       int headStatus = head.status();
       long length = headStatus < FINAL_FROM || headStatus == 204 ? 0 : lengthOf(head);
       boolean keepsOpen = head.header("Connection").filter("close"::equalsIgnoreCase).isEmpty();
       buffer.flip().position(end);
       buffer.compact();
       if (headStatus >= FINAL_FROM) {
-        status = headStatus;
-        refusal.reset();
+        lastHead = Optional.of(head);
+        bodyStart.reset();
         bodyLeft = length;
         reusable = keepsOpen;
         return true;
@@ -98,14 +102,21 @@ final class ResponseParser {
   }
 
   private static long lengthOf(ResponseHead head) throws IOException {
-    String length =
-        head.header("Content-Length")
-            .orElseThrow(() -> new IOException("an answer does not declare its length"));
+    String length = head.header("Content-Length").orElseThrow(() -> withoutLength(head));
     try {
       return Long.parseLong(length);
     } catch (NumberFormatException unreadable) {
       throw new IOException("the answer's length is unreadable: '" + length + "'", unreadable);
     }
+  }
+
+  /** The pages of proxies often come in chunks. */
+  private static ProtocolException withoutLength(ResponseHead head) {
+    return new ProtocolException(
+        AnswerJudge.judge(ExpectedAnswer.KEY_WRITTEN, head, new byte[0])
+                .map(problem -> problem.summary() + "; it")
+                .orElse("an answer")
+            + " does not declare its length");
   }
 
   /** The index just after the empty line, or -1 while it isn't there. */

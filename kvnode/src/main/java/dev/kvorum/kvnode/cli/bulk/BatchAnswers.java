@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.bulk;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.kvorum.kvnode.cli.client.AnswerJudge;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.client.WriteOutcome;
@@ -65,7 +66,10 @@ final class BatchAnswers {
     if (status == NOT_FOUND) { // of a put only the keyspace can be missing, and of all others, too
       throw new CommandFailedException(ExitCode.FAILED, "there is no such keyspace", detail);
     }
-    WriteOutcome outcome = WriteOutcome.ofStatus(status);
+    if (status == 0) { // the object that counts the lines
+      return MISSING;
+    }
+    WriteOutcome outcome = AnswerJudge.outcomeOf(status);
     return outcome == WriteOutcome.WRITTEN
         ? LineAnswer.WRITTEN
         : new LineAnswer(outcome, "status " + status + ": " + detail);

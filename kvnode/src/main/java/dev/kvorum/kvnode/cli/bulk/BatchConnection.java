@@ -1,15 +1,16 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.KeyTarget;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.client.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,10 +25,12 @@ import java.util.Optional;
  */
 final class BatchConnection implements Closeable {
 
+  static final String MAY_BE_WRITTEN =
+      "It is not known whether the lines that were sent last are written.";
+
   /** A node answers all lines in the time of a request; the answer gets this much longer. */
   private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
-  private static final int OK = 200;
   private static final int TOO_LARGE = 413;
 
   private final String target;
@@ -62,11 +65,10 @@ final class BatchConnection implements Closeable {
       Response response =
           open.exchange(
               new Request("POST", target, Map.of("Content-Type", "application/x-ndjson"), body));
+      Optional<ProblemDetail> problem = response.problem();
       List<LineAnswer> answers =
-          response.status() == OK
-              ? BatchAnswers.read(response, lines)
-              : refusal(ProblemDetail.of(response.status(), response.bytes()), lines);
-      if (response.status() != OK || !open.reusableAfter(response)) {
+          problem.isEmpty() ? BatchAnswers.read(response, lines) : refusal(problem.get(), lines);
+      if (problem.isPresent() || !open.reusableAfter(response)) {
         leave();
       }
       return answers;
@@ -91,14 +93,11 @@ final class BatchConnection implements Closeable {
   }
 
   private static List<LineAnswer> refusal(ProblemDetail problem, int lines) {
-    WriteOutcome outcome = WriteOutcome.ofStatus(problem.status());
     boolean single = lines == 1 && problem.status() == TOO_LARGE;
-    if (outcome == WriteOutcome.REJECTED && !single) {
-      throw problem.asFailure();
+    if (!problem.isTransient() && !single) {
+      throw RequestFailures.ofWrite(problem, MAY_BE_WRITTEN);
     }
-    // A proxy that can't reach its node any more may have sent it the request before.
-    boolean certain = outcome != WriteOutcome.REFUSED || problem.isRefusal();
-    return BatchAnswers.all(lines, certain ? outcome : WriteOutcome.UNKNOWN, problem.summary());
+    return BatchAnswers.all(lines, problem.outcome(), problem.summary());
   }
 
   @Override

@@ -78,9 +78,16 @@ final class BatchSender implements Runnable {
   private void send(ImportBatch batch) {
     ResendPolicy policy = new ResendPolicy(connection.requestTime());
     int from = 0;
+    int lastUnknown = -1;
     while (from < batch.size() && !state.isStopped()) {
-      List<LineAnswer> answers = connection.send(batch.bodyFrom(from), batch.size() - from);
+      List<LineAnswer> answers;
+      try {
+        answers = connection.send(batch.bodyFrom(from), batch.size() - from);
+      } catch (CommandFailedException refused) {
+        throw lastUnknown >= from ? afterUnknown(refused) : refused;
+      }
       List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
+      lastUnknown = Math.max(lastUnknown, from + outcomes.lastIndexOf(WriteOutcome.UNKNOWN));
       ResendPolicy.Decision decision = policy.after(outcomes);
       finish(batch, from, answers.subList(0, decision.done()));
       from += decision.done();
@@ -88,8 +95,11 @@ final class BatchSender implements Runnable {
       if (from < batch.size()) {
         LineAnswer open = answers.get(decision.done());
         state.waitsFor(this, open.reason());
-        long line = batch.number(from);
-        Duration pause = decision.pause().orElseThrow(() -> givenUp(line, open));
+        if (decision.pause().isEmpty()) {
+          CommandFailedException failure = givenUp(batch.number(from), open);
+          throw lastUnknown >= from ? afterUnknown(failure) : failure;
+        }
+        Duration pause = decision.pause().get();
         if (outcomes.contains(WriteOutcome.UNKNOWN)) {
           ImportState.waitFor(pause); // also at an early end: the user may go on at once
         } else {
@@ -116,6 +126,16 @@ final class BatchSender implements Runnable {
       state.addWritten(written);
       state.checkpoint().advance(batch, from, line);
     }
+  }
+
+  /** The refusal of a later attempt says nothing about an earlier one whose answer was lost. */
+  private static CommandFailedException afterUnknown(CommandFailedException failure) {
+    return failure.exitCode() == ExitCode.UNKNOWN
+        ? failure
+        : new CommandFailedException(
+            ExitCode.UNKNOWN,
+            failure.getMessage(),
+            (failure.advice() + "\n" + BatchConnection.MAY_BE_WRITTEN).strip());
   }
 
   private static CommandFailedException givenUp(long line, LineAnswer answer) {

@@ -1,14 +1,15 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.kvnode.cli.PageReader;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +26,7 @@ final class RangePages {
 
   private static final int TRIES_MAX = 30;
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final int OK = 200;
-  private static final int SERVER_ERROR = 500;
+
   private static final String ROW_BEGINS = "{\"key";
 
   private final Duration timeout;
@@ -52,14 +52,14 @@ final class RangePages {
       }
       try (HttpConnection connection = new Endpoints(endpoints, timeout).connect()) {
         Response response = connection.exchange(Request.get(target));
-        if (response.status() == OK) {
+        Optional<ProblemDetail> problem = response.problem();
+        if (problem.isEmpty()) {
           return page(response);
         }
-        ProblemDetail problem = ProblemDetail.of(response.status(), response.bytes());
-        if (response.status() < SERVER_ERROR) {
-          throw problem.asFailure();
+        if (!problem.get().isTransient()) {
+          throw RequestFailures.of(problem.get());
         }
-        why = problem.summary();
+        why = problem.get().summary();
       } catch (IOException broken) {
         why = String.valueOf(broken.getMessage());
       }

@@ -96,7 +96,7 @@ public final class HttpConnection implements Closeable {
       while (head.status() < CONTINUES_BELOW) {
         head = input.readHead();
       }
-      return new Response(endpoint, head, ResponseBody.of(request.method(), head, input));
+      return new Response(endpoint, request, head, ResponseBody.of(request.method(), head, input));
     } catch (IOException broken) {
       throw new NoResponseException(endpoint, broken);
     }

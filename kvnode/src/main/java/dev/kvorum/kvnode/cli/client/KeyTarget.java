@@ -33,6 +33,12 @@ public final class KeyTarget {
     return "/kv/" + encode(keyspace.getBytes(StandardCharsets.UTF_8), "");
   }
 
+  /** Whether a target below {@code /kv/} names one key, and not a whole keyspace. */
+  static boolean hasKey(String target) {
+    return target.contains("?key64=")
+        || target.split("\\?", 2)[0].indexOf('/', "/kv/".length()) >= 0;
+  }
+
   /** A value of a query parameter. */
   public static String queryValue(byte[] value) {
     return encode(value, "");

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.client;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -8,13 +9,27 @@ import java.util.Optional;
 public final class Response {
 
   private final Endpoint endpoint;
+  private final Request request;
   private final ResponseHead head;
   private final ResponseBody responseBody;
+  private final BufferedInputStream body;
 
-  Response(Endpoint endpoint, ResponseHead head, ResponseBody responseBody) {
+  Response(Endpoint endpoint, Request request, ResponseHead head, ResponseBody responseBody) {
     this.endpoint = endpoint;
+    this.request = request;
     this.head = head;
     this.responseBody = responseBody;
+    this.body = new BufferedInputStream(responseBody);
+  }
+
+  /** Empty only for a node's success. Call it before the body is read. */
+  public Optional<ProblemDetail> problem() throws NoResponseException {
+    return AnswerJudge.judge(request, this);
+  }
+
+  /** The version of the key, from the ETag. */
+  public Optional<String> version() {
+    return head.version();
   }
 
   public int status() {
@@ -30,13 +45,29 @@ public final class Response {
   }
 
   public InputStream body() {
-    return responseBody;
+    return body;
   }
 
   /** The whole body. */
   public byte[] bytes() throws NoResponseException {
     try {
-      return responseBody.readAllBytes();
+      return body.readAllBytes();
+    } catch (IOException cutOff) {
+      throw new NoResponseException(endpoint, cutOff);
+    }
+  }
+
+  ResponseHead head() {
+    return head;
+  }
+
+  /** Returns the first bytes of the body without consuming them. */
+  byte[] start(int bytesMax) throws NoResponseException {
+    try {
+      body.mark(bytesMax);
+      byte[] start = body.readNBytes(bytesMax);
+      body.reset();
+      return start;
     } catch (IOException cutOff) {
       throw new NoResponseException(endpoint, cutOff);
     }

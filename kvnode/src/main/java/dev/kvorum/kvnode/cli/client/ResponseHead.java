@@ -3,9 +3,15 @@ package dev.kvorum.kvnode.cli.client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The status line and headers of a response, kept as bytes: a benchmark reads few of them. */
 public final class ResponseHead {
+
+  /** Proxies that compress turn {@code "7"} into {@code W/"7"} or {@code "7-gzip"}. */
+  private static final Pattern VERSION =
+      Pattern.compile("(?:W/)?\"([0-9]{1,20})(?:-+(?:gzip|br|zstd|deflate))?\"");
 
   private final byte[] bytes;
   private final int end;
@@ -34,6 +40,16 @@ public final class ResponseHead {
       }
     }
     return Optional.empty();
+  }
+
+  /** The version of a key; empty without an ETag, or with one that no node sends. */
+  Optional<String> version() {
+    return header("ETag").map(VERSION::matcher).filter(Matcher::matches).map(tag -> tag.group(1));
+  }
+
+  /** Whether the body has this media type, with any parameters. */
+  boolean hasType(String mediaType) {
+    return header("Content-Type").orElse("").split(";", 2)[0].strip().equalsIgnoreCase(mediaType);
   }
 
   private int parseStatus() throws IOException {

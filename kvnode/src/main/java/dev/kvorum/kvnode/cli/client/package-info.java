@@ -6,6 +6,9 @@
  * shares the machine with the servers it measures. It is made for Kvorum nodes and the proxies
  * before them, not for the web: HTTP/1.1, no redirects, no cookies.
  *
+ * <p>{@link dev.kvorum.kvnode.cli.client.AnswerJudge} decides for all verbs whether an answer is a
+ * node's success. Callers ask {@code Response.problem()}, and never trust a status alone.
+ *
  * <p>Nothing here repeats a request. The calling thread does all the work; a connection belongs to
  * one thread.
  */

@@ -1,15 +1,16 @@
 package dev.kvorum.kvnode.cli.lock;
 
 import dev.kvorum.kvnode.cli.BufferedResponse;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.QueryBuilder;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
-import dev.kvorum.kvnode.cli.client.WriteOutcome;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.http.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,8 +28,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class HttpLockClient {
 
-  private static final int PRECONDITION_FAILED = 412;
-  private static final int BAD_REQUEST = 400;
+  private static final String MAY_BE_TAKEN =
+      "The command was not run. The lock may have been taken; then it is free after its --ttl.";
 
   /** How often a request is sent in its time if no node answers. */
   private static final int TRIES = 4;
@@ -62,21 +63,31 @@ final class HttpLockClient {
     Map<String, String> headers =
         Map.of("If-None-Match", "*", "Idempotency-Key", UUID.randomUUID().toString());
     byte[] value = holder.getBytes(StandardCharsets.UTF_8);
-    BufferedResponse response = send(new Request("PUT", targetWithTtl(), headers, value));
-    if (response.status() == PRECONDITION_FAILED) {
+    Answer answer = send(new Request("PUT", targetWithTtl(), headers, value));
+    Optional<ProblemDetail> problem = answer.response().problem();
+    if (problem.isEmpty()) {
+      return Optional.of(answer.response().version().orElseThrow(HttpLockClient::etagRemoved));
+    }
+    if (problem.get().isFailedCondition()) {
       return Optional.empty();
     }
-    if (response.status() >= BAD_REQUEST) {
-      throw problem(response).asFailure();
-    }
-    return response.version();
+    throw answer.ifFailed() == ExitCode.UNKNOWN
+        ? RequestFailures.unknown(problem.get(), MAY_BE_TAKEN)
+        : RequestFailures.of(problem.get());
+  }
+
+  private static CommandFailedException etagRemoved() {
+    return new CommandFailedException(
+        ExitCode.UNKNOWN,
+        "the answer has no ETag, which a lock needs",
+        "A proxy must keep that header.\n" + MAY_BE_TAKEN);
   }
 
   /** The holder of the lock; empty if it is free or no node answers. */
   Optional<String> holder() {
     try {
-      BufferedResponse response = send(Request.get(target));
-      return response.status() < BAD_REQUEST
+      BufferedResponse response = send(Request.get(target)).response();
+      return response.problem().isEmpty()
           ? Optional.of(new String(response.body(), StandardCharsets.UTF_8))
           : Optional.empty();
     } catch (LockRequestException nobodySays) {
@@ -105,18 +116,23 @@ final class HttpLockClient {
   }
 
   private boolean isHeld(Request request) throws LockRequestException {
-    BufferedResponse response = send(request);
-    if (response.status() < BAD_REQUEST) {
+    Answer answer = send(request);
+    Optional<ProblemDetail> problem = answer.response().problem();
+    if (problem.isEmpty()) {
       return true;
     }
-    ProblemDetail problem = problem(response);
-    if (response.status() == PRECONDITION_FAILED || problem.isMissingKey()) {
+    if (problem.get().isFailedCondition() || problem.get().isMissingKey()) {
       return false;
     }
-    throw new LockRequestException(ExitCode.FAILED, problem.summary());
+    throw new LockRequestException(answer.ifFailed(), problem.get().summary());
   }
 
-  private BufferedResponse send(Request request) throws LockRequestException {
+  /**
+   * @param ifFailed {@link ExitCode#UNKNOWN} if the outcome of any attempt is unknown
+   */
+  private record Answer(BufferedResponse response, ExitCode ifFailed) {}
+
+  private Answer send(Request request) throws LockRequestException {
     // So that a renewal that begins after a fifth of the TTL ends before the command has to.
     Duration time = Collections.min(List.of(endpoints.timeout(), ttl.multipliedBy(2).dividedBy(5)));
     long deadline = System.nanoTime() + time.toNanos();
@@ -127,11 +143,17 @@ final class HttpLockClient {
       try (HttpConnection connection = new Endpoints(nodes, time.dividedBy(TRIES)).connect()) {
         Collections.rotate(nodes, -1 - nodes.indexOf(connection.endpoint()));
         BufferedResponse response = BufferedResponse.of(connection.exchange(request));
-        if (WriteOutcome.ofStatus(response.status()).isFinal()) {
-          return response;
+        if (response.problem().isEmpty()) {
+          return new Answer(response, unanswered);
         }
-        ProblemDetail problem = problem(response);
-        unanswered = problem.isRefusal() ? unanswered : ExitCode.UNKNOWN;
+        ProblemDetail problem = response.problem().get();
+        unanswered = problem.isOutcomeUnknown() ? ExitCode.UNKNOWN : unanswered;
+        if (!problem.isTransient()) {
+          if (problem.isFromNode() || nodes.size() == 1) {
+            return new Answer(response, unanswered);
+          }
+          nodes.removeLast(); // this endpoint is no node, but the others may be
+        }
         why = problem.summary();
       } catch (Endpoints.NoneReachable nothingSent) {
         why = "no node can be reached (" + nothingSent.getMessage() + ")";
@@ -144,9 +166,5 @@ final class HttpLockClient {
       }
       LockSupport.parkNanos(this, PAUSE_NANOS);
     }
-  }
-
-  private static ProblemDetail problem(BufferedResponse response) {
-    return ProblemDetail.of(response.status(), response.body());
   }
 }

@@ -2,17 +2,18 @@ package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kvorum.kvnode.cli.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.ConnectFailedException;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.HttpConnection;
 import dev.kvorum.kvnode.cli.client.NoResponseException;
+import dev.kvorum.kvnode.cli.client.ProblemDetail;
 import dev.kvorum.kvnode.cli.client.Request;
 import dev.kvorum.kvnode.cli.client.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Asks several admin ports for their node's status: each node knows most about itself and the
@@ -30,12 +31,11 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
   private AdminResponse ask(Endpoint endpoint) {
     try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
       Response response = connection.exchange(Request.get("/admin/status"));
-      byte[] body = response.bytes();
-      if (response.status() != 200) {
-        return new AdminResponse.Failure(
-            endpoint, refusal(ProblemDetail.of(response.status(), body)));
+      Optional<ProblemDetail> problem = response.problem();
+      if (problem.isPresent()) {
+        return new AdminResponse.Failure(endpoint, refusal(problem.get()));
       }
-      JsonNode document = JSON.readTree(body);
+      JsonNode document = JSON.readTree(response.bytes());
       return new AdminResponse.Success(endpoint, StatusParser.read(document), document);
     } catch (ConnectFailedException nobody) {
       return new AdminResponse.Failure(
@@ -49,6 +49,9 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
   }
 
   private static String refusal(ProblemDetail problemDetail) {
+    if (!problemDetail.isFromNode()) {
+      return problemDetail.summary();
+    }
     String status = "status " + problemDetail.status();
     return problemDetail.detail().isEmpty() ? status : status + ", " + problemDetail.detail();
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.cli.FakeKvServer;
+import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
@@ -73,14 +75,16 @@ class ResponseParserTest {
 
   @Test
   void aRefusalIsNamedInTheNodesWords() throws IOException {
-    String body = "{\"title\":\"No leader was found in time\",\"detail\":\"…\"}";
+    String body = FakeKvServer.problem("no-leader", "No leader was found in time", "");
     Trickle input =
         Trickle.of("HTTP/1.1 503 X\r\nContent-Length: " + body.length() + "\r\n\r\n" + body, 7);
     ResponseParser responseParser = new ResponseParser();
     while (!responseParser.read(input)) {
       assertTrue(input.bytes().hasRemaining());
     }
-    assertEquals("no leader was found in time (503)", responseParser.problem().summary());
+    assertEquals(
+        "no leader was found in time (503)",
+        responseParser.problem(ExpectedAnswer.VALUE).orElseThrow().summary());
   }
 
   @Test

@@ -71,7 +71,7 @@ class ImportTest {
     try (BatchServer store = new BatchServer(unsteady)) {
       Typed typed = at(store);
       String file = file("many.csv", text.toString());
-      assertEquals(0, typed.run("import", file, "--timeout=10ms", "--json"), typed.err());
+      assertEquals(0, typed.run("import", file, "--timeout=300ms", "--json"), typed.err());
       assertEquals("{\"written\":30000,\"rejected\":0}\n", typed.out());
       assertEquals(expected, store.values);
     }

@@ -1,0 +1,60 @@
+package dev.kvorum.kvnode.cli;
+
+import static dev.kvorum.kvnode.cli.ScriptedServer.response;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Runs a verb against one address. Standard input has one row for an import. */
+record ScriptedCommand(Typed typed, Path folder) {
+
+  static final String LINES = "Content-Type: application/x-ndjson";
+  static final String RESTORE =
+      "backup restore latest --keyspace default --in src/test/resources/backup/format-1";
+
+  ScriptedCommand(Path folder) {
+    this(new Typed(), folder);
+  }
+
+  /** Answers the requests with which admin verbs look up the cluster, and passes the others on. */
+  static UnaryOperator<String> afterLookUp(UnaryOperator<String> others) throws IOException {
+    String cluster = Files.readString(Path.of("src/test/resources/http/cluster.json"));
+    String status = Files.readString(Path.of("src/test/resources/http/status.json"));
+    return head -> {
+      if (head.startsWith("GET /admin/cluster ")) {
+        return response(200, cluster);
+      }
+      return head.startsWith("GET /admin/status ") ? response(200, status) : others.apply(head);
+    };
+  }
+
+  int run(String words, UnaryOperator<String> answers) throws IOException {
+    try (var server = new ScriptedServer(0, answers)) {
+      return run(words, server.url());
+    }
+  }
+
+  /**
+   * @param words in which {@code DIR} stands for the folder, and {@code RESTORE} for the restore of
+   *     a stored backup
+   */
+  int run(String words, String url) {
+    return typed
+        .and("KVORUM_ENDPOINTS", url)
+        .and("KVORUM_ADMIN", url)
+        .in("{\"key\":\"a\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8))
+        .run(
+            Stream.of(words.replace("RESTORE", RESTORE).split(" "))
+                .map(word -> word.replace("DIR", folder.toString()))
+                .toArray(String[]::new));
+  }
+
+  void assertReports(String text) {
+    assertTrue(typed.err().contains(text), () -> "no '" + text + "' in: " + typed.err());
+  }
+}

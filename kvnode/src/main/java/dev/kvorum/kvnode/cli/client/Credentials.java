@@ -2,14 +2,15 @@ package dev.kvorum.kvnode.cli.client;
 
 import dev.kvorum.kvnode.tls.ClientTls;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A client's credentials and trusted CAs.
  *
- * @param tls for endpoints with {@code https://}
- * @param token is sent with each request
+ * @param tls is asked for each connection to an endpoint with {@code https://}
+ * @param token is asked for each request
  */
-public record Credentials(Optional<ClientTls> tls, Optional<String> token) {
+public record Credentials(Optional<Supplier<ClientTls>> tls, Optional<Supplier<String>> token) {
 
   public static final Credentials NONE = new Credentials(Optional.empty(), Optional.empty());
 

@@ -88,7 +88,7 @@ public record Endpoint(String host, int port, boolean isSecure, Credentials cred
 
   /** Empty if it speaks no TLS. */
   public Optional<ClientTls> tls() {
-    return isSecure ? Optional.of(credentials.tls().orElseThrow()) : Optional.empty();
+    return isSecure ? Optional.of(credentials.tls().orElseThrow().get()) : Optional.empty();
   }
 
   /** The value of a {@code Host} header. */

@@ -41,7 +41,7 @@ public record Request(String method, String target, Map<String, String> headers,
     endpoint
         .credentials()
         .token()
-        .ifPresent(token -> head.append("\r\nAuthorization: Bearer ").append(token));
+        .ifPresent(token -> head.append("\r\nAuthorization: Bearer ").append(token.get()));
     headers.forEach((name, value) -> head.append("\r\n").append(name).append(": ").append(value));
     if (body.length > 0 || method.equals("PUT")) {
       head.append("\r\nContent-Length: ").append(body.length);

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.tls.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the credentials that the environment names. No option takes a token: ps shows options. */
 public record CredentialVariables(Map<String, String> environment) {
@@ -26,11 +28,25 @@ public record CredentialVariables(Map<String, String> environment) {
 
   /** The same endpoints with the credentials. The files of TLS are read only if one needs them. */
   public List<Endpoint> applyTo(List<Endpoint> endpoints) {
+    return applyTo(endpoints, System.err);
+  }
+
+  /**
+   * @param err gets a warning if a file becomes unusable later
+   */
+  List<Endpoint> applyTo(List<Endpoint> endpoints, PrintStream err) {
     var credentials =
         new Credentials(
-            endpoints.stream().anyMatch(Endpoint::isSecure) ? Optional.of(tls()) : Optional.empty(),
-            value(TOKEN_FILE).map(CredentialVariables::token));
+            endpoints.stream().anyMatch(Endpoint::isSecure)
+                ? Optional.of(ReloadingCredential.load(files(CA, CERT, KEY), this::tls, err))
+                : Optional.empty(),
+            value(TOKEN_FILE)
+                .map(file -> ReloadingCredential.load(files(TOKEN_FILE), () -> token(file), err)));
     return endpoints.stream().map(endpoint -> endpoint.with(credentials)).toList();
+  }
+
+  private List<Path> files(String... variables) {
+    return Stream.of(variables).flatMap(name -> value(name).stream()).map(Path::of).toList();
   }
 
   private ClientTls tls() {

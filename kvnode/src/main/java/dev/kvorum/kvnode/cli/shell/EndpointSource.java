@@ -22,7 +22,9 @@ public record EndpointSource(String option, String variable, String local) {
             .filter(urls -> !urls.isBlank());
     try {
       return new CredentialVariables(commandEnvironment.environment())
-          .applyTo(Endpoint.parseList(given.or(() -> environment).orElse(local)));
+          .applyTo(
+              Endpoint.parseList(given.or(() -> environment).orElse(local)),
+              commandEnvironment.err());
     } catch (IllegalArgumentException wrong) {
       throw CommandFailedException.usage(
           String.valueOf(wrong.getMessage()),

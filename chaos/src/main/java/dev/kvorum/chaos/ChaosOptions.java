@@ -18,8 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -54,7 +52,6 @@ import picocli.CommandLine.Option;
     })
 final class ChaosOptions {
 
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
   private static final int SUCCESSES_SHARE = 10;
 
   @Option(
@@ -246,7 +243,7 @@ final class ChaosOptions {
     var line = new CommandLine(options);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpWidth(110);
-    line.registerConverter(Duration.class, ChaosOptions::duration);
+    line.registerConverter(Duration.class, new DurationConverter());
     line.setDefaultValueProvider(argument -> environment.get(variable(argument)));
     return line;
   }
@@ -339,20 +336,5 @@ final class ChaosOptions {
   private static String variable(ArgSpec argument) {
     String flag = ((OptionSpec) argument).longestName();
     return "KVORUM_CHAOS_" + flag.substring(2).toUpperCase(Locale.ROOT).replace('-', '_');
-  }
-
-  private static Duration duration(String text) {
-    Matcher found = DURATION.matcher(text);
-    if (!found.matches()) {
-      throw new CommandLine.TypeConversionException(
-          "'" + text + "' is no time such as 500ms, 10s, 5m or 1h");
-    }
-    long number = Long.parseLong(found.group(1));
-    return switch (found.group(2)) {
-      case "ms" -> Duration.ofMillis(number);
-      case "s" -> Duration.ofSeconds(number);
-      case "m" -> Duration.ofMinutes(number);
-      default -> Duration.ofHours(number);
-    };
   }
 }

@@ -62,6 +62,7 @@ class TidyTest {
           Map.entry("picocli", List.of("cli")),
           Map.entry("org.HdrHistogram", List.of("cli")),
           Map.entry("com.fasterxml.jackson.dataformat.csv", List.of("cli.format")),
+          Map.entry("org.yaml", List.of("config")),
           Map.entry("io.fabric8", List.of("kube")),
           Map.entry("software.amazon", List.of("cli.backup.s3")),
           Map.entry("com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log")));

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.http.AllowedSites;
@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -50,20 +49,20 @@ public final class ConfigReader {
 
   /** Environment variables of the launcher and the client, which nodes ignore. */
   private static final Set<String> NOT_FOR_NODES =
-      Set.of("java-opts", "endpoints", "admin", "ca", "cert", "key", "token-file");
+      Set.of("java-opts", "endpoints", "admin", "ca", "cert", "key", "token-file", "connect-wait");
 
   private final Map<String, Setting> given = new TreeMap<>();
+  private final Map<String, String> environment;
 
-  /**
-   * @param source where it was set, for error messages
-   */
-  private record Setting(String value, String source) {}
+  private ConfigReader(Map<String, String> environment) {
+    this.environment = environment;
+  }
 
   /**
    * @throws ConfigException for an unknown setting or an invalid value
    */
   public static NodeConfig read(Map<String, String> flags, Map<String, String> environment) {
-    var reader = new ConfigReader();
+    var reader = new ConfigReader(environment);
     Map<String, String> environmentNames = new LinkedHashMap<>();
     environment.forEach(
         (name, value) -> {
@@ -73,9 +72,11 @@ public final class ConfigReader {
             environmentNames.put(setting, value);
           }
         });
-    reader.file(
-        Optional.ofNullable(flags.get("config"))
-            .or(() -> Optional.ofNullable(environmentNames.get("config"))));
+    Optional<ConfigFile> file =
+        reader.file(
+            Optional.ofNullable(flags.get("config"))
+                .or(() -> Optional.ofNullable(environmentNames.get("config"))));
+    file.ifPresent(reader::setAll);
     environmentNames.forEach(
         (name, value) -> {
           if (!NOT_FOR_NODES.contains(name)) {
@@ -86,33 +87,28 @@ public final class ConfigReader {
           }
         });
     flags.forEach((name, value) -> reader.set(name, value, "flag --" + name));
-    return reader.config();
+    NodeConfig config = reader.config();
+    Setting data = reader.given.get("data");
+    if (data != null && !flags.containsKey("data") && !environmentNames.containsKey("data")) {
+      MisreadDataPath.check(file.orElseThrow(), data, Path.of(""));
+    }
+    return config;
   }
 
-  private void file(Optional<String> named) {
-    Path file = Path.of(named.orElse(DEFAULT_FILE));
-    if (named.isEmpty() && !Files.exists(file)) {
-      return;
-    }
-    try {
-      JsonNode root = new YAMLMapper().readTree(Files.readAllBytes(file));
-      if (!root.isObject() && !root.isMissingNode()) {
-        throw new ConfigException(
-            "the configuration file " + file + " must have lines of 'name: value'");
-      }
-      root.properties().forEach(entry -> set(entry.getKey(), scalar(entry, file), "file " + file));
-    } catch (IOException e) {
-      throw new ConfigException(
-          "the configuration file " + file + " can't be read: " + e.getMessage());
-    }
+  private Optional<ConfigFile> file(Optional<String> named) {
+    return Optional.of(expand(named.orElse(DEFAULT_FILE)))
+        .filter(path -> named.isPresent() || Files.exists(path))
+        .map(ConfigFile::read);
   }
 
-  private static String scalar(Map.Entry<String, JsonNode> entry, Path file) {
-    if (!entry.getValue().isValueNode() || entry.getValue().isNull()) {
-      throw new ConfigException(
-          "file %s: '%s' must have exactly one value".formatted(file, entry.getKey()));
+  private void setAll(ConfigFile file) {
+    file.settings().forEach((name, setting) -> set(name, setting.value(), setting.source()));
+    if (!Set.of("", DEFAULT_FILE).contains(text("config"))
+        && !file.path().toAbsolutePath().normalize().endsWith(path("config").normalize())) {
+      throw wrong(
+          "config",
+          "read, as a file can't include another: remove the line, and copy the settings that you need");
     }
-    return entry.getValue().asText();
   }
 
   private void set(String name, String value, String source) {
@@ -173,12 +169,21 @@ public final class ConfigReader {
   Path path(String name) {
     try {
       if (!text(name).isBlank()) {
-        return Path.of(text(name));
+        return expand(text(name));
       }
     } catch (InvalidPathException e) {
       // refused below
     }
     throw wrong(name, "a path");
+  }
+
+  private Path expand(String path) {
+    try {
+      return FileArguments.path(path, environment);
+    } catch (CommandFailedException e) {
+      throw new ConfigException(
+          "the home directory in '" + path + "' is unknown: write the full path");
+    }
   }
 
   private String host() {

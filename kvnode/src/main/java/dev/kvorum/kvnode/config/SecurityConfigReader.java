@@ -36,7 +36,8 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
 
   private Optional<TlsSettings> tls() {
     return switch (settings.text("tls-nodes")) {
-      case "off", "false" -> withoutTls(); // YAML reads an unquoted off as false
+      // All are the same to YAML, so tools that rewrite the file may replace one with another.
+      case "off", "Off", "OFF", "false", "False", "FALSE", "no", "No", "NO" -> withoutTls();
       case "preferred" -> Optional.of(tls(TlsSettings.Mode.PREFERRED));
       case "required" -> Optional.of(tls(TlsSettings.Mode.REQUIRED));
       default -> throw settings.wrong("tls-nodes", "off, preferred or required");

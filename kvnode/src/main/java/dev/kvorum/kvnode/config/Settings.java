@@ -5,11 +5,30 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** All settings of a node with their defaults, the most used ones first. */
 final class Settings {
 
   static final Map<String, String> ALL = all();
+
+  /** The file may give these as YAML lists. */
+  static final Set<String> LISTS = Set.of("join", "form", "allowed-hosts", "allowed-origins");
+
+  /** The file may give these as YAML numbers, such as {@code 64_000_000}. */
+  static final Set<String> NUMBERS =
+      Set.of(
+          "form-shards",
+          "form-replication-factor",
+          "ordinal",
+          "client-port",
+          "admin-port",
+          "peer-port",
+          "client-tls-port",
+          "admin-tls-port",
+          "replica-threads",
+          "block-cache",
+          "write-buffers");
 
   private Settings() {}
 

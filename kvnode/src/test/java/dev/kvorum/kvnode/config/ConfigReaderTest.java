@@ -148,6 +148,14 @@ class ConfigReaderTest {
   }
 
   @Test
+  void aTildeIsTheHomeDirectory() throws IOException {
+    file("data: ~/node");
+    NodeConfig config =
+        ConfigReader.read(Map.of("config", "~/kvorum.yaml"), Map.of("HOME", folder.toString()));
+    assertEquals(folder.resolve("node"), config.data());
+  }
+
+  @Test
   void theLaunchersEnvironmentVariableIsAccepted() {
     assertEquals(
         8080, ConfigReader.read(Map.of(), Map.of("KVORUM_JAVA_OPTS", "-Xmx1g")).clientPort());
@@ -235,7 +243,7 @@ class ConfigReaderTest {
             "5",
             "s",
             "-1s",
-            "1.5s",
+            "1,5s",
             "2d",
             "0ms",
             "1441m",

@@ -28,7 +28,8 @@ public record PemFile(Path path, String text) {
 
   private static final int LINE_CHARS = 64;
   private static final String CERTIFICATE = "CERTIFICATE";
-  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
+  private static final Pattern BEGIN =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+(?:-[A-Z0-9 ]+)?)-----");
 
   private record Block(String label, String base64) {}
 

@@ -12,9 +12,13 @@ import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECFieldFp;
 import java.security.spec.EllipticCurve;
+import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.PSSParameterSpec;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decodes private keys. The JDK reads PKCS #8 only; cert-manager writes the older forms. */
 final class PrivateKeys {
@@ -51,10 +55,35 @@ final class PrivateKeys {
   /** Whether TLS 1.3 can sign with a key of this kind, and common clients accept it. */
   static boolean isAcceptedKind(PublicKey key) {
     return switch (key) {
-      case RSAPublicKey rsa -> rsa.getModulus().bitLength() >= RSA_BITS_MIN;
+      case RSAPublicKey rsa ->
+          rsa.getModulus().bitLength() >= RSA_BITS_MIN && pssParameters(rsa).isPresent();
       case ECPublicKey ec -> isNistCurve(ec.getParams().getCurve());
       default -> key instanceof EdECPublicKey;
     };
+  }
+
+  /**
+   * Parameters of TLS 1.3 (RFC 8446 §4.2.3) that the key allows; an RSA-PSS key may restrict them.
+   */
+  private static Optional<PSSParameterSpec> pssParameters(RSAPublicKey key) {
+    return Stream.of(256, 384, 512)
+        .map(
+            bits ->
+                new PSSParameterSpec(
+                    "SHA-" + bits,
+                    "MGF1",
+                    new MGF1ParameterSpec("SHA-" + bits),
+                    bits / Byte.SIZE,
+                    PSSParameterSpec.TRAILER_FIELD_BC))
+        .filter(tls -> !(key.getParams() instanceof PSSParameterSpec own) || allows(own, tls))
+        .findFirst();
+  }
+
+  private static boolean allows(PSSParameterSpec key, PSSParameterSpec tls) {
+    return key.getDigestAlgorithm().equals(tls.getDigestAlgorithm())
+        && key.getMGFParameters() instanceof MGF1ParameterSpec mask
+        && mask.getDigestAlgorithm().equals(tls.getDigestAlgorithm())
+        && key.getSaltLength() <= tls.getSaltLength();
   }
 
   /** Unlike other curves of their sizes, they have the coefficient a = -3. */
@@ -71,8 +100,11 @@ final class PrivateKeys {
             switch (publicKey.getAlgorithm()) {
               case "RSA" -> "SHA256withRSA";
               case "EC" -> "SHA256withECDSA";
-              case String edwards -> edwards;
+              case String sameName -> sameName;
             });
+    if (publicKey instanceof RSAPublicKey rsa && rsa.getAlgorithm().equals("RSASSA-PSS")) {
+      signature.setParameter(pssParameters(rsa).orElseThrow());
+    }
     signature.initSign(key);
     signature.update(VERSION_ZERO);
     byte[] signed = signature.sign();

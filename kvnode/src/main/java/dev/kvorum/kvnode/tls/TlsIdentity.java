@@ -7,8 +7,10 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -29,25 +31,50 @@ final class TlsIdentity extends X509ExtendedKeyManager {
     this.chain = chain;
   }
 
+  /** The file may have its certificates in any order: the key selects the one to present. */
   static TlsIdentity of(PemFile certificateFile, PemFile keyFile) throws TlsFileException {
-    List<X509Certificate> chain = certificateFile.certificates();
-    PublicKey publicKey = chain.getFirst().getPublicKey();
-    if (!PrivateKeys.isAcceptedKind(publicKey)) {
+    List<X509Certificate> all = certificateFile.certificates();
+    boolean isKeyIntact = false;
+    boolean hasRefusedKind = false;
+    for (X509Certificate certificate : all) {
+      PublicKey publicKey = certificate.getPublicKey();
+      if (!PrivateKeys.isAcceptedKind(publicKey)) {
+        hasRefusedKind = true;
+        continue;
+      }
+      try {
+        PrivateKey key = keyFile.privateKey(publicKey);
+        isKeyIntact = true;
+        if (PrivateKeys.arePair(key, publicKey)) {
+          return new TlsIdentity(key, chainOf(certificate, all));
+        }
+      } catch (GeneralSecurityException e) {
+        // The key may be of another kind than this certificate's. It is refused below if none fits.
+      }
+    }
+    if (hasRefusedKind) {
       throw new TlsFileException(
           certificateFile.path(),
           "has a key that clients refuse: use RSA from 2048 bits on, EC with P-256, P-384 or P-521,"
-              + " or Ed25519");
+              + " or Ed25519. An RSA-PSS key must allow the parameters of TLS 1.3");
     }
-    String mismatch = "is not the key of the first certificate in " + certificateFile.path();
-    try {
-      PrivateKey key = keyFile.privateKey(publicKey);
-      if (PrivateKeys.arePair(key, publicKey)) {
-        return new TlsIdentity(key, chain);
-      }
-    } catch (GeneralSecurityException e) {
-      throw new TlsFileException(keyFile.path(), "is damaged, or " + mismatch);
+    String mismatch = "is not the key of any certificate in " + certificateFile.path();
+    throw new TlsFileException(
+        keyFile.path(), isKeyIntact ? mismatch : "is damaged, or " + mismatch);
+  }
+
+  /** Each certificate is followed by its issuer. Others come last: a client may need them. */
+  private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> all) {
+    List<X509Certificate> chain = new ArrayList<>();
+    List<X509Certificate> rest = new ArrayList<>(all);
+    for (var next = Optional.of(leaf); next.isPresent(); ) {
+      chain.add(next.get());
+      rest.remove(next.get());
+      Principal issuer = next.get().getIssuerX500Principal();
+      next = rest.stream().filter(ca -> ca.getSubjectX500Principal().equals(issuer)).findFirst();
     }
-    throw new TlsFileException(keyFile.path(), mismatch);
+    chain.addAll(rest);
+    return List.copyOf(chain);
   }
 
   /** The certificate, then those of its intermediate CAs. */

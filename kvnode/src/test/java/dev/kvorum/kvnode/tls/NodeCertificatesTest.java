@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
+import java.security.cert.X509Certificate;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +33,7 @@ class NodeCertificatesTest {
   @CsvSource({
     "RSA, PRIVATE KEY",
     "RSA, RSA PRIVATE KEY",
+    "RSASSA-PSS, RSA-PSS PRIVATE KEY",
     "EC, PRIVATE KEY",
     "EC, EC PRIVATE KEY",
     "Ed25519, PRIVATE KEY"
@@ -57,6 +62,33 @@ class NodeCertificatesTest {
     assertEquals(CA.certificate(), check(issued.chainPem(), issued.keyPem(), CA.pem()).issuer());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"EC", "Ed25519"})
+  void theChainMayBeginWithTheRoot(String algorithm) throws Exception {
+    TestCa team = CA.intermediate("team");
+    var issued = team.issue(TestCa.NAME, TestCa.keys(algorithm), later, TestCa.bothUsages());
+    String file = CA.pem() + team.pem() + issued.chainPem().replace(team.pem(), "");
+    assertEquals(
+        List.of(issued.certificate(), team.certificate(), CA.certificate()),
+        presented(file, issued.keyPem()));
+  }
+
+  @Test
+  void anRsaPssKeyCompletesAHandshake() throws Exception {
+    var restricted = new PSSParameterSpec("SHA-384", "MGF1", MGF1ParameterSpec.SHA384, 20, 1);
+    for (var issued : List.of(issueRsaPss(null), issueRsaPss(restricted))) {
+      assertEquals(List.of(issued.certificate()), presented(issued.chainPem(), issued.keyPem()));
+    }
+  }
+
+  @Test
+  void anRsaPssKeyThatTlsCannotUseIsRefusedWithTheCause() throws Exception {
+    var issued =
+        issueRsaPss(new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA1, 20, 1));
+    String said = refusal(issued.chainPem(), issued.keyPem(), CA.pem());
+    assertTrue(said.contains("RSA-PSS key must allow"), said);
+  }
+
   @Test
   void aFileThatIsCutOffAnywhereIsRefused() {
     List<String> whole = List.of(NODE.chainPem(), NODE.keyPem(), CA.pem());
@@ -75,7 +107,7 @@ class NodeCertificatesTest {
     String rsa = PemFile.encode("PRIVATE KEY", TestCa.keys("RSA").getPrivate().getEncoded());
     for (String key : List.of(CA.issue().keyPem(), rsa)) {
       String said = refusal(NODE.chainPem(), key, CA.pem());
-      assertTrue(said.endsWith("is not the key of the first certificate in tls.crt"), said);
+      assertTrue(said.endsWith("is not the key of any certificate in tls.crt"), said);
     }
   }
 
@@ -113,6 +145,21 @@ class NodeCertificatesTest {
     var usages = List.of(KeyPurposeId.id_kp_serverAuth);
     TestCa.Issued server = CA.issue(TestCa.NAME, TestCa.keys("EC"), later, usages);
     assertTrue(refusal(server.chainPem(), server.keyPem(), CA.pem()).contains("client auth"));
+  }
+
+  private TestCa.Issued issueRsaPss(PSSParameterSpec restriction) throws Exception {
+    var generator = KeyPairGenerator.getInstance("RSASSA-PSS");
+    generator.initialize(new RSAKeyGenParameterSpec(2048, RSAKeyGenParameterSpec.F4, restriction));
+    return CA.issue(TestCa.NAME, generator.generateKeyPair(), later, TestCa.bothUsages());
+  }
+
+  /** The chain that a peer receives from a node with these files. */
+  private static List<X509Certificate> presented(String certificate, String key) throws Exception {
+    NodeCertificates files = check(certificate, key, CA.pem());
+    var tls = TlsContexts.of(files.identity(), new NodeTrust(files.cas(), TestCa.NAME));
+    try (var pair = new ChannelPair(tls.dialPeer(), tls.acceptPeer(), Integer.MAX_VALUE)) {
+      return pair.server.peerCertificates();
+    }
   }
 
   static NodeCertificates check(String certificate, String key, String ca) throws TlsFileException {

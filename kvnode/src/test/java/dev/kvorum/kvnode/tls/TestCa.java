@@ -157,7 +157,7 @@ public final class TestCa {
       var generator = KeyPairGenerator.getInstance(algorithm);
       if (algorithm.equals("EC")) {
         generator.initialize(new ECGenParameterSpec("secp256r1"));
-      } else if (algorithm.equals("RSA")) {
+      } else if (algorithm.startsWith("RSA")) {
         generator.initialize(2048);
       }
       return generator.generateKeyPair();

@@ -73,9 +73,10 @@ public record HttpLimits(
 
   /**
    * For a refused body, which is read and discarded so that the client can read the response; with
-   * a longer one the connection is cut off.
+   * a longer one the connection is cut off. It is far above every limit of a body, as many clients
+   * read only after they have sent everything.
    */
-  static final int DISCARD_BYTES_MAX = 8 << 20;
+  static final int DISCARD_BYTES_MAX = 64 << 20;
 
   /** For the body of a batch; above it 413. */
   static final int BATCH_BYTES_MAX = 8 << 20;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.meta.DuplicateMembers;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -49,6 +50,7 @@ final class Json {
       if (parser.nextToken() != null) {
         throw notJson("it has more than one value.");
       }
+      DuplicateMembers.refuse(text);
       return value == null ? MissingNode.getInstance() : value;
     } catch (IOException e) {
       throw notJson(summary(e));

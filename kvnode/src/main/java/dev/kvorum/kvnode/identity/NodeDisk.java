@@ -171,7 +171,8 @@ public final class NodeDisk implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(MetaJson.decode(Files.readAllBytes(file.get()), BootstrapRecord.class));
+      return Optional.of(
+          MetaJson.decodeEdited(Files.readAllBytes(file.get()), BootstrapRecord.class));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
           "the cluster file " + file.get() + " can't be used: " + e.getMessage());

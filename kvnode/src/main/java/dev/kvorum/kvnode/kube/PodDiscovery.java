@@ -189,7 +189,7 @@ public final class PodDiscovery implements AutoCloseable {
   }
 
   private static BootstrapRecord decode(String json) {
-    return MetaJson.decode(json.getBytes(StandardCharsets.UTF_8), BootstrapRecord.class);
+    return MetaJson.decodeEdited(json.getBytes(StandardCharsets.UTF_8), BootstrapRecord.class);
   }
 
   private void watch(KubernetesApi kubernetesApi, String version) {

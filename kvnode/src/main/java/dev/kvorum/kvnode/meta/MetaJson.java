@@ -124,6 +124,17 @@ public final class MetaJson {
     }
   }
 
+  /** As {@link #decode}, for a text that people may have edited: it refuses conflicting members. */
+  public static <T> T decodeEdited(byte[] bytes, Class<T> type) {
+    T value = decode(bytes, type);
+    try {
+      DuplicateMembers.refuse(bytes);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    return value;
+  }
+
   /** As {@link #decode}, but empty where another version wrote what this one doesn't understand. */
   public static <T> Optional<T> decodeIfKnown(byte[] bytes, Class<T> type) {
     try {

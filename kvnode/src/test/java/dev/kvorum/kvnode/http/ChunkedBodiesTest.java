@@ -130,8 +130,8 @@ class ChunkedBodiesTest {
         var other = servers.connect()) {
       tooLarge.send(
           RawConnection.latin1("PUT /kv/default/a HTTP/1.1\r\n" + CHUNKED + "\r\n"),
-          RawConnection.latin1(Integer.toHexString(HttpLimits.DISCARD_BYTES_MAX) + "\r\n"),
-          new byte[HttpLimits.DISCARD_BYTES_MAX - 1]);
+          RawConnection.latin1(Integer.toHexString(HttpLimits.BATCH_BYTES_MAX) + "\r\n"),
+          new byte[HttpLimits.BATCH_BYTES_MAX - 1]);
       long deadline = System.nanoTime() + 20_000_000_000L;
       while (put(other, "b", new byte[60_000], 9_000).status() == 503) {
         assertTrue(System.nanoTime() - deadline < 0, "the memory isn't given back");

@@ -96,6 +96,14 @@ class NodeDiskTest {
   }
 
   @Test
+  void aRecordThatGivesAMemberTwoValuesIsRefused() throws IOException {
+    writeRecord(CLUSTER, formatted());
+    Files.writeString(recordFile(), "{\"shards\":9," + Files.readString(recordFile()).substring(1));
+    var refused = assertThrows(ConfigException.class, () -> open("always").close());
+    assertTrue(refused.getMessage().contains("'shards' is given twice"), refused.getMessage());
+  }
+
+  @Test
   void anotherClustersRecordIsRefused() throws IOException {
     long id = formatted();
     writeRecord(CLUSTER, id);

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http;
 
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
@@ -21,11 +22,13 @@ import java.nio.charset.StandardCharsets;
 /** Writes lines of JSON (NDJSON) in which keys and values are any bytes; for one thread. */
 public final class JsonLines {
 
+  /** Without the charset, Python's {@code requests} guesses one. */
   static final Header CONTENT_TYPE =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson");
+      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson; charset=utf-8");
 
   private static final JsonFactory JSON =
-      JsonFactory.builder()
+      new JsonFactoryBuilder()
+          .characterEscapes(new LineBreakEscapes())
           .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
           .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
           // By default each thread keeps buffers, and so each connection.

@@ -62,7 +62,7 @@ class AtomicBatchesTest {
             """);
     assertEquals(200, committed.status(), committed::text);
     assertEquals(412, refused.status(), refused::text);
-    assertEquals("application/x-ndjson", refused.header("content-type"));
+    assertEquals("application/x-ndjson; charset=utf-8", refused.header("content-type"));
     HttpGoldenFiles.check("atomic-batch.ndjson", committed.text() + refused.text());
   }
 

@@ -81,7 +81,7 @@ class BatchOverHttpTest {
             {"op":"touch","key":"old","ttl":"30s"}
             """);
     assertEquals(200, response.status(), response::text);
-    assertEquals("application/x-ndjson", response.header("content-type"));
+    assertEquals("application/x-ndjson; charset=utf-8", response.header("content-type"));
     HttpGoldenFiles.check("batch.ndjson", response.text() + bytes.text());
   }
 
@@ -253,7 +253,7 @@ class BatchOverHttpTest {
             + (HttpLimits.BATCH_BYTES_MAX + 1);
     Response refused = RawConnection.once(SERVERS.servers.clientPort(), head);
     assertEquals(413, refused.status());
-    assertTrue(refused.text().contains("at most 8388608 bytes"), refused::text);
+    assertTrue(refused.text().contains("8388609 bytes; at most 8388608"), refused::text);
   }
 
   @Test
@@ -262,7 +262,7 @@ class BatchOverHttpTest {
       connection.send(
           RawConnection.latin1(
               "POST /kv/default HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n"
-                  .formatted(HttpLimits.BATCH_BYTES_MAX + 1)));
+                  .formatted(HttpLimits.DISCARD_BYTES_MAX + 1)));
       Response refused = connection.read();
       assertEquals(413, refused.status());
       assertTrue(refused.text().contains("a batch 8388608"), refused::text);

@@ -31,4 +31,20 @@ class JsonLinesTest {
     }
     return out.toString(StandardCharsets.UTF_8);
   }
+
+  @Test
+  void unicodeLineBreaksAreEscapedInShortAndLongValues() throws IOException {
+    for (int count : new int[] {1, 5_000}) {
+      var out = new ByteArrayOutputStream();
+      var lines = new JsonLines();
+      try (var json = lines.open(out)) {
+        json.writeStartObject();
+        lines.member(
+            json, "value", "ü\u0085\u2028\u2029".repeat(count).getBytes(StandardCharsets.UTF_8));
+      }
+      assertEquals(
+          "{\"value\":\"" + "ü\\u0085\\u2028\\u2029".repeat(count) + "\"}",
+          out.toString(StandardCharsets.UTF_8));
+    }
+  }
 }

@@ -51,7 +51,7 @@ class ScanOverHttpTest {
     SERVERS.store.rows.put(bytes("bin"), new FakeStore.Row(new byte[] {0, (byte) 0x80}, -1));
     Response response = SERVERS.client("GET /kv/default?limit=20");
     assertEquals(200, response.status());
-    assertEquals("application/x-ndjson", response.header("content-type"));
+    assertEquals("application/x-ndjson; charset=utf-8", response.header("content-type"));
     HttpGoldenFiles.check("scan.ndjson", response.text());
   }
 
@@ -280,7 +280,7 @@ class ScanOverHttpTest {
       for (String path : List.of("/kv/default", "/kv/default?prefix=b", "/kv/default/?prefix=b")) {
         Response head = connection.exchange("HEAD " + path + " HTTP/1.1", new byte[0]);
         assertEquals(200, head.status(), path);
-        assertEquals("application/x-ndjson", head.header("content-type"));
+        assertEquals("application/x-ndjson; charset=utf-8", head.header("content-type"));
       }
       assertEquals(404, connection.exchange("HEAD /kv/no HTTP/1.1", new byte[0]).status());
       assertEquals(5, keys(connection.exchange("GET /kv/default HTTP/1.1", new byte[0])).size());

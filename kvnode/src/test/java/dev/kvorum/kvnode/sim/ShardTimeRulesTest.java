@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys with a TTL through merges and restarts of idle shards. */
 class ShardTimeRulesTest {
@@ -145,6 +147,19 @@ class ShardTimeRulesTest {
     cluster.transferLeadership(cluster.others(cluster.leader()).getFirst());
     cluster.write(new Command.Delete(key, new Condition.Absent(), Optional.empty()));
     assertRemaining(key, TTL_MILLIS - 3_000, TTL_MILLIS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8000, 0", "42000, 35000"})
+  void ruleA9_aKeyAgesOnlyAfterTenSecondsWithoutALeader(int outageMillis, long agedMillis) {
+    byte[] key = put(receiver, OptionalLong.of(TTL_MILLIS));
+    cluster.pass(100);
+    cluster.nodes().forEach(cluster::isolate);
+    cluster.pass(outageMillis);
+    cluster.nodes().forEach(cluster::rejoin);
+    cluster.untilConverged();
+    cluster.write(new Command.Delete(key, new Condition.Absent(), Optional.empty()));
+    assertRemaining(key, TTL_MILLIS - agedMillis - 3_000, TTL_MILLIS - agedMillis);
   }
 
   /**

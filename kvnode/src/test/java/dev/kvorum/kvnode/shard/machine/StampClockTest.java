@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** safety rule 24. */
 class StampClockTest {
@@ -58,6 +60,16 @@ class StampClockTest {
     stampClock.beginTerm(3_600_000 * MILLI, 3_600_000 * MILLI);
     assertEquals(
         WALL + 3_589_300, stampClock.next(WALL + 3_589_300, 3_600_000 * MILLI), "but no hour");
+  }
+
+  /** The counted time runs a tenth faster, since the shard is then behind the wall clock. */
+  @ParameterizedTest
+  @CsvSource({"9999, 0", "10000, 0", "10001, 1", "42000, 35200"})
+  void onlyTheTimeBeyondTenSecondsWithoutALeaderCounts(long leaderlessMillis, long countedMillis) {
+    long nanos = leaderlessMillis * MILLI;
+    stampClock.observe(WALL, 0);
+    stampClock.beginTerm(nanos, nanos);
+    assertEquals(WALL + countedMillis, stampClock.next(WALL + leaderlessMillis, nanos));
   }
 
   @Test

@@ -7,13 +7,13 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -58,7 +58,7 @@ public final class Export implements Callable<Integer> {
       description = "Where to write. Default: -, standard output.")
   private String file;
 
-  @Option(names = "--force", description = "Replace a file that exists.")
+  @Option(names = "--force", description = "Replace a file that exists, and keep its rights.")
   private boolean force;
 
   @Mixin private RangeOptions rangeOptions;
@@ -84,16 +84,17 @@ public final class Export implements Callable<Integer> {
       throw CommandFailedException.usage(file + " exists", "--force replaces it.");
     } catch (IOException failed) {
       throw new CommandFailedException(
-          ExitCode.OUTPUT_LOST, "cannot write " + file + ": " + failed.getMessage(), "");
+          ExitCode.OUTPUT_LOST, "cannot write " + file + ": " + FileFailures.reason(failed), "");
     }
   }
 
   private void writeFile(RangePages pages) throws IOException {
-    try (NewFile target = NewFile.create(Path.of(file), force);
+    try (NewFile target =
+            NewFile.create(FileArguments.path(file, commandEnvironment.environment()), force);
         OutputStream out = new BufferedOutputStream(target.out())) {
       long rows = write(pages, out);
       out.flush();
-      target.complete();
+      target.complete().forEach(warning -> commandEnvironment.err().println(file + ": " + warning));
       commandEnvironment.err().println(rows + " rows are in " + file);
     }
   }

@@ -5,15 +5,23 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
- * A file that has its name only when it is complete. Until then it lies beside it, with {@code
- * .part} at the end of its name.
+ * A file that has its name only when it is complete, and keeps the rights of a file that it
+ * replaces. Until then it lies beside that name in a folder which only this user can enter.
  */
 final class NewFile implements Closeable {
+
+  /** The shell has opened these already, perhaps to append to a file. */
+  private static final Pattern DESCRIPTOR =
+      Pattern.compile("/dev/std(out|err)|/(dev|proc/self)/fd/[0-9]+");
 
   private final Path file;
 
@@ -27,7 +35,7 @@ final class NewFile implements Closeable {
     this.file = file;
     this.part = part;
     this.replace = replace;
-    this.out = new FileOutputStream(part.orElse(file).toFile());
+    this.out = new FileOutputStream(part.orElse(file).toFile(), /* append= */ part.isEmpty());
   }
 
   /**
@@ -35,34 +43,51 @@ final class NewFile implements Closeable {
    */
   static NewFile create(Path name, boolean replace) throws IOException {
     boolean exists = Files.exists(name);
-    Path file = exists ? name.toRealPath() : name.toAbsolutePath();
-    if (exists && !Files.isRegularFile(file)) {
-      return new NewFile(file, Optional.empty(), replace);
+    if (exists && (!Files.isRegularFile(name) || DESCRIPTOR.matcher(name.toString()).matches())) {
+      return new NewFile(name, Optional.empty(), replace);
     }
-    if (exists && !replace) {
+    Path file = exists ? name.toRealPath() : followLinks(name);
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !replace) {
       throw new FileAlreadyExistsException(name.toString());
     }
-    String partName = file.getFileName() + "." + ProcessHandle.current().pid() + ".part";
-    Path part = file.resolveSibling(partName);
-    part.toFile().deleteOnExit(); // also after Ctrl-C
+    Path folder = Files.createTempDirectory(folderOf(file), "kv-export-");
+    Path part = folder.resolve("part");
+    folder.toFile().deleteOnExit(); // also after Ctrl-C
+    part.toFile().deleteOnExit();
+    if (exists) {
+      FileRights.copyAccessList(file, part);
+    }
     return new NewFile(file, Optional.of(part), replace);
+  }
+
+  /** Where a missing file will be: a symbolic link may point to it already. */
+  static Path followLinks(Path name) throws IOException {
+    Path file = name.toAbsolutePath();
+    while (Files.isSymbolicLink(file) && Files.notExists(file)) { // false for a loop of links
+      file = file.resolveSibling(Files.readSymbolicLink(file));
+    }
+    return file;
   }
 
   FileOutputStream out() {
     return out;
   }
 
-  /** Gives it its name, when all of it is on the disk. */
-  void complete() throws IOException {
-    if (part.isPresent()) {
-      out.getFD().sync();
-      out.close();
-      if (replace) {
-        Files.move(part.get(), file, StandardCopyOption.ATOMIC_MOVE);
-      } else {
-        Files.move(part.get(), file); // refuses one that came meanwhile
-      }
+  /** Gives it its name, when all of it is on the disk. Returns warnings about lost rights. */
+  List<String> complete() throws IOException {
+    if (part.isEmpty()) {
+      return List.of();
     }
+    List<String> warnings =
+        replace && Files.exists(file) ? FileRights.copy(file, part.get()) : List.of();
+    out.getFD().sync();
+    out.close();
+    if (replace) {
+      Files.move(part.get(), file, StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      Files.move(part.get(), file); // refuses one that came meanwhile
+    }
+    return warnings;
   }
 
   @Override
@@ -70,6 +95,11 @@ final class NewFile implements Closeable {
     out.close();
     if (part.isPresent()) {
       Files.deleteIfExists(part.get());
+      Files.deleteIfExists(folderOf(part.get()));
     }
+  }
+
+  private static Path folderOf(Path file) {
+    return Objects.requireNonNull(file.getParent());
   }
 }

@@ -1,0 +1,21 @@
+package dev.kvorum.kvnode.cli.bulk;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+
+/** Names the cause of a failure, where the JDK's message has only a path. */
+final class FileFailures {
+
+  private FileFailures() {}
+
+  static String reason(IOException failure) {
+    return switch (failure) {
+      case AccessDeniedException _ -> "Permission denied";
+      case NoSuchFileException _ -> "No such file or directory";
+      case FileSystemException known when known.getReason() != null -> known.getReason();
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+}

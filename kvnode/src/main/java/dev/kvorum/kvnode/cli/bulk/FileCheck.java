@@ -13,10 +13,10 @@ import java.util.Optional;
  * @param pairs how many can be written
  * @param malformed how many can't
  * @param firstPairs to show
- * @param firstMalformed to show
+ * @param firstMalformed their lines and reasons, to show
  */
 record FileCheck(
-    long pairs, long malformed, List<Row.Pair> firstPairs, List<Row.Malformed> firstMalformed) {
+    long pairs, long malformed, List<Row.Pair> firstPairs, List<String> firstMalformed) {
 
   private static final int SHOWN_MAX = 10;
 
@@ -27,7 +27,7 @@ record FileCheck(
     long pairs = 0;
     long malformed = 0;
     List<Row.Pair> firstPairs = new ArrayList<>();
-    List<Row.Malformed> firstMalformed = new ArrayList<>();
+    List<String> firstMalformed = new ArrayList<>();
     for (Optional<Row> next = rows.next(); next.isPresent(); next = rows.next()) {
       if (next.get().line() < firstLine) {
         continue;
@@ -39,7 +39,7 @@ record FileCheck(
         }
         case Row.Malformed wrong -> {
           malformed++;
-          addUpToMax(firstMalformed, wrong);
+          addUpToMax(firstMalformed, "line " + wrong.line() + ": " + wrong.reason() + "\n");
         }
       }
     }
@@ -54,10 +54,7 @@ record FileCheck(
 
   /** A line for each malformed row that is shown. */
   String reasons() {
-    StringBuilder text = new StringBuilder();
-    firstMalformed.forEach(
-        row ->
-            text.append("line ").append(row.line()).append(": ").append(row.reason()).append('\n'));
-    return malformed > firstMalformed.size() ? text + "...\n" : text.toString();
+    String text = String.join("", firstMalformed);
+    return malformed > firstMalformed.size() ? text + "...\n" : text;
   }
 }

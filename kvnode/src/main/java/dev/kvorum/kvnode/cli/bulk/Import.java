@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Parameters;
       "  kv import users.csv --dry-run         how the file is read, without writing",
       "  kv import users.csv",
       "  kv import shop.csv --key-column sku --value-column price",
+      "  consul kv export | kv import -        also the JSON of etcd, and a plain JSON object",
       "  kv export | kv import - --endpoints http://10.0.0.7:8080",
       "  kv import users.csv --rejects left.ndjson     write the others, and import that file later",
       "",
@@ -106,7 +108,7 @@ public final class Import implements Callable<Integer> {
     OptionalLong ttlMillis = ttlMillis();
     try {
       InputFile input = open();
-      commandEnvironment.err().println(file + ": " + PrintableText.escaped(input.description()));
+      report(input.description());
       if (dryRun) {
         return show(check(input));
       }
@@ -122,7 +124,8 @@ public final class Import implements Callable<Integer> {
     } catch (NoSuchFileException missing) {
       throw CommandFailedException.usage("there is no file " + missing.getMessage(), "");
     } catch (IOException broken) {
-      throw CommandFailedException.usage("cannot read " + file + ": " + broken.getMessage(), "");
+      throw CommandFailedException.usage(
+          "cannot read " + file + ": " + FileFailures.reason(broken), "");
     }
   }
 
@@ -137,15 +140,25 @@ public final class Import implements Callable<Integer> {
     if (file.equals("-")) {
       return InputFile.of(commandEnvironment.in(), readParameters.options());
     }
-    Path path = Path.of(file);
+    Path path = path();
     return Files.isRegularFile(path)
         ? InputFile.of(path, readParameters.options())
         : InputFile.of(Files.newInputStream(path), readParameters.options());
   }
 
+  private Path path() {
+    return FileArguments.path(file, commandEnvironment.environment());
+  }
+
+  private void report(String finding) {
+    commandEnvironment.err().println(file + ": " + PrintableText.escaped(finding));
+  }
+
   private FileCheck check(InputFile input) throws IOException {
     try (RowReader rows = input.open()) {
-      return FileCheck.of(rows, firstLine);
+      FileCheck check = FileCheck.of(rows, firstLine);
+      rows.warnings().forEach(this::report);
+      return check;
     }
   }
 
@@ -164,9 +177,17 @@ public final class Import implements Callable<Integer> {
     ImportRun run =
         new ImportRun(
             endpoints, endpointOptions.keyspace(), ttlMillis, connections, commandEnvironment);
-    try (Rejects rejects = Rejects.open(rejectsFile);
+    Optional<Path> source = input.size().isPresent() ? Optional.of(path()) : Optional.empty();
+    try (Rejects rejects = Rejects.open(rejectsFile, source);
         RowReader rows = input.open()) {
-      ImportRun.Result result = run.write(rows, firstLine, lines, rejects);
+      ImportRun.Result result;
+      try {
+        result = run.write(rows, firstLine, lines, rejects);
+      } finally {
+        if (source.isEmpty()) { // the check has reported those of a file
+          rows.warnings().forEach(this::report);
+        }
+      }
       commandEnvironment.out().println(output.isJson() ? json(result) : text(result));
       return result.rejected() == 0 ? ExitCode.OK.number() : ExitCode.FAILED.number();
     }

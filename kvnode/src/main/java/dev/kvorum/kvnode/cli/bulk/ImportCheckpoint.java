@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import java.util.TreeSet;
+import java.util.PriorityQueue;
 
 /**
  * Knows the first line that is neither written nor rejected, where an import that ended early goes
@@ -8,8 +8,11 @@ import java.util.TreeSet;
  */
 final class ImportCheckpoint {
 
-  /** The first open line of each batch that isn't done with, and of each that is collected. */
-  private final TreeSet<Long> open = new TreeSet<>();
+  /**
+   * The first open line of each batch that isn't done with, and of each that is collected. Many
+   * rows of JSON may share a line, so a line may be here many times.
+   */
+  private final PriorityQueue<Long> open = new PriorityQueue<>();
 
   private long unread;
 
@@ -23,12 +26,11 @@ final class ImportCheckpoint {
   /** A line was read that begins a batch. */
   synchronized void begin(long line) {
     open.add(line);
-    unread = line + 1;
   }
 
   /** All lines before this one were read. */
   synchronized void readTo(long line) {
-    unread = line;
+    unread = Math.max(unread, line);
   }
 
   /**
@@ -45,6 +47,6 @@ final class ImportCheckpoint {
   }
 
   synchronized long first() {
-    return open.isEmpty() ? unread : open.first();
+    return open.isEmpty() ? unread : open.element();
   }
 }

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.format.HeaderChoice;
+import dev.kvorum.kvnode.cli.format.ImportFormat;
 import dev.kvorum.kvnode.cli.format.ReadOptions;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.nio.charset.Charset;
@@ -15,7 +15,7 @@ final class ReadParameters {
       names = "--format",
       paramLabel = "FORMAT",
       description = "One of ${COMPLETION-CANDIDATES}. Else found from the content.")
-  private Optional<FileFormat> format = Optional.empty();
+  private Optional<ImportFormat> format = Optional.empty();
 
   @Option(
       names = "--encoding",

@@ -4,13 +4,14 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import java.io.Closeable;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -28,16 +29,28 @@ final class Rejects implements Closeable {
     this.out = out;
   }
 
-  /** Opens the file to write behind what it has: an import that goes on adds to it. */
-  static Rejects open(Optional<Path> file) {
+  /**
+   * Opens the file to write behind what it has: an import that goes on adds to it.
+   *
+   * @param source the regular file that is imported
+   */
+  static Rejects open(Optional<Path> file, Optional<Path> source) {
     if (file.isEmpty()) {
       return new Rejects(file, Optional.empty());
     }
     try {
-      OutputStream bytes = new FileOutputStream(file.get().toFile(), true);
+      if (source.isPresent()) {
+        FileRights.protectLike(source.get(), file.get());
+        if (Files.exists(file.get()) && Files.isSameFile(file.get(), source.get())) {
+          return new Rejects(file, Optional.empty()); // it would read its own rejects for ever
+        }
+      }
+      OutputStream bytes =
+          Files.newOutputStream(file.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       return new Rejects(file, Optional.of(new OutputStreamWriter(bytes, StandardCharsets.UTF_8)));
     } catch (IOException failed) {
-      throw CommandFailedException.usage("cannot write " + failed.getMessage(), "");
+      throw CommandFailedException.usage(
+          "cannot write " + file.get() + ": " + FileFailures.reason(failed), "");
     }
   }
 
@@ -53,7 +66,9 @@ final class Rejects implements Closeable {
       throw new CommandFailedException(
           ExitCode.FAILED,
           "line " + line + " was refused: " + reason,
-          "With --rejects FILE such lines are collected there, and the others are written.");
+          file.isPresent()
+              ? "--rejects names the file that is imported. Name another one."
+              : "With --rejects FILE such lines are collected there, and the others are written.");
     }
     String reject = new JsonLine().number("line", Optional.of(line)).text("reason", reason).end();
     String members = content.substring(1);

@@ -3,9 +3,7 @@ package dev.kvorum.kvnode.cli.bulk;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.format.RowReader;
-import dev.kvorum.kvnode.cli.shell.JsonLine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +56,7 @@ final class RowDistributor {
           next = rows.next()) {
         if (next.get().line() >= firstLine) {
           write(next.get());
+          state.checkpoint().readTo(rows.resumeLine());
         }
       }
     } finally {
@@ -81,27 +80,16 @@ final class RowDistributor {
   }
 
   private void write(Row row) throws IOException {
+    state.checkpoint().readTo(row.line());
     switch (row) {
-      case Row.Malformed(long line, String reason, var content) -> {
-        state.checkpoint().readTo(line);
-        var json = new JsonLine();
-        content.forEach(
-            (name, text) -> {
-              if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-                json.text(name, text);
-              }
-            });
-        rejects.add(line, reason, json.end());
-        state.checkpoint().readTo(line + 1);
-      }
+      case Row.Malformed(long line, String reason, String content) ->
+          rejects.add(line, reason, content);
       case Row.Pair pair -> {
         int connection = partition.of(pair.key());
         ImportBatchBuilder builder = builders.get(connection);
         Optional<ImportBatch> full = builder.add(pair);
         if (builder.size() == 1) {
           state.checkpoint().begin(pair.line());
-        } else {
-          state.checkpoint().readTo(pair.line() + 1);
         }
         full.ifPresent(senders.get(connection)::offer);
       }

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.format;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The cells of one row of a table.
@@ -15,13 +15,23 @@ record Cells(long line, List<String> cells) {
     return column >= 0 && column < cells.size() ? cells.get(column) : "";
   }
 
-  /** Each under a name such as {@code column1}. */
-  Map<String, String> byColumn() {
-    Map<String, String> named = new LinkedHashMap<>();
+  /** A rejected row, with each cell under a name such as {@code column1}. */
+  Row.Malformed malformed(String reason) {
+    List<JsonMember> named = new ArrayList<>();
     for (String cell : cells) {
-      named.put("column" + (named.size() + 1), cell);
+      named.add(JsonMember.string("column" + (named.size() + 1), cell));
     }
-    return named;
+    return new JsonRow(line, named).malformed(reason);
+  }
+
+  /** Whether it repeats a header, as in joined files, which may each have a byte order mark. */
+  boolean repeats(Cells header) {
+    return width() == header.width()
+        && IntStream.range(0, width()).allMatch(i -> bare(cell(i)).equals(bare(header.cell(i))));
+  }
+
+  private static String bare(String cell) {
+    return (cell.startsWith("\ufeff") ? cell.substring(1).replace("\"", "") : cell).strip();
   }
 
   /** How many there are without the empty ones at the end, which spreadsheets add. */

@@ -50,7 +50,7 @@ record Columns(int width, Column key, Column value) {
     try {
       return pair(cells);
     } catch (IllegalArgumentException wrong) {
-      return new Row.Malformed(cells.line(), String.valueOf(wrong.getMessage()), cells.byColumn());
+      return cells.malformed(String.valueOf(wrong.getMessage()));
     }
   }
 

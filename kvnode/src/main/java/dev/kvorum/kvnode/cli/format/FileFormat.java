@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.format;
 
 import java.util.Locale;
 
-/** The formats of files with keys and values. */
+/** The formats that an export writes. */
 public enum FileFormat {
   /** An object in each line, as the HTTP API lists ranges. */
   NDJSON,

@@ -71,6 +71,7 @@ final class HeaderFinder {
         separator,
         blanks(header),
         "header in line " + header.line() + ": " + roles(header, columns),
+        Optional.of(header),
         header.line() + 1,
         columns);
   }
@@ -140,6 +141,7 @@ final class HeaderFinder {
             + (columns.key().text() + 1)
             + ", the value in "
             + (columns.value().text() + 1),
+        Optional.empty(),
         first.line(),
         columns);
   }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A file with keys and values, whose encoding and layout were found. */
@@ -43,7 +44,8 @@ public final class InputFile {
     }
     long size = Files.size(file);
     Layout layout =
-        new LayoutFinder(options).find(new Sample(sample, sample.length == size, encoding));
+        new LayoutFinder(options)
+            .find(new Sample(sample, sample.length == size, encoding, Optional.of(file)));
     return new InputFile(() -> Files.newInputStream(file), OptionalLong.of(size), encoding, layout);
   }
 
@@ -53,7 +55,8 @@ public final class InputFile {
     boolean whole = sample.length < SAMPLE_BYTES;
     TextEncoding encoding =
         TextEncoding.detect(new ByteArrayInputStream(sample), options.encoding());
-    Layout layout = new LayoutFinder(options).find(new Sample(sample, whole, encoding));
+    Layout layout =
+        new LayoutFinder(options).find(new Sample(sample, whole, encoding, Optional.empty()));
     InputStream all = new SequenceInputStream(new ByteArrayInputStream(sample), stream);
     return new InputFile(() -> all, OptionalLong.empty(), encoding, layout);
   }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.format;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.util.Optional;
 
 /** Where in a text the keys and values are. */
 sealed interface Layout {
@@ -11,14 +12,12 @@ sealed interface Layout {
   /** For people. */
   String description();
 
-  /**
-   * @param key name of the member with the key
-   */
-  record Objects(String key, String value) implements Layout {
+  /** An object for each row. */
+  record Objects(RowDecoder decoder, FormatOrigin origin) implements Layout {
 
     @Override
     public RowReader open(Reader text) throws IOException {
-      return new JsonRowReader(text, this);
+      return new JsonRowReader(text, decoder, origin);
     }
 
     @Override
@@ -27,11 +26,74 @@ sealed interface Layout {
     }
   }
 
+  /** The JSON of another store. */
+  record Source(SourceStore store, FormatOrigin origin) implements Layout {
+
+    @Override
+    public RowReader open(Reader text) throws IOException {
+      return new SourceRowReader(text, store, origin);
+    }
+
+    @Override
+    public String description() {
+      return "JSON of " + store.title() + ", whose base64 is decoded (--format ndjson keeps it)";
+    }
+  }
+
+  /** One object for all rows. */
+  record PlainObject() implements Layout {
+
+    @Override
+    public RowReader open(Reader text) throws IOException {
+      return new PlainObjectReader(text);
+    }
+
+    @Override
+    public String description() {
+      return "a JSON object with a member for each key";
+    }
+  }
+
+  /** The lines of {@code kv scan}. */
+  record ScanText() implements Layout {
+
+    @Override
+    public RowReader open(Reader text) {
+      return new ScanTextReader(text);
+    }
+
+    @Override
+    public String description() {
+      return "text of kv scan, which has no TTLs";
+    }
+  }
+
+  /** A table that {@code kv scan} may have printed, with the same meaning so far. */
+  record TableOrScan(Layout table) implements Layout {
+
+    @Override
+    public RowReader open(Reader text) throws IOException {
+      return table.open(new ScanTextGuard(text));
+    }
+
+    @Override
+    public String description() {
+      return table.description() + "; no TTLs";
+    }
+  }
+
   /**
    * @param header what is known about it, for people
+   * @param names the cells of the header
    * @param dataFrom the first line with data
    */
-  record Table(char separator, Blanks blanks, String header, long dataFrom, Columns columns)
+  record Table(
+      char separator,
+      Blanks blanks,
+      String header,
+      Optional<Cells> names,
+      long dataFrom,
+      Columns columns)
       implements Layout {
 
     @Override

@@ -18,6 +18,9 @@ final class LayoutFinder {
   private static final Pattern JSON_BEGINS =
       Pattern.compile("(?s)\\s*(\\{\\s*[\"}]|\\[\\s*[{\\]]).*");
 
+  /** A comment, or another line that can be no row of a table. */
+  private static final Pattern PREAMBLE = Pattern.compile("\\s*(//|/\\*|\\*|#|--)[^\t]*|[^,;|\t]*");
+
   /** Spreadsheets take the separator from such a first line, and some programs write one. */
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?s)\"?sep=(.)\"?[\r\n].*");
 
@@ -45,15 +48,72 @@ final class LayoutFinder {
   }
 
   Layout find(Sample sample) throws IOException {
-    String beginning = sample.beginning();
-    boolean objects = beginning.isBlank() || JSON_BEGINS.matcher(beginning).matches();
-    return switch (options.format().orElse(objects ? FileFormat.NDJSON : FileFormat.CSV)) {
-      case NDJSON ->
-          new Layout.Objects(
-              options.keyColumn().orElse("key"), options.valueColumn().orElse("value"));
+    if (options.format().isEmpty()) {
+      String beginning = sample.beginning();
+      boolean json = beginning.isBlank() || JSON_BEGINS.matcher(beginning).matches();
+      return json ? detectJson(sample) : detectText(sample);
+    }
+    return switch (options.format().get()) {
+      case NDJSON -> objects(FormatOrigin.GIVEN);
       case TSV -> table(sample, List.of(options.separator().orElse('\t')));
-      case CSV -> table(sample, separators(beginning));
+      case CSV -> table(sample, separators(sample.beginning()));
+      case CONSUL -> new Layout.Source(SourceStore.CONSUL, FormatOrigin.GIVEN);
+      case ETCD -> new Layout.Source(SourceStore.ETCD, FormatOrigin.GIVEN);
+      case OBJECT -> new Layout.PlainObject();
+      case SCAN -> new Layout.ScanText();
     };
+  }
+
+  private Layout detectJson(Sample sample) throws IOException {
+    if (!options.namesColumns()) {
+      for (SourceStore store : SourceStore.values()) {
+        if (SourceRowReader.recognises(sample, store)) {
+          return new Layout.Source(store, FormatOrigin.DETECTED);
+        }
+      }
+      if (PlainObjectReader.recognises(sample)) {
+        return new Layout.PlainObject();
+      }
+    }
+    return objects(FormatOrigin.DETECTED);
+  }
+
+  private Layout objects(FormatOrigin origin) {
+    return new Layout.Objects(
+        new RowDecoder(options.keyColumn().orElse("key"), options.valueColumn().orElse("value")),
+        origin);
+  }
+
+  private Layout detectText(Sample sample) throws IOException {
+    String beginning = sample.beginning();
+    List<String> lines = beginning.lines().toList();
+    var firstRow = new Cells(1, List.of(lines.getFirst().replace("\"", "").split("\t", -1)));
+    if (options.separator().isPresent()
+        || options.namesColumns()
+        || options.header() instanceof HeaderChoice.At
+        || headerFinder.named(List.of(firstRow)).isPresent()) {
+      return table(sample, separators(beginning));
+    }
+    refuseTextBeforeJson(lines);
+    if (PrintedEvents.isText(beginning)) {
+      throw new UnreadableFileException(
+          1, "it is an event of kv watch", PrintedEvents.ADVICE + " For a table: --format tsv.");
+    }
+    boolean mayBeScan = ScanTextGuard.check(sample);
+    Layout table = table(sample, separators(beginning));
+    return mayBeScan ? new Layout.TableOrScan(table) : table;
+  }
+
+  private static void refuseTextBeforeJson(List<String> lines) throws UnreadableFileException {
+    for (int i = 1; i < lines.size() && PREAMBLE.matcher(lines.get(i - 1)).matches(); i++) {
+      if (!lines.get(i).isBlank()
+          && JSON_BEGINS.matcher(String.join("\n", lines.subList(i, lines.size()))).matches()) {
+        throw new UnreadableFileException(
+            1 + lines.stream().takeWhile(String::isBlank).count(),
+            "it is no JSON, but JSON follows in line " + (i + 1),
+            "JSON has no comments or titles: remove them. For a table: --format csv.");
+      }
+    }
   }
 
   private List<Character> separators(String beginning) {
@@ -82,7 +142,8 @@ final class LayoutFinder {
     }
     candidates.removeIf(candidate -> candidate.rows().isEmpty());
     if (candidates.isEmpty()) {
-      return new Layout.Table(separators.getFirst(), Blanks.KEPT, "no rows", 1, Columns.FIRST_TWO);
+      return new Layout.Table(
+          separators.getFirst(), Blanks.KEPT, "no rows", Optional.empty(), 1, Columns.FIRST_TWO);
     }
     Candidate chosen = choose(candidates);
     if (chosen.widest() < 2 && failure.isPresent()) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param keyColumn a name in the header or in JSON, or a number from 1
  */
 public record ReadOptions(
-    Optional<FileFormat> format,
+    Optional<ImportFormat> format,
     Optional<Charset> encoding,
     Optional<Character> separator,
     HeaderChoice header,
@@ -24,4 +24,18 @@ public record ReadOptions(
           new HeaderChoice.Find(),
           Optional.empty(),
           Optional.empty());
+
+  /** Throws {@link IllegalArgumentException} for columns in a format that has none. */
+  public ReadOptions {
+    if ((keyColumn.isPresent() || valueColumn.isPresent())
+        && format.isPresent()
+        && !format.get().hasColumns()) {
+      throw new IllegalArgumentException(
+          "--format " + format.get() + " takes neither --key-column nor --value-column");
+    }
+  }
+
+  boolean namesColumns() {
+    return keyColumn.isPresent() || valueColumn.isPresent();
+  }
 }

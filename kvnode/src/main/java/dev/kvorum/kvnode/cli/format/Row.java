@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli.format;
 
-import java.util.Map;
 import java.util.OptionalLong;
 
 /** A row of a file that is neither blank nor a header. */
@@ -12,7 +11,8 @@ public sealed interface Row {
   /**
    * A key and its value, within the limits of the store.
    *
-   * @param ttlMillis how long the key is to live; empty if the row says nothing about it
+   * @param ttlMillis how long the key is to live, 0 for ever; empty if the row says nothing about
+   *     it
    */
   record Pair(long line, Content key, Content value, OptionalLong ttlMillis) implements Row {
 
@@ -26,9 +26,10 @@ public sealed interface Row {
    * A row that can't be written. The rows after it can be read.
    *
    * @param reason what is wrong, and what would be allowed
-   * @param content its members, or its cells by the numbers of their columns
+   * @param content a JSON object with its members, or with its cells by the numbers of their
+   *     columns
    */
-  record Malformed(long line, String reason, Map<String, String> content) implements Row {}
+  record Malformed(long line, String reason, String content) implements Row {}
 
   /** Throws {@link IllegalArgumentException} for a pair that the store would refuse. */
   static Pair of(long line, Content key, Content value, OptionalLong ttlMillis) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.format;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the rows of a file, one after the other. */
@@ -13,4 +14,12 @@ public interface RowReader extends Closeable {
    * @throws UnreadableFileException where the rest of the file can't be understood
    */
   Optional<Row> next() throws IOException;
+
+  /** No unread row begins before this line. A line of JSON may have many rows. */
+  long resumeLine();
+
+  /** What the user should know about the rows so far, such as what was left out. */
+  default List<String> warnings() {
+    return List.of();
+  }
 }

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.format;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +13,9 @@ import java.util.Optional;
  * The beginning of a file, from which its layout is found.
  *
  * @param whole whether the file has no more
+ * @param file empty for a stream, which can be read only once
  */
-record Sample(byte[] bytes, boolean whole, TextEncoding encoding) {
+record Sample(byte[] bytes, boolean whole, TextEncoding encoding, Optional<Path> file) {
 
   private static final int ROWS_MAX = 100;
   private static final int BEGINNING_CHARS = 4 << 10;
@@ -43,6 +46,11 @@ record Sample(byte[] bytes, boolean whole, TextEncoding encoding) {
       // The separator is another one, or the error is further on and the full read reports it.
     }
     return rows;
+  }
+
+  /** All that can be read ahead: a whole file, or the beginning of a stream. */
+  Reader allText() throws IOException {
+    return file.isPresent() ? encoding.open(Files.newInputStream(file.get())) : text();
   }
 
   private Reader text() throws IOException {

@@ -17,8 +17,6 @@ import java.util.OptionalLong;
  */
 final class TableRowWriter implements RowWriter {
 
-  private static final Layout.Objects NAMES = new Layout.Objects("key", "value");
-
   private final CsvGenerator table;
   private long ttlsLeftOut;
 
@@ -39,7 +37,8 @@ final class TableRowWriter implements RowWriter {
 
   @Override
   public void write(String line) throws IOException {
-    try (JsonRowReader row = new JsonRowReader(new StringReader(line), NAMES)) {
+    try (JsonRowReader row =
+        new JsonRowReader(new StringReader(line), RowDecoder.STANDARD, FormatOrigin.GIVEN)) {
       switch (row.next().orElseThrow(() -> new IOException("no row: " + line))) {
         case Row.Pair(_, Content key, Content value, OptionalLong ttlMillis) -> {
           ttlsLeftOut += ttlMillis.isPresent() ? 1 : 0;

@@ -88,6 +88,18 @@ class BackupProcessTest {
   }
 
   @Test
+  void aReplacementWarnsThatItFreesHeldLocks() throws Exception {
+    try (var cluster = start("nodes", 1)) {
+      kv(cluster, "backup", "create", "--to", backups());
+      kv(cluster, "put", "job", "first", "--if-absent", "--ttl=1h");
+      String err =
+          run(cluster, "backup", "restore", "latest", "--in", backups(), "--replace").err();
+      assertTrue(err.contains("locks that are held in keyspace default are lost"), err);
+      kv(cluster, "put", "job", "second", "--if-absent", "--ttl=1h");
+    }
+  }
+
+  @Test
   void everyWriteDuringAReplacementIsInTheOldKeyspaceOrTheNewOne() throws Exception {
     try (var cluster = start("nodes", 3);
         var writers = new KeyWriters(cluster, 4)) {
@@ -243,13 +255,17 @@ class BackupProcessTest {
   }
 
   private static String kv(ProcessCluster cluster, String... arguments) {
+    return run(cluster, arguments).out();
+  }
+
+  private static Typed run(ProcessCluster cluster, String... arguments) {
     Typed typed = typed(cluster);
     int code = typed.run(arguments);
     if (code == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
       throw new OutOfTime(typed.err());
     }
     assertEquals(0, code, typed.err());
-    return typed.out();
+    return typed;
   }
 
   private static void assertFails(ProcessCluster cluster, String words, String... arguments) {

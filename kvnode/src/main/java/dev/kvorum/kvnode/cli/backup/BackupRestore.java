@@ -60,7 +60,10 @@ final class BackupRestore implements Callable<Integer> {
       description = "The name of the new keyspace. Default: that in the backup.")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "--replace", description = "Take the name from the keyspace that has it.")
+  @Option(
+      names = "--replace",
+      description =
+          "Take the name from the keyspace that has it. Locks that are held in it are lost.")
   private boolean replaces;
 
   @Option(names = "--shards", paramLabel = "N", description = "Default: as in the backup.")

@@ -48,6 +48,11 @@ record Restore(AdminRequests admin, PrintStream err) {
           "the keyspace %s exists already".formatted(destination.name()),
           "--as gives the new keyspace another name; --replace lets it take this one at the end.");
     }
+    if (holder.isPresent()) {
+      err.println(
+          "locks that are held in keyspace %s are lost when it is replaced: a second command can take one while the first still runs"
+              .formatted(destination.name()));
+    }
     String id = begin(plan, destination, holder);
     RowChecksum loaded;
     try (var _ = new StopAtSignal(() -> cancel(id))) {

@@ -130,6 +130,18 @@ class ImageLauncherTest {
   }
 
   @Test
+  void aSizeInAnotherFormCountsAndReachesTheNodeAsItWasTyped() throws Exception {
+    limit(1024);
+    Files.writeString(
+        folder.resolve("kvorum.yaml"), "# write-buffers: 1Gi\n  \"write-buffers\": 0204800Ki\n");
+    Result result = run(Map.of("KVORUM_BLOCK_CACHE", "104857600"), "serve");
+    assertTrue(result.text().contains("cache=104857600 buffers=\n"), result.text());
+    assertEquals(1024 - JVM_MIB - 100 - 200 - 134, result.number("-Xmx(\\d+)m"));
+    Result invalid = run(Map.of("KVORUM_BLOCK_CACHE", "1GB"), "serve");
+    assertTrue(invalid.text().contains("cache=1GB "), invalid.text());
+  }
+
+  @Test
   void aLimitThatIsTooSmallIsRefusedWithItsNumbers() throws Exception {
     limit(200);
     Result small = run(Map.of(), "serve");

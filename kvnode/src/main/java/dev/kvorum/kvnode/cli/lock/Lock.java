@@ -7,11 +7,9 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +38,9 @@ public final class Lock implements Callable<Integer> {
 
   /** Shorter ones would be lost in an election. */
   private static final Duration TTL_MIN = Duration.ofSeconds(5);
+
+  private static final int INTERRUPTED = CaughtSignal.EXIT_BASE + Libc.SIGINT;
+  private static final int TERMINATED = CaughtSignal.EXIT_BASE + Libc.SIGTERM;
 
   private final CommandEnvironment commandEnvironment;
 
@@ -71,6 +72,13 @@ public final class Lock implements Callable<Integer> {
       description = "How long to wait for the lock. Default: ${DEFAULT-VALUE}.")
   private Duration wait = Duration.ZERO;
 
+  @Option(
+      names = "--leave-workers",
+      description =
+          "Free the lock when the command exits, and let its background processes run on."
+              + " Default: wait for them.")
+  private boolean leavesWorkers;
+
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private HelpOption help;
 
@@ -87,25 +95,28 @@ public final class Lock implements Callable<Integer> {
     HttpLockClient client =
         new HttpLockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);
     Lease lease = new LockWaiter(client, name, wait, commandEnvironment.err()).acquire();
-    LockedCommand locked = new LockedCommand(command, lease);
-    CountDownLatch released = new CountDownLatch(1);
-    try (StopAtSignal signal = new StopAtSignal(() -> stop(locked, released))) {
-      int code = run(locked, lease, released);
-      signal.awaitEndIfSignalled();
-      return code;
+    LockedCommand locked = new LockedCommand(command, lease, commandEnvironment);
+    int code;
+    try {
+      code = run(locked, lease);
+    } catch (CommandFailedException failed) {
+      if (!locked.wasAskedToEndBy(Libc.SIGTERM)) {
+        throw failed;
+      }
+      commandEnvironment.err().println("kv lock: " + failed.getMessage());
+      return TERMINATED;
     }
+    if (code == INTERRUPTED && locked.wasAskedToEndBy(Libc.SIGINT)) {
+      Libc.dieOf(Libc.SIGINT); // after a mere exit code, bash would continue the caller's script
+    }
+    return locked.wasAskedToEndBy(Libc.SIGTERM) ? TERMINATED : code;
   }
 
-  private int run(LockedCommand locked, Lease lease, CountDownLatch released)
-      throws InterruptedException {
+  private int run(LockedCommand locked, Lease lease) throws InterruptedException {
     try {
-      return locked.run();
+      return locked.run(leavesWorkers ? LockedCommand.Workers.LEAVE : LockedCommand.Workers.AWAIT);
     } finally {
-      try {
-        release(lease);
-      } finally {
-        released.countDown(); // also if it was lost: the signal's thread waits for this
-      }
+      release(lease);
     }
   }
 
@@ -118,15 +129,6 @@ public final class Lock implements Callable<Integer> {
           .println(
               "kv lock: the lock could not be released, and is free after %d s: %s"
                   .formatted(ttl.toSeconds(), unanswered.getMessage()));
-    }
-  }
-
-  private static void stop(LockedCommand locked, CountDownLatch released) {
-    locked.stop();
-    try {
-      released.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,134 +1,190 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.kvnode.cli.local.ProcessInfo;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The command that runs while a lock is held, and the processes that it has started. */
+/** The command that runs while a lock is held, and its workers: the processes that it starts. */
 final class LockedCommand {
 
+  /** What becomes of workers that outlive a command that nobody has interrupted. */
+  enum Workers {
+    AWAIT,
+    LEAVE
+  }
+
   private static final String TOKEN = "KVORUM_LOCK_TOKEN";
-  private static final long POLL_MILLIS = 50;
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final int POLLS_PER_SCAN = 20;
+  private static final int KILLS_MAX = 100;
+  private static final int SIGNAL_MAX = 31;
 
   private final List<String> words;
   private final Lease lease;
+  private final CommandEnvironment commandEnvironment;
+  private final SignalQueue signals;
+  private final ProcessTree tree = new ProcessTree();
+  private final Set<ProcessHandle> terminated = new HashSet<>();
 
-  /** Guarded by this, like the other two. */
-  private Optional<Process> process = Optional.empty();
+  /** The last signal that has asked the job to end. */
+  private Optional<CaughtSignal> termination = Optional.empty();
 
-  /** All that are to end. They may outlive the process that started them. */
-  private final Set<ProcessHandle> ending = new LinkedHashSet<>();
-
-  private boolean isStopped;
-
-  LockedCommand(List<String> words, Lease lease) {
+  LockedCommand(List<String> words, Lease lease, CommandEnvironment commandEnvironment) {
     this.words = words;
     this.lease = lease;
+    this.commandEnvironment = commandEnvironment;
+    signals = new SignalQueue(lease::isAtRisk);
   }
 
   /**
-   * Runs it to its end, or until the lock is at risk. Then it gets SIGTERM, and SIGKILL if it still
-   * runs when another may soon hold the lock.
+   * Runs it and its workers to their end, and returns the exit code.
    *
-   * @return its exit code
+   * @throws CommandFailedException if they were ended because the lock was at risk
    */
-  int run() throws InterruptedException {
-    Optional<Process> started = start();
-    if (started.isEmpty()) {
-      return ExitCode.FAILED.number(); // nobody sees it: this process is ending
-    }
-    boolean isLate = false;
-    while (!hasEnded(started.get())) {
-      if (!isLate && lease.isAtRisk()) {
-        isLate = true;
-        stop();
+  int run(Workers workers) throws InterruptedException {
+    try (signals) {
+      if (commandEnvironment.ownsProcess()) {
+        signals.install();
+        tree.adoptOrphans(signals::isCanary);
       }
-      if (lease.isOver()) {
-        kill();
-        break;
+      ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+      CallerEnvironment.restore(builder.environment());
+      builder.environment().put(TOKEN, lease.token());
+      termination = signals.poll().stream().findFirst();
+      if (termination.isPresent()) {
+        return termination.get().exitCode();
       }
+      return awaitWorkers(awaitCommand(start(builder)), workers);
     }
-    if (isLate) {
-      throw new CommandFailedException(
-          ExitCode.LOCK_LOST,
-          "the command was ended, as its lock could not be renewed: " + lease.problem(),
-          "");
-    }
-    return started.get().exitValue();
   }
 
-  /**
-   * Ends it with SIGTERM, or keeps it from being started. A process that it starts from now on, to
-   * clean up, may run to its end.
-   */
-  synchronized void stop() {
-    isStopped = true;
-    process.map(Process::toHandle).ifPresent(ending::add);
-    findStarted();
-    ending.forEach(ProcessHandle::destroy);
+  boolean wasAskedToEndBy(int signal) {
+    return termination.filter(caught -> caught.number() == signal).isPresent();
   }
 
-  private synchronized void kill() {
-    findStarted();
-    ending.forEach(ProcessHandle::destroyForcibly);
-  }
-
-  /**
-   * Adds each process after the one that has started it: a shell whose program ends first begins
-   * the next one.
-   */
-  private void findStarted() {
-    Set<ProcessHandle> found = new LinkedHashSet<>();
-    for (ProcessHandle known : ending) {
-      if (known.isAlive() && found.add(known)) {
-        known.descendants().forEach(found::add);
-      }
-    }
-    ending.addAll(found);
-  }
-
-  private synchronized Optional<Process> start() {
+  private Process start(ProcessBuilder builder) {
     if (lease.isAtRisk()) {
       throw new CommandFailedException(
           ExitCode.LOCK_LOST,
           "it took so long to get the lock that another may have it by now",
           "The command was not run.");
     }
-    if (!isStopped) {
-      ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
-      builder.environment().put(TOKEN, lease.token());
-      try {
-        process = Optional.of(builder.start());
-      } catch (IOException notStarted) {
-        throw CommandFailedException.usage(String.valueOf(notStarted.getMessage()), "");
-      }
+    try {
+      return builder.start();
+    } catch (IOException notStarted) {
+      throw CommandFailedException.usage(String.valueOf(notStarted.getMessage()), "");
     }
-    return process;
   }
 
-  /** Waits for a moment first. */
-  private boolean hasEnded(Process root) throws InterruptedException {
-    if (!root.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      return false;
-    }
-    synchronized (this) {
-      findStarted();
-      if (ending.stream().noneMatch(LockedCommand::isRunning)) {
-        return true;
+  private int awaitCommand(Process command) throws InterruptedException {
+    tree.add(command);
+    List<ProcessHandle> recipients = List.of(command.toHandle());
+    for (long polls = 0; !command.waitFor(POLL); polls++) {
+      checkLease();
+      signals.poll().forEach(signal -> forward(signal, recipients));
+      if (polls % POLLS_PER_SCAN == 0) {
+        tree.scan();
       }
     }
-    Thread.sleep(POLL_MILLIS);
-    return false;
+    // The command may have died of a Ctrl-C that this process has yet to see.
+    signals.drain().forEach(signal -> forward(signal, recipients));
+    return command.exitValue();
   }
 
-  /** A zombie isn't: in a container there may be nobody to collect it. */
-  private static boolean isRunning(ProcessHandle handle) {
-    return handle.isAlive() && ProcessInfo.of(handle.pid()).isPresent();
+  /** Returns the command's exit code, or that of a signal that has interrupted the wait. */
+  private int awaitWorkers(int commandCode, Workers workers) throws InterruptedException {
+    int code = commandCode;
+    boolean wasKilled =
+        code > CaughtSignal.EXIT_BASE && code <= CaughtSignal.EXIT_BASE + SIGNAL_MAX;
+    List<ProcessHandle> left = List.of();
+    for (long polls = 0; ; polls++) {
+      if (polls % POLLS_PER_SCAN == 0 || left.stream().anyMatch(ProcessTree::hasEnded)) {
+        tree.scan();
+        left = tree.roots();
+        if (wasKilled || termination.isPresent()) {
+          left.forEach(this::terminateUnlessEnding);
+        } else if (workers == Workers.LEAVE) {
+          return code;
+        } else {
+          // A daemon, such as the connection that ssh keeps, would hold the lock for ever.
+          left = left.stream().filter(Libc::isInOurSession).toList();
+        }
+      }
+      if (left.isEmpty()) {
+        return code;
+      }
+      if (polls == POLLS_PER_SCAN) {
+        report("the command has ended, and the lock is held until its workers end: " + ids(left));
+      }
+      checkLease();
+      Thread.sleep(POLL);
+      for (CaughtSignal signal : signals.poll()) {
+        forward(signal, signal.wentToGroup() ? List.of() : left);
+        code = signal.isTermination() ? signal.exitCode() : code;
+      }
+    }
+  }
+
+  /** A termination signal goes to all, as from a terminal: a shell would wait for its program. */
+  private void forward(CaughtSignal signal, List<ProcessHandle> recipients) {
+    if (signal.isTermination()) {
+      termination = Optional.of(signal);
+    }
+    boolean isForAll = signal.isTermination() && !signal.wentToGroup();
+    (isForAll ? tree.scan() : recipients).forEach(signal::forwardTo);
+  }
+
+  /** A second signal would cut the clean-up of a worker short. */
+  private void terminateUnlessEnding(ProcessHandle worker) {
+    if (!ProcessTree.hasEnded(worker)
+        && !terminated.contains(worker)
+        && termination.map(signal -> signal.hasMissed(worker)).orElse(true)) {
+      List<ProcessHandle> all = Stream.concat(Stream.of(worker), worker.descendants()).toList();
+      terminated.addAll(all);
+      all.forEach(ProcessHandle::destroy);
+      report("the command was interrupted, so its workers get SIGTERM: " + ids(all));
+    }
+  }
+
+  /** Sends SIGTERM if the lock is at risk, and SIGKILL when another may soon hold it. */
+  private void checkLease() throws InterruptedException {
+    if (!lease.isAtRisk()) {
+      return;
+    }
+    String reason = "its lock could not be renewed: " + lease.problem();
+    List<ProcessHandle> left = tree.scan();
+    left.forEach(ProcessHandle::destroy);
+    for (int kills = 0; !left.isEmpty() && kills < KILLS_MAX; left = tree.scan()) {
+      if (lease.isOver()) {
+        left.forEach(ProcessHandle::destroyForcibly);
+        kills++;
+      }
+      Thread.sleep(POLL);
+      signals.poll().forEach(signal -> forward(signal, tree.roots()));
+    }
+    throw left.isEmpty()
+        ? new CommandFailedException(ExitCode.LOCK_LOST, "the command was ended, as " + reason, "")
+        : new CommandFailedException(
+            ExitCode.LOCK_LOST,
+            "the command could not be ended, although " + reason,
+            "These processes still run, perhaps as another user: " + ids(left));
+  }
+
+  private void report(String message) {
+    commandEnvironment.err().println("kv lock: " + message);
+  }
+
+  private static String ids(List<ProcessHandle> processes) {
+    return processes.stream()
+        .map(process -> Long.toString(process.pid()))
+        .collect(Collectors.joining(" "));
   }
 }

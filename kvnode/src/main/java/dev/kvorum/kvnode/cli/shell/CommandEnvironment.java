@@ -12,14 +12,27 @@ import java.util.Optional;
 /**
  * The streams and the environment variables of a command. Data goes to {@code out} and messages go
  * to {@code err}, so that pipes get data only. Both are UTF-8 whatever the locale says.
+ *
+ * @param ownsProcess whether the command is all that this process runs, so that it may take over
+ *     its signals and children
  */
 public record CommandEnvironment(
-    InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    Map<String, String> environment,
+    boolean ownsProcess) {
 
   /** The launcher sets it, which costs nothing; asking the JDK loads a line editor. */
   private static final String OUT_IS_SCREEN = "KV_OUT_IS_SCREEN";
 
   private static final String IN_IS_CLOSED = "KV_IN_IS_CLOSED";
+
+  /** For a command that runs inside another program. */
+  public CommandEnvironment(
+      InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
+    this(in, out, err, environment, false);
+  }
 
   /** The environment of this process. */
   public static CommandEnvironment ofProcess() {
@@ -29,7 +42,8 @@ public record CommandEnvironment(
         new FileInputStream(FileDescriptor.in),
         new CheckedPrintStream(out),
         new PrintStream(err, true, StandardCharsets.UTF_8),
-        System.getenv());
+        System.getenv(),
+        true);
   }
 
   /** Why output was lost; empty where all was written, or where its reader has closed it. */

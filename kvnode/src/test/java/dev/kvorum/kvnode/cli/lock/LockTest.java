@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.local.ProcessInfo;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -161,8 +163,9 @@ class LockTest {
     timer.granted();
     Lease late = Lease.begin(client, "7", timer);
     Path ran = folder.resolve("ran");
-    var locked = new LockedCommand(List.of("touch", ran.toString()), late);
-    assertThrows(CommandFailedException.class, locked::run);
+    var environment = new CommandEnvironment(System.in, System.out, System.err, Map.of());
+    var locked = new LockedCommand(List.of("touch", ran.toString()), late, environment);
+    assertThrows(CommandFailedException.class, () -> locked.run(LockedCommand.Workers.AWAIT));
     assertFalse(Files.exists(ran));
   }
 

@@ -1,0 +1,83 @@
+package dev.kvorum.kvnode.cli.lock;
+
+import dev.kvorum.kvnode.cli.local.ProcessInfo;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * A command's process and its descendants. It remembers those that it has seen, since they may
+ * outlive their parents. Only {@link #adoptOrphans} finds those that are orphaned between two
+ * scans.
+ */
+final class ProcessTree {
+
+  /** Each follows its parent: a shell whose program is killed first starts the next one. */
+  private final Set<ProcessHandle> members = new LinkedHashSet<>();
+
+  /** Descendants that this process had before the command, such as the tee of {@code >(tee)}. */
+  private final Set<ProcessHandle> unrelated = new LinkedHashSet<>();
+
+  private Predicate<ProcessHandle> isAdopted = _ -> false;
+
+  /**
+   * Counts each new child of this process as a member, where the system hands orphans over.
+   *
+   * @param isOwn selects the children that this process starts for other purposes
+   */
+  void adoptOrphans(Predicate<ProcessHandle> isOwn) {
+    if (Libc.becomeSubreaper()) {
+      ProcessHandle.current().descendants().filter(isOwn.negate()).forEach(unrelated::add);
+      isAdopted = isOwn.or(unrelated::contains).negate();
+    }
+  }
+
+  void add(Process command) {
+    members.add(command.toHandle());
+    // The JDK must reap this one, or its exit code is lost.
+    isAdopted = isAdopted.and(child -> !child.equals(command.toHandle()));
+  }
+
+  /**
+   * Reads the system's process table, and returns the members. One that ends during the scan stays
+   * until the next, because this scan may have missed its last child.
+   */
+  List<ProcessHandle> scan() {
+    for (ProcessHandle ended : members.stream().filter(ProcessTree::hasEnded).toList()) {
+      members.remove(ended);
+      if (ended.isAlive() && isAdopted.test(ended)) {
+        Libc.reap(ended);
+      }
+    }
+    unrelated.removeIf(process -> !process.isAlive());
+    addDescendants(unrelated);
+    ProcessHandle.current().children().filter(isAdopted).forEach(members::add);
+    addDescendants(members);
+    return List.copyOf(members);
+  }
+
+  /** The members whose parent is none. */
+  List<ProcessHandle> roots() {
+    return rootsOf(members);
+  }
+
+  /** A zombie has: in a container there may be nobody to reap it. */
+  static boolean hasEnded(ProcessHandle process) {
+    return !process.isAlive() || (Libc.IS_LINUX && ProcessInfo.of(process.pid()).isEmpty());
+  }
+
+  private static void addDescendants(Set<ProcessHandle> processes) {
+    for (ProcessHandle root : rootsOf(processes)) {
+      if (root.isAlive()) {
+        root.descendants().forEach(processes::add);
+      }
+    }
+  }
+
+  private static List<ProcessHandle> rootsOf(Set<ProcessHandle> processes) {
+    return processes.stream()
+        .filter(process -> process.parent().filter(processes::contains).isEmpty())
+        .toList();
+  }
+}

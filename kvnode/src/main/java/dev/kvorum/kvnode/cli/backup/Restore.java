@@ -23,7 +23,6 @@ import java.util.function.Predicate;
 record Restore(AdminRequests admin, PrintStream err) {
 
   private static final String ROOT = "/admin/restores";
-  private static final int GATEWAY_TIMEOUT = 504;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int SUM_ATTEMPTS = 10;
   private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
@@ -94,9 +93,6 @@ record Restore(AdminRequests admin, PrintStream err) {
       answer = admin.once(AdminRequests.post(ROOT, body));
     } catch (CommandFailedException e) {
       throw mayHaveBegun(e.getMessage());
-    }
-    if (answer.status() == GATEWAY_TIMEOUT) {
-      throw mayHaveBegun("the node has not learnt the outcome");
     }
     JsonNode made = answer.json(JsonNode.class);
     err.println("loading keyspace " + made.path("name").asText());

@@ -17,8 +17,9 @@ COPY --from=program /opt/kvorum /opt/kvorum
 # The operator's CA issues certificates with it.
 RUN test -x "$JAVA_HOME/bin/keytool"
 
-# The AOT cache works only with the Java runtime that created it.
+# The AOT cache works only with the Java runtime that created it. It has no machine code, which would crash on processors older than the builder's.
 RUN java -Xmx256m -XX:AOTCacheOutput=/opt/kvorum/operator.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -XX:-AOTReplayTraining \
+      -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
       -cp /opt/kvorum/operator.jar dev.kvorum.operator.StartupTraining \
  && test -s /opt/kvorum/operator.aot \
  && chmod a+r /opt/kvorum/operator.aot \

@@ -13,6 +13,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** The image's build fails unless the training run answers all requests of the operator. */
 class StartupTrainingTest {
 
+  /** Machine code for the builder's processor crashes on an older one. */
+  @Test
+  void imageCachesNoMachineCode() throws IOException {
+    String training =
+        Files.readString(Path.of("Dockerfile"))
+            .replace("\\\n", "")
+            .lines()
+            .filter(line -> line.contains("-XX:AOTCacheOutput"))
+            .findFirst()
+            .orElseThrow();
+    assertTrue(
+        training.matches(
+            ".*\\+UnlockDiagnosticVMOptions .*-XX:-AOTAdapterCaching -XX:-AOTStubCaching .*-cp .*"),
+        training);
+  }
+
   @Test
   void clusterIsReconciled(@TempDir Path folder) throws IOException, InterruptedException {
     Path said = folder.resolve("said.log");

@@ -210,7 +210,8 @@ spec:
                 x-kubernetes-validations:
                 - message: "metrics.interval must be a duration with its unit, as\
                     \ 30s or 1m"
-                  rule: "!has(self.interval) || (self.interval != '' && self.interval.matches('^([0-9]+y)?([0-9]+w)?([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?([0-9]+ms)?$'))"
+                  rule: "!has(self.interval) || (self.interval != '' && self.interval.matches('^([0-9]+y)?([0-9]+w)?([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?([0-9]+ms)?$|^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                    s|ms|s|m|h))+$'))"
               pause:
                 default: false
                 description: "The operator takes no step while this is true."
@@ -755,9 +756,10 @@ spec:
             - message: "config.finish-upgrade-after must be a duration from a minute\
                 \ to a year, with its unit, as 10m or 168h"
               rule: "!has(self.config) || !('finish-upgrade-after' in self.config)\
-                \ || (self.config['finish-upgrade-after'].matches('^[0-9]{1,9}(ms|s|m|h)$')\
-                \ && duration(self.config['finish-upgrade-after']) >= duration('1m')\
-                \ && duration(self.config['finish-upgrade-after']) <= duration('8760h'))"
+                \ || (self.config['finish-upgrade-after'].matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                s|ms|s|m|h))+$') && duration(self.config['finish-upgrade-after'])\
+                \ >= duration('1m') && duration(self.config['finish-upgrade-after'])\
+                \ <= duration('8760h'))"
             - message: "config.sync must be always, interval or never"
               rule: "!has(self.config) || !('sync' in self.config) || self.config['sync']\
                 \ in ['always', 'interval', 'never']"
@@ -767,9 +769,9 @@ spec:
                 \ 500ms, 30s or 2m"
               rule: "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout',\
                 \ 'idle-timeout', 'sweep-interval', 'tls-new-ca-delay', 'tls-old-ca-trust',\
-                \ 'dead-after'].all(name, !(name in self.config) || (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$')\
-                \ && duration(self.config[name]) > duration('0s') && duration(self.config[name])\
-                \ <= duration('24h')))"
+                \ 'dead-after'].all(name, !(name in self.config) || (self.config[name].matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                s|ms|s|m|h))+$') && duration(self.config[name]) > duration('0s') &&\
+                \ duration(self.config[name]) <= duration('24h')))"
             - message: "config: block-cache and write-buffers must be sizes, as 64Mi\
                 \ or 1Gi"
               rule: "!has(self.config) || ['block-cache', 'write-buffers'].all(name,\

@@ -44,13 +44,13 @@ spec:
               defaultTtl:
                 description: "How long keys live that are written without a TTL, as\
                   \ 30m, or none."
-                maxLength: 16
+                maxLength: 32
                 type: "string"
               deletionPolicy:
                 default: "Retain"
                 description: "Retain leaves the keyspace in the cluster when this\
                   \ resource is deleted; Delete drops it, and its data can be restored\
-                  \ for 7 days."
+                  \ for 7 days. A resource that was never accepted drops nothing."
                 enum:
                 - "Delete"
                 - "Retain"
@@ -65,7 +65,7 @@ spec:
                 type: "string"
               history:
                 description: "How long changes are kept for watches, as 1h, or none."
-                maxLength: 16
+                maxLength: 32
                 type: "string"
               mode:
                 description: "Can't be changed; without: raft. In leaderless, shards\
@@ -88,7 +88,8 @@ spec:
                 format: "int32"
                 type: "integer"
               shards:
-                description: "1 to 256; without: 1 at first."
+                description: "1 to 256; without: 1 at first. The KVCluster sets the\
+                  \ shards of default."
                 format: "int32"
                 type: "integer"
             required:
@@ -106,10 +107,12 @@ spec:
               rule: "!has(self.shards) || (self.shards >= 1 && self.shards <= 256)"
             - message: "defaultTtl must be a duration from 1s to 3650d with its unit,\
                 \ as 30m, or none"
-              rule: "!has(self.defaultTtl) || self.defaultTtl == 'none' || self.defaultTtl.matches('^[0-9]{1,9}(s|m|h|d)$')"
+              rule: "!has(self.defaultTtl) || self.defaultTtl == 'none' || self.defaultTtl.matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                s|ms|s|m|h|d))+$')"
             - message: "history must be a duration from 1m to 7d with its unit, as\
                 \ 1h, or none"
-              rule: "!has(self.history) || self.history == 'none' || self.history.matches('^[0-9]{1,9}(s|m|h|d)$')"
+              rule: "!has(self.history) || self.history == 'none' || self.history.matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                s|ms|s|m|h|d))+$')"
             - message: "quota must be a quantity, as 10Gi, or 0 for none"
               rule: "!has(self.quota) || isQuantity(self.quota)"
           status:
@@ -120,7 +123,8 @@ spec:
                 format: "int64"
                 type: "integer"
               conditions:
-                description: "Ready and Accepted."
+                description: "Ready and Accepted; Warning while the keyspace differs\
+                  \ from what the spec suggests."
                 items:
                   properties:
                     lastTransitionTime:
@@ -138,11 +142,34 @@ spec:
                   type: "object"
                 type: "array"
               id:
-                description: "In the cluster; it is never reused."
+                description: "Of the keyspace for which this resource was accepted;\
+                  \ it is never reused."
                 type: "string"
               observedGeneration:
                 format: "int64"
                 type: "integer"
+              settings:
+                description: "The settings in force, also those that the spec doesn't\
+                  \ name."
+                properties:
+                  defaultTtl:
+                    description: "A duration, or none."
+                    type: "string"
+                  engine:
+                    type: "string"
+                  history:
+                    description: "A duration, or none."
+                    type: "string"
+                  mode:
+                    type: "string"
+                  quotaBytes:
+                    description: "0 for none."
+                    format: "int64"
+                    type: "integer"
+                  replicationFactor:
+                    format: "int32"
+                    type: "integer"
+                type: "object"
               shards:
                 format: "int32"
                 type: "integer"

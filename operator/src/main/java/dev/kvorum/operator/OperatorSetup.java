@@ -76,7 +76,8 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
         controller -> setNamespaces(controller, open));
     if (mayList(client, KVKeyspace.class, open)) {
       operator.register(
-          new KeyspaceReconciler(client, admin), controller -> setNamespaces(controller, open));
+          new KeyspaceReconciler(client, admin, name),
+          controller -> setNamespaces(controller, open));
     }
     if (mayList(client, KVUser.class, open)) {
       operator.register(

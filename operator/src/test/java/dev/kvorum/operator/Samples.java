@@ -1,6 +1,10 @@
 package dev.kvorum.operator;
 
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.NodeStatefulSet;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.utils.Serialization;
 
 /** Resources for tests. */
@@ -26,5 +30,18 @@ public final class Samples {
         """
             .formatted(spec.contains("storage:") ? "" : "storage: {size: 1Gi}, ", spec),
         KVCluster.class);
+  }
+
+  public static Pod runningPod(KVCluster cluster, String address) {
+    var template = NodeStatefulSet.of(cluster, 1, new Quantity("1Gi")).getSpec().getTemplate();
+    Pod pod = new Pod();
+    pod.setMetadata(template.getMetadata().edit().withName("kv-0").withNamespace("shop").build());
+    pod.setSpec(template.getSpec());
+    pod.setStatus(
+        Serialization.unmarshal(
+            "{\"phase\":\"Running\",\"podIP\":\"%s\",\"containerStatuses\":[{\"state\":{\"running\":{}}}]}"
+                .formatted(address),
+            PodStatus.class));
+    return pod;
   }
 }

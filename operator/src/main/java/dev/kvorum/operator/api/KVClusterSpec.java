@@ -63,7 +63,9 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.config) || !('finish-upgrade-after' in self.config) ||"
-            + " (self.config['finish-upgrade-after'].matches('^[0-9]{1,9}(ms|s|m|h)$') &&"
+            + " (self.config['finish-upgrade-after'].matches('"
+            + DurationFormat.GO
+            + "') &&"
             + " duration(self.config['finish-upgrade-after']) >= duration('1m') &&"
             + " duration(self.config['finish-upgrade-after']) <= duration('8760h'))",
     message =
@@ -79,7 +81,9 @@ import java.util.Map;
         "!has(self.config) || ['sync-interval', 'request-timeout', 'drain-timeout', 'idle-timeout',"
             + " 'sweep-interval', 'tls-new-ca-delay',"
             + " 'tls-old-ca-trust', 'dead-after'].all(name, !(name in self.config) ||"
-            + " (self.config[name].matches('^[0-9]{1,9}(ms|s|m|h)$') &&"
+            + " (self.config[name].matches('"
+            + DurationFormat.GO
+            + "') &&"
             + " duration(self.config[name]) > duration('0s') &&"
             + " duration(self.config[name]) <= duration('24h')))",
     message =

@@ -27,12 +27,16 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value =
         "!has(self.defaultTtl) || self.defaultTtl == 'none' ||"
-            + " self.defaultTtl.matches('^[0-9]{1,9}(s|m|h|d)$')",
+            + " self.defaultTtl.matches('"
+            + DurationFormat.GO_WITH_DAYS
+            + "')",
     message = "defaultTtl must be a duration from 1s to 3650d with its unit, as 30m, or none")
 @ValidationRule(
     value =
         "!has(self.history) || self.history == 'none' ||"
-            + " self.history.matches('^[0-9]{1,9}(s|m|h|d)$')",
+            + " self.history.matches('"
+            + DurationFormat.GO_WITH_DAYS
+            + "')",
     message = "history must be a duration from 1m to 7d with its unit, as 1h, or none")
 @ValidationRule(
     value = "!has(self.quota) || isQuantity(self.quota)",
@@ -43,12 +47,14 @@ public record KVKeyspaceSpec(
         String cluster,
     @JsonPropertyDescription("In the cluster; without: that of this resource.") @Size(max = 63)
         String name,
-    @JsonPropertyDescription("1 to 256; without: 1 at first.") Integer shards,
+    @JsonPropertyDescription(
+            "1 to 256; without: 1 at first. The KVCluster sets the shards of default.")
+        Integer shards,
     @JsonPropertyDescription("How long keys live that are written without a TTL, as 30m, or none.")
-        @Size(max = 16)
+        @Size(max = 32)
         String defaultTtl,
     @JsonPropertyDescription("How long changes are kept for watches, as 1h, or none.")
-        @Size(max = 16)
+        @Size(max = 32)
         String history,
     @JsonPropertyDescription(
             "Size of all replicas above which puts are refused, as 10Gi; 0 for none.")
@@ -62,7 +68,7 @@ public record KVKeyspaceSpec(
         Integer replicationFactor,
     @JsonPropertyDescription(
             "Retain leaves the keyspace in the cluster when this resource is deleted; Delete drops"
-                + " it, and its data can be restored for 7 days.")
+                + " it, and its data can be restored for 7 days. A resource that was never accepted drops nothing.")
         @Default("Retain")
         DeletionPolicy deletionPolicy) {
 

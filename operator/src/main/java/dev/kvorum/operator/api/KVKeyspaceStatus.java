@@ -9,7 +9,29 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVKeyspaceStatus(
     Long observedGeneration,
-    @JsonPropertyDescription("Ready and Accepted.") List<Condition> conditions,
-    @JsonPropertyDescription("In the cluster; it is never reused.") String id,
+    @JsonPropertyDescription(
+            "Ready and Accepted; Warning while the keyspace differs from what the spec suggests.")
+        List<Condition> conditions,
+    @JsonPropertyDescription(
+            "Of the keyspace for which this resource was accepted; it is never reused.")
+        String id,
     Integer shards,
-    @JsonPropertyDescription("Size of all replicas in bytes.") Long bytes) {}
+    @JsonPropertyDescription("Size of all replicas in bytes.") Long bytes,
+    @JsonPropertyDescription("The settings in force, also those that the spec doesn't name.")
+        Settings settings) {
+
+  /** A keyspace's settings, as a node shows them. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Settings(
+      @JsonPropertyDescription("A duration, or none.") String defaultTtl,
+      @JsonPropertyDescription("A duration, or none.") String history,
+      @JsonPropertyDescription("0 for none.") Long quotaBytes,
+      String mode,
+      String engine,
+      Integer replicationFactor) {}
+
+  /** For a CRD of 0.2.0. */
+  public KVKeyspaceStatus withoutSettings() {
+    return new KVKeyspaceStatus(observedGeneration, conditions, id, shards, bytes, null);
+  }
+}

@@ -10,8 +10,11 @@ import java.util.Map;
 /** How metrics are collected. */
 @ValidationRule(
     value =
-        "!has(self.interval) || (self.interval != '' && self.interval.matches("
-            + "'^([0-9]+y)?([0-9]+w)?([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?([0-9]+ms)?$'))",
+        "!has(self.interval) || (self.interval != '' && self.interval.matches('"
+            + DurationFormat.PROMETHEUS
+            + "|"
+            + DurationFormat.GO
+            + "'))",
     message = "metrics.interval must be a duration with its unit, as 30s or 1m")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record MetricsSpec(

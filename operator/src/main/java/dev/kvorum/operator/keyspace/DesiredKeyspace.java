@@ -5,10 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
+import dev.kvorum.operator.model.Durations;
 import io.fabric8.kubernetes.api.model.Quantity;
-import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The settings that a resource names, as the nodes' admin port takes them.
@@ -16,24 +14,27 @@ import java.util.regex.Pattern;
  * @param body of a request that makes or changes the keyspace
  */
 record DesiredKeyspace(String name, ObjectNode body) {
-  private static final String TTL = "defaultTtl";
-  private static final String HISTORY = "history";
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)");
+  static final String TTL = "defaultTtl";
+  static final String HISTORY = "history";
+  static final String QUOTA = "quotaBytes";
+
+  /** The keyspace whose shards the KVCluster sets. It can't be dropped. */
+  static final String DEFAULT = "default";
 
   static DesiredKeyspace of(KVKeyspace keyspace) {
     KVKeyspaceSpec spec = keyspace.getSpec();
     ObjectNode body = JsonNodeFactory.instance.objectNode();
-    if (spec.shards() != null) {
+    if (spec.shards() != null && !keyspace.keyspace().equals(DEFAULT)) {
       body.put("shards", spec.shards());
     }
     if (spec.defaultTtl() != null) {
-      body.put(TTL, spec.defaultTtl());
+      body.put(TTL, Durations.withOneUnit(spec.defaultTtl()));
     }
     if (spec.history() != null) {
-      body.put(HISTORY, spec.history());
+      body.put(HISTORY, Durations.withOneUnit(spec.history()));
     }
     if (spec.quota() != null) {
-      body.put("quotaBytes", Quantity.getAmountInBytes(new Quantity(spec.quota())).longValue());
+      body.put(QUOTA, Quantity.getAmountInBytes(new Quantity(spec.quota())).longValue());
     }
     if (spec.mode() != null) {
       body.put("mode", spec.mode().text());
@@ -47,6 +48,10 @@ record DesiredKeyspace(String name, ObjectNode body) {
     return new DesiredKeyspace(keyspace.keyspace(), body);
   }
 
+  static String path(String nameOrId) {
+    return "/admin/keyspaces/" + nameOrId;
+  }
+
   /** Whether a keyspace has all of these settings, or is on its way there. */
   boolean isMetBy(JsonNode current) {
     return body.properties().stream()
@@ -56,24 +61,13 @@ record DesiredKeyspace(String name, ObjectNode body) {
                   case "shards" ->
                       setting.getValue().asInt() == current.path("shardsWanted").asInt();
                   case String name when name.equals(TTL) || name.equals(HISTORY) ->
-                      millis(setting.getValue().asText()) == millis(current.path(name).asText());
+                      duration(setting.getValue()).equals(duration(current.path(name)));
                   case String name ->
                       setting.getValue().asText().equals(current.path(name).asText());
                 });
   }
 
-  private static long millis(String text) {
-    Matcher duration = DURATION.matcher(text);
-    if (!duration.matches()) {
-      return 0; // none
-    }
-    long number = Long.parseLong(duration.group(1));
-    return switch (duration.group(2)) {
-      case "ms" -> number;
-      case "s" -> Duration.ofSeconds(number).toMillis();
-      case "m" -> Duration.ofMinutes(number).toMillis();
-      case "h" -> Duration.ofHours(number).toMillis();
-      default -> Duration.ofDays(number).toMillis();
-    };
+  private static String duration(JsonNode value) {
+    return Durations.canonical(value.asText("none").replace("none", "0s"));
   }
 }

@@ -3,11 +3,15 @@ package dev.kvorum.operator.keyspace;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec.DeletionPolicy;
+import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterResources;
+import dev.kvorum.operator.reconcile.EventPublisher;
+import dev.kvorum.operator.reconcile.InstalledCrd;
+import dev.kvorum.operator.reconcile.StatusPatch;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -19,6 +23,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -37,45 +42,83 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   private static final Duration WAITING = Duration.ofSeconds(2);
   private static final Duration IDLE = Duration.ofSeconds(15);
   private static final int NOT_FOUND = 404;
-  private static final int CONFLICT = 409;
 
   private final KubernetesClient client;
   private final ClusterNodes nodes;
+  private final EventPublisher events;
+  private final KeyspaceDrop drop;
+  private final InstalledCrd crd;
 
-  public KeyspaceReconciler(KubernetesClient client, NodeAdminClient admin) {
+  /**
+   * @param identity the operator's name in Events
+   */
+  public KeyspaceReconciler(KubernetesClient client, NodeAdminClient admin, String identity) {
     this.client = client;
     nodes = new ClusterNodes(client, admin);
+    events = new EventPublisher(client, identity);
+    drop = new KeyspaceDrop(nodes, events);
+    crd = new InstalledCrd(client, DesiredKeyspace.QUOTA, System::nanoTime);
   }
 
   @Override
-  public UpdateControl<KVKeyspace> reconcile(KVKeyspace keyspace, Context<KVKeyspace> context) {
+  public UpdateControl<KVKeyspace> reconcile(KVKeyspace cached, Context<KVKeyspace> context) {
     if (context.isPrimaryResourceDeleted()) {
       return UpdateControl.noUpdate();
     }
-    boolean hasFinalizer = keyspace.hasFinalizer(FINALIZER);
+    // The cache may lack the last status, which decides about a drop.
+    KVKeyspace keyspace = client.resource(cached).get();
+    if (keyspace == null
+        || !keyspace.getMetadata().getUid().equals(cached.getMetadata().getUid())) {
+      return UpdateControl.noUpdate();
+    }
     if (keyspace.isMarkedForDeletion()) {
-      return hasFinalizer ? dropped(keyspace, context) : UpdateControl.noUpdate();
+      return keyspace.hasFinalizer(FINALIZER)
+          ? deleted(keyspace, context)
+          : UpdateControl.noUpdate();
     }
-    boolean isToDrop = keyspace.getSpec().deletionPolicy() == DeletionPolicy.DELETE;
-    if (isToDrop && !hasFinalizer) {
-      PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
-    } else if (!isToDrop && hasFinalizer) {
-      PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
-    }
-    KeyspaceState state = observe(keyspace);
-    return UpdateControl.patchStatus(state.asStatusOf(keyspace))
-        .rescheduleAfter(state.isReady() || !state.isAccepted() ? IDLE : WAITING);
+    Optional<KVCluster> cluster = clusterOf(keyspace);
+    KeyspaceState state = observe(keyspace, cluster);
+    updateFinalizer(keyspace, state, context);
+    return status(
+        keyspace,
+        state,
+        state
+            .settings()
+            .map(settings -> KeyspaceWarning.of(keyspace, cluster.orElseThrow(), settings))
+            .orElse(List.of()));
   }
 
-  private KeyspaceState observe(KVKeyspace keyspace) {
-    Optional<KVKeyspace> older = ClusterResources.olderRival(keyspace, rivals(keyspace));
+  /**
+   * Only an accepted resource gets the finalizer. The operator of 0.2.0 gave it to refused ones,
+   * too.
+   */
+  private static void updateFinalizer(
+      KVKeyspace keyspace, KeyspaceState state, Context<KVKeyspace> context) {
+    boolean has = keyspace.hasFinalizer(FINALIZER);
+    RecordedStatus recorded = RecordedStatus.of(keyspace);
+    boolean isAccepted = state.isAccepted() && state.acceptedId().or(recorded::id).isPresent();
+    boolean needs = isToDrop(keyspace) && (isAccepted || has && recorded.mayOwnKeyspace());
+    if (needs && !has) {
+      PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
+    } else if (has && !needs) {
+      PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
+    }
+  }
+
+  private static boolean isToDrop(KVKeyspace keyspace) {
+    return keyspace.getSpec().deletionPolicy() == DeletionPolicy.DELETE;
+  }
+
+  private KeyspaceState observe(KVKeyspace keyspace, Optional<KVCluster> cluster) {
+    Optional<KVKeyspace> older =
+        ClusterResources.olderRival(
+            keyspace, rivals(keyspace), each -> RecordedStatus.of(each).id().isPresent());
     if (older.isPresent()) {
       return KeyspaceState.refused(
-          "NameTaken",
+          KeyspaceState.NAME_TAKEN,
           "KVKeyspace %s is older and of the same keyspace"
               .formatted(older.get().getMetadata().getName()));
     }
-    Optional<KVCluster> cluster = clusterOf(keyspace);
     if (cluster.isEmpty()) {
       return KeyspaceState.waiting(
           "ClusterMissing", "there is no KVCluster " + keyspace.getSpec().cluster());
@@ -88,7 +131,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   }
 
   private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
-    String path = path(desired.name());
+    String path = DesiredKeyspace.path(desired.name());
     AdminResponse current = nodes.ask(cluster, (admin, node) -> admin.get(node, path));
     boolean isThere = current.isSuccess() && desired.isMetBy(current.body());
     if (isThere || !current.isSuccess() && current.status() != NOT_FOUND) {
@@ -103,35 +146,34 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
         cluster.getMetadata().getName(),
         desired.body(),
         changed.status());
-    return KeyspaceState.of(changed);
+    return KeyspaceState.of(changed).orAsIn(current);
   }
 
-  /** Drops the keyspace, unless its cluster goes too or another resource names it. */
-  private UpdateControl<KVKeyspace> dropped(KVKeyspace keyspace, Context<KVKeyspace> context) {
-    Optional<KVCluster> cluster = clusterOf(keyspace).filter(each -> !each.isMarkedForDeletion());
-    if (cluster.isPresent() && rivals(keyspace).findAny().isEmpty()) {
-      String name = keyspace.keyspace();
-      String path = path(name) + "?confirm=" + name;
+  private UpdateControl<KVKeyspace> deleted(KVKeyspace keyspace, Context<KVKeyspace> context) {
+    if (isToDrop(keyspace)) {
       try {
-        AdminResponse end = nodes.ask(cluster.get(), (admin, node) -> admin.delete(node, path));
-        if (!end.isSuccess() && end.status() != NOT_FOUND && end.status() != CONFLICT) {
-          return stillThere(keyspace, end.why());
-        }
+        drop.run(keyspace, clusterOf(keyspace), rivals(keyspace).toList());
       } catch (IOException e) {
-        return stillThere(keyspace, String.valueOf(e.getMessage()));
+        String why = "no node has confirmed the drop yet: " + e.getMessage();
+        return status(keyspace, KeyspaceState.waiting("NotDropped", why), List.of());
       }
     }
     PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
     return UpdateControl.noUpdate();
   }
 
-  private static UpdateControl<KVKeyspace> stillThere(KVKeyspace keyspace, String why) {
-    KeyspaceState state = KeyspaceState.waiting("NotDropped", "it can't be dropped yet: " + why);
-    return UpdateControl.patchStatus(state.asStatusOf(keyspace)).rescheduleAfter(WAITING);
-  }
-
-  private static String path(String name) {
-    return "/admin/keyspaces/" + name;
+  private UpdateControl<KVKeyspace> status(
+      KVKeyspace keyspace, KeyspaceState state, List<KeyspaceWarning> warnings) {
+    warnings.stream()
+        .filter(warning -> !RecordedStatus.of(keyspace).shows(warning))
+        .forEach(
+            warning ->
+                events.publish(keyspace, Level.WARNING, warning.reason(), warning.message()));
+    KVKeyspaceStatus status = state.asStatusOf(keyspace, warnings);
+    return UpdateControl.patchStatus(
+            StatusPatch.of(
+                keyspace, KVKeyspace::new, crd.isCurrent() ? status : status.withoutSettings()))
+        .rescheduleAfter(state.isReady() || !state.isAccepted() ? IDLE : WAITING);
   }
 
   private Optional<KVCluster> clusterOf(KVKeyspace keyspace) {

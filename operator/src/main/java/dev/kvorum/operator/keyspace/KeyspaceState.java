@@ -6,11 +6,12 @@ import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
-import dev.kvorum.operator.reconcile.StatusPatch;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The observed state of a keyspace.
@@ -22,6 +23,8 @@ import java.util.Optional;
  */
 record KeyspaceState(
     boolean isAccepted, boolean isReady, String reason, String message, JsonNode keyspace) {
+  static final String NAME_TAKEN = "NameTaken";
+  private static final String CHANGING = "Changing";
 
   static KeyspaceState refused(String reason, String message) {
     return new KeyspaceState(false, false, reason, message, MissingNode.getInstance());
@@ -41,32 +44,64 @@ record KeyspaceState(
     return new KeyspaceState(
         true,
         phase.equals("active"),
-        phase.equals("active") ? "Active" : "Changing",
+        phase.equals("active") ? "Active" : CHANGING,
         "the keyspace is " + phase,
         response.body());
   }
 
-  /** A patch with the status alone, for server-side apply. */
-  KVKeyspace asStatusOf(KVKeyspace resource) {
-    var metadata =
-        new ConditionMetadata(
-            resource.getMetadata().getGeneration(), conditions(resource), Instant.now());
-    return StatusPatch.of(
-        resource,
-        KVKeyspace::new,
-        new KVKeyspaceStatus(
-            resource.getMetadata().getGeneration(),
-            List.of(
-                metadata.condition("Accepted", isAccepted, reason, message),
-                metadata.condition("Ready", isReady, reason, message)),
-            keyspace.has("id") ? keyspace.path("id").asText() : null,
-            keyspace.has("shards") ? keyspace.path("shards").asInt() : null,
-            keyspace.has("bytes") ? keyspace.path("bytes").asLong() : null));
+  /** A refusal, or the start of a reshard, doesn't show the keyspace: the read before it does. */
+  KeyspaceState orAsIn(AdminResponse read) {
+    return settings().isEmpty() && read.isSuccess()
+        ? new KeyspaceState(isAccepted, isReady, reason, message, read.body())
+        : this;
   }
 
-  private static List<Condition> conditions(KVKeyspace resource) {
-    return Optional.ofNullable(resource.getStatus())
-        .map(KVKeyspaceStatus::conditions)
-        .orElse(List.of());
+  /**
+   * The keyspace's id, if a node has confirmed that it has the spec's settings or will get them.
+   */
+  Optional<String> acceptedId() {
+    return Optional.ofNullable(keyspace.path("id").textValue())
+        .filter(_ -> isReady || reason.equals(CHANGING));
+  }
+
+  Optional<KVKeyspaceStatus.Settings> settings() {
+    if (!keyspace.has("engine")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new KVKeyspaceStatus.Settings(
+            duration(DesiredKeyspace.TTL),
+            duration(DesiredKeyspace.HISTORY),
+            keyspace.path(DesiredKeyspace.QUOTA).asLong(),
+            keyspace.path("mode").textValue(),
+            keyspace.path("engine").textValue(),
+            keyspace.path("replicationFactor").asInt()));
+  }
+
+  private String duration(String setting) {
+    String text = keyspace.path(setting).asText("0s");
+    return text.equals("0s") ? "none" : text;
+  }
+
+  KVKeyspaceStatus asStatusOf(KVKeyspace resource, List<KeyspaceWarning> warnings) {
+    RecordedStatus recorded = RecordedStatus.of(resource);
+    long generation = resource.getMetadata().getGeneration();
+    var metadata = new ConditionMetadata(generation, recorded.conditions(), Instant.now());
+    List<Condition> conditions = new ArrayList<>();
+    conditions.add(metadata.condition(RecordedStatus.ACCEPTED, isAccepted, reason, message));
+    conditions.add(metadata.condition("Ready", isReady, reason, message));
+    if (!warnings.isEmpty()) {
+      String all =
+          warnings.stream().map(KeyspaceWarning::message).collect(Collectors.joining("; "));
+      conditions.add(
+          metadata.condition(RecordedStatus.WARNING, true, warnings.getFirst().reason(), all));
+    }
+    return new KVKeyspaceStatus(
+        generation,
+        conditions,
+        reason.equals(NAME_TAKEN) ? null : acceptedId().or(recorded::id).orElse(null),
+        keyspace.has("shards") ? keyspace.path("shards").asInt() : null,
+        keyspace.has("bytes") ? keyspace.path("bytes").asLong() : null,
+        settings().orElse(null));
   }
 }

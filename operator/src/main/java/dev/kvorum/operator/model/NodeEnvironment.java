@@ -4,6 +4,7 @@ import dev.kvorum.operator.api.KVClusterSpec;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -28,10 +29,16 @@ final class NodeEnvironment {
 
   /** In sorted order, so that the pod is always the same. */
   static List<EnvVar> of(KVClusterSpec spec) {
-    return new TreeMap<>(spec.config())
-        .entrySet().stream()
-            .map(each -> new EnvVar(variable(each.getKey()), each.getValue(), null))
-            .toList();
+    return settings(spec).entrySet().stream()
+        .map(each -> new EnvVar(variable(each.getKey()), each.getValue(), null))
+        .toList();
+  }
+
+  /** The values of {@code spec.config} as nodes of all versions parse them. */
+  static SortedMap<String, String> settings(KVClusterSpec spec) {
+    SortedMap<String, String> settings = new TreeMap<>(spec.config());
+    settings.replaceAll((_, value) -> Durations.withOneUnit(value));
+    return settings;
   }
 
   private static String variable(String setting) {

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.model;
 
+import dev.kvorum.operator.api.DurationFormat;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.MetricsSpec;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -44,8 +45,12 @@ public final class PodMonitoring {
 
   /** Uses sorted maps, so that the text is always the same. */
   private static SortedMap<String, Object> spec(String name, MetricsSpec metrics) {
+    String interval =
+        metrics.interval().matches(DurationFormat.PROMETHEUS)
+            ? metrics.interval()
+            : Durations.withOneUnit(metrics.interval());
     Map<String, String> endpoint =
-        new TreeMap<>(Map.of("port", "admin", "path", "/metrics", "interval", metrics.interval()));
+        new TreeMap<>(Map.of("port", "admin", "path", "/metrics", "interval", interval));
     return new TreeMap<>(
         Map.of(
             "selector",

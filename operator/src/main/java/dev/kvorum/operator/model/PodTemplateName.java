@@ -40,7 +40,7 @@ public final class PodTemplateName {
     put(parts, "image", spec.image());
     put(parts, "resources", spec.resources());
     put(parts, "topologySpread", spec.topologySpread());
-    put(parts, "config", spec.config().isEmpty() ? null : spec.config());
+    put(parts, "config", spec.config().isEmpty() ? null : NodeEnvironment.settings(spec));
     put(parts, "pod", spec.pod());
     put(parts, "chown", spec.storage().chown() ? true : null);
     put(parts, "tls", NodeSecurity.usesTls(spec) ? spec.tls() : null);

@@ -1,8 +1,5 @@
 package dev.kvorum.operator.observe;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,9 +30,9 @@ public final class NodeAdminClient {
   /** For changes, which are committed first, and for a permit, which takes up to two seconds. */
   private static final Duration CHANGE = Duration.ofSeconds(8);
 
-  private static final JsonMapper JSON = new JsonMapper();
-
   private final HttpClient http;
+  private final Duration readTimeout;
+  private final Duration changeTimeout;
 
   public NodeAdminClient() {
     this(HttpClient.newBuilder().connectTimeout(CONNECT).build());
@@ -45,27 +42,33 @@ public final class NodeAdminClient {
    * @param http the client for nodes without TLS
    */
   public NodeAdminClient(HttpClient http) {
+    this(http, READ, CHANGE);
+  }
+
+  public NodeAdminClient(HttpClient http, Duration readTimeout, Duration changeTimeout) {
     this.http = http;
+    this.readTimeout = readTimeout;
+    this.changeTimeout = changeTimeout;
   }
 
   public AdminResponse get(AdminEndpoint node, String path) throws IOException {
-    return ask("GET", node, path, BodyPublishers.noBody(), READ);
+    return ask("GET", node, path, BodyPublishers.noBody(), readTimeout);
   }
 
   public AdminResponse post(AdminEndpoint node, String path) throws IOException {
-    return ask("POST", node, path, BodyPublishers.noBody(), CHANGE);
+    return ask("POST", node, path, BodyPublishers.noBody(), changeTimeout);
   }
 
   public AdminResponse post(AdminEndpoint node, String path, String body) throws IOException {
-    return ask("POST", node, path, BodyPublishers.ofString(body), CHANGE);
+    return ask("POST", node, path, BodyPublishers.ofString(body), changeTimeout);
   }
 
   public AdminResponse put(AdminEndpoint node, String path, String body) throws IOException {
-    return ask("PUT", node, path, BodyPublishers.ofString(body), CHANGE);
+    return ask("PUT", node, path, BodyPublishers.ofString(body), changeTimeout);
   }
 
   public AdminResponse delete(AdminEndpoint node, String path) throws IOException {
-    return ask("DELETE", node, path, BodyPublishers.noBody(), CHANGE);
+    return ask("DELETE", node, path, BodyPublishers.noBody(), changeTimeout);
   }
 
   private AdminResponse ask(
@@ -77,12 +80,7 @@ public final class NodeAdminClient {
     // failed in the middle of one, the wait would never end.
     var answer = node.tls().orElse(http).sendAsync(request, BodyHandlers.ofByteArray());
     try {
-      var response = answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
-      JsonNode json = JSON.readTree(response.body());
-      return new AdminResponse(response.statusCode(), json == null ? JSON.nullNode() : json);
-    } catch (JsonProcessingException _) {
-      // The parser's message quotes the answer, which may be a token.
-      throw new IOException(address + " has not answered with JSON");
+      return AdminAnswers.of(answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException e) {
       throw new IOException("%s has not answered within %s".formatted(address, deadline), e);
     } catch (ExecutionException e) {

@@ -12,6 +12,7 @@ import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.observe.Observer;
 import dev.kvorum.operator.observe.SecurityRolloutReader;
+import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
 import dev.kvorum.operator.plan.Planner;
@@ -90,10 +91,10 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     this.dataRetention = new DataRetention(client);
     this.lastOperation = new LastOperation(admin);
     this.certificates = new ClusterCertificates(client);
-    this.orphanedUsers = new OrphanedUsers(client, admin);
-    this.leaderZones = new LeaderZones(client, admin);
-    this.crd = new InstalledCrd(client, System::nanoTime);
     this.eventPublisher = new EventPublisher(client, identity);
+    this.orphanedUsers = new OrphanedUsers(client, admin, eventPublisher);
+    this.leaderZones = new LeaderZones(client, admin);
+    this.crd = new InstalledCrd(client, "minStorageSize", System::nanoTime);
     this.metrics = metrics;
   }
 
@@ -138,12 +139,13 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         Ownership.findConflict(cluster, observation)
             .or(() -> RetainedData.of(cluster, observation));
     SecurityRollout rollout = SecurityRolloutReader.of(cluster, observation);
+    DataOwner owner = DataOwner.of(DesiredStates.of(cluster), observation.observed());
     CertificateState certificate =
         rollout
             .forServices()
             .secret()
             .filter(_ -> conflict.isEmpty())
-            .map(secret -> certificates.reconcile(cluster, secret, Instant.now()))
+            .map(secret -> certificates.reconcile(cluster, owner, secret, Instant.now()))
             .orElseGet(CertificateState.Unused::new);
     StepSecurity stage = new StepSecurity(cluster, rollout, certificate);
     DesiredState desiredState = DesiredStates.of(stage.forPods());

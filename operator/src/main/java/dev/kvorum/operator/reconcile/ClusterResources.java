@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Lookups for the resources that belong to a cluster: keyspaces and users. */
@@ -27,8 +28,17 @@ public final class ClusterResources {
             .get());
   }
 
-  /** The oldest of the rivals, if it is older than the resource and so counts in its place. */
-  public static <R extends HasMetadata> Optional<R> olderRival(R resource, Stream<R> rivals) {
-    return rivals.filter(each -> BY_AGE.compare(each, resource) < 0).min(BY_AGE);
+  /**
+   * The rival that counts in the resource's place: one that was accepted, or else the oldest. Age
+   * alone would let a later resource of the same second displace an accepted one.
+   */
+  public static <R extends HasMetadata> Optional<R> olderRival(
+      R resource, Stream<R> rivals, Predicate<R> wasAccepted) {
+    Comparator<R> order =
+        Comparator.comparing((R each) -> !wasAccepted.test(each)).thenComparing(BY_AGE);
+    return rivals
+        .filter(each -> !each.getMetadata().getUid().equals(resource.getMetadata().getUid()))
+        .filter(each -> order.compare(each, resource) < 0)
+        .min(order);
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.operator.reconcile;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.lang.System.Logger;
@@ -61,19 +62,20 @@ public final class EventPublisher {
     }
   }
 
-  private void publish(KVCluster cluster, Level level, String reason, String message) {
-    var metadata = cluster.getMetadata();
+  /** Publishes an Event of any resource, also if it repeats the last one. */
+  public void publish(HasMetadata resource, Level level, String reason, String message) {
+    var metadata = resource.getMetadata();
     LOG.log(
         level, "{0}/{1}: {2}: {3}", metadata.getNamespace(), metadata.getName(), reason, message);
     try {
-      event(cluster, level == Level.WARNING ? "Warning" : "Normal", reason, message);
+      event(resource, level == Level.WARNING ? "Warning" : "Normal", reason, message);
     } catch (KubernetesClientException e) {
       LOG.log(Level.WARNING, "could not write an Event: {0}", e.getMessage());
     }
   }
 
-  private void event(KVCluster cluster, String type, String reason, String message) {
-    var metadata = cluster.getMetadata();
+  private void event(HasMetadata resource, String type, String reason, String message) {
+    var metadata = resource.getMetadata();
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     client
         .resource(
@@ -94,8 +96,8 @@ public final class EventPublisher {
                 .withReportingComponent("kvorum.dev/operator")
                 .withReportingInstance(identity)
                 .withNewInvolvedObject()
-                .withApiVersion(cluster.getApiVersion())
-                .withKind(cluster.getKind())
+                .withApiVersion(resource.getApiVersion())
+                .withKind(resource.getKind())
                 .withName(metadata.getName())
                 .withNamespace(metadata.getNamespace())
                 .withUid(metadata.getUid())

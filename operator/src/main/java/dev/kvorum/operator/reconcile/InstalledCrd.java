@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Knows whether the installed CRD has all fields of the status. Where users apply the CRD by hand,
- * it may still be that of an earlier operator, and the API server refuses a whole status for one
- * unknown field.
+ * Knows whether the installed CRD has a newer field of the status. Where users apply the CRD by
+ * hand, it may still be that of an earlier operator, and the API server refuses a whole status for
+ * one unknown field.
  */
-final class InstalledCrd {
+public final class InstalledCrd {
 
   static final long AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -20,16 +20,19 @@ final class InstalledCrd {
   private static final String SCHEMA = "/openapi/v3/apis/kvorum.dev/v1alpha1";
 
   private final KubernetesClient client;
+  private final String field;
   private final LongSupplier nanos;
   private volatile Optional<Answer> last = Optional.empty();
 
   private record Answer(boolean current, long since) {}
 
   /**
+   * @param field a name that no earlier CRD of the group has
    * @param nanos a monotonic clock
    */
-  InstalledCrd(KubernetesClient client, LongSupplier nanos) {
+  public InstalledCrd(KubernetesClient client, String field, LongSupplier nanos) {
     this.client = client;
+    this.field = field;
     this.nanos = nanos;
   }
 
@@ -39,7 +42,7 @@ final class InstalledCrd {
   }
 
   /** A current CRD isn't checked again. */
-  private boolean isCurrent() {
+  public boolean isCurrent() {
     long now = nanos.getAsLong();
     if (last.filter(each -> each.current() || now - each.since() < AGAIN_NANOS).isEmpty()) {
       last = Optional.of(new Answer(ask(), now));
@@ -50,7 +53,7 @@ final class InstalledCrd {
   private boolean ask() {
     try {
       String schema = client.raw(SCHEMA);
-      return schema != null && schema.contains("\"minStorageSize\"");
+      return schema != null && schema.contains("\"" + field + "\"");
     } catch (KubernetesClientException e) {
       return false; // only this field is missing until the next try
     }

@@ -31,10 +31,12 @@ final class OrphanedUsers {
 
   private final KubernetesClient client;
   private final NodeAdminClient admin;
+  private final EventPublisher events;
 
-  OrphanedUsers(KubernetesClient client, NodeAdminClient admin) {
+  OrphanedUsers(KubernetesClient client, NodeAdminClient admin, EventPublisher events) {
     this.client = client;
     this.admin = admin;
+    this.events = events;
   }
 
   /** A failure is logged, and the next reconciliation tries again. */
@@ -53,13 +55,21 @@ final class OrphanedUsers {
           .forEach(user -> users.remove(user.user()));
       for (String user : users) {
         AdminResponse answer = admin.delete(node, "/admin/users/" + user);
-        LOG.log(
-            answer.isSuccess() ? Level.INFO : Level.WARNING,
-            "{0}/{1}: user {2} has no KVUser: {3}",
-            namespace,
-            name,
-            user,
-            answer.isSuccess() ? "removed" : answer.why());
+        if (answer.isSuccess()) {
+          events.publish(
+              cluster,
+              Level.INFO,
+              "UserRemoved",
+              "user %s is removed with its tokens, as it has no KVUser".formatted(user));
+        } else {
+          LOG.log(
+              Level.WARNING,
+              "{0}/{1}: user {2} has no KVUser: {3}",
+              namespace,
+              name,
+              user,
+              answer.why());
+        }
       }
     } catch (IOException | KubernetesClientException e) {
       LOG.log(

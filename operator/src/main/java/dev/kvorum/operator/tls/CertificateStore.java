@@ -3,6 +3,7 @@ package dev.kvorum.operator.tls;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.Storage.Retention;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -33,11 +34,13 @@ final class CertificateStore {
 
   private final KubernetesClient client;
   private final KVCluster cluster;
+  private final DataOwner dataOwner;
   private final String namespace;
 
-  CertificateStore(KubernetesClient client, KVCluster cluster) {
+  CertificateStore(KubernetesClient client, KVCluster cluster, DataOwner dataOwner) {
     this.client = client;
     this.cluster = cluster;
+    this.dataOwner = dataOwner;
     this.namespace = cluster.getMetadata().getNamespace();
   }
 
@@ -122,7 +125,7 @@ final class CertificateStore {
       StoredFiles stored, Map<String, String> files, Map<String, String> annotations) {
     return stored.files().entrySet().containsAll(files.entrySet())
         && stored.annotations().entrySet().containsAll(annotations.entrySet())
-        && stored.metadata().getOwnerReferences().equals(owners());
+        && stored.metadata().getOwnerReferences().equals(owners(stored));
   }
 
   private void write(HasMetadata object, Optional<StoredFiles> before, Map<String, String> data)
@@ -136,7 +139,7 @@ final class CertificateStore {
           Map.of(
               "resourceVersion", before.get().metadata().getResourceVersion(),
               "annotations", object.getMetadata().getAnnotations(),
-              "ownerReferences", owners());
+              "ownerReferences", owners(before.get()));
       client
           .resource(object)
           .patch(
@@ -161,11 +164,21 @@ final class CertificateStore {
         .withNamespace(namespace)
         .withLabels(ObjectNames.labels(cluster.getMetadata().getName()))
         .withAnnotations(annotations)
-        .withOwnerReferences(owners())
+        .withOwnerReferences(ownersOfNew())
         .build();
   }
 
-  private List<OwnerReference> owners() {
+  /** A refused resource must not take the CA of retained volumes with it. */
+  private List<OwnerReference> owners(StoredFiles stored) {
+    List<OwnerReference> resource = List.of(ObjectNames.owner(cluster));
+    return switch (dataOwner) {
+      case RESOURCE -> resource;
+      case NOBODY -> List.of();
+      case UNKNOWN -> stored.metadata().getOwnerReferences().isEmpty() ? List.of() : resource;
+    };
+  }
+
+  private List<OwnerReference> ownersOfNew() {
     return cluster.getSpec().storage().retain() == Retention.DELETE
         ? List.of(ObjectNames.owner(cluster))
         : List.of();

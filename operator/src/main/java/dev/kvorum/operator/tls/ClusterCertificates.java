@@ -3,15 +3,19 @@ package dev.kvorum.operator.tls;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.Tls;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Keeps the nodes' certificate and the ConfigMap {@code NAME-trust}, and reports their state. */
 public final class ClusterCertificates {
+
+  private static final Pattern OLD_IMAGE = Pattern.compile(":0[.]2[.][0-9]+(@|$)");
 
   private final KubernetesClient client;
   private final Keytool keytool = new Keytool();
@@ -25,13 +29,20 @@ public final class ClusterCertificates {
    * delete the cluster next. Throws {@code KubernetesClientException} if the API server fails to
    * answer a read.
    *
+   * @param owner that of the volumes, which the Secrets follow
    * @param secret the one that pods use, or are about to
    */
-  public CertificateState reconcile(KVCluster cluster, String secret, Instant now) {
-    CertificateStore store = new CertificateStore(client, cluster);
+  public CertificateState reconcile(
+      KVCluster cluster, DataOwner owner, String secret, Instant now) {
+    CertificateStore store = new CertificateStore(client, cluster, owner);
     Optional<Step.Refuse> upkeep = attempt(() -> keep(store, cluster, secret, now));
     try {
       NodeSecretContent certificate = store.certificate(secret, now);
+      if (!certificate.suitsOldNodes() && OLD_IMAGE.matcher(cluster.getSpec().image()).find()) {
+        throw CertificateProblem.unusable(
+                "nodes before 0.3.0 need their own certificate first in tls.crt, and take no RSA-PSS key: change the Secret, or spec.image")
+            .inSecret(secret);
+      }
       Optional<Step.Refuse> unpublished = attempt(() -> publish(store, cluster, certificate, now));
       return new CertificateState.Usable(certificate.expiry(), upkeep.or(() -> unpublished));
     } catch (CertificateProblem e) {

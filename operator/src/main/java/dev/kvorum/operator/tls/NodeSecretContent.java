@@ -11,8 +11,13 @@ import java.util.Map;
  *
  * @param cas those of {@code ca.crt}
  * @param issuer the one of them that vouches for the certificate
+ * @param suitsOldNodes whether a node of 0.2.0 starts with these files
  */
-record NodeSecretContent(CertifiedKey identity, List<X509Certificate> cas, X509Certificate issuer) {
+record NodeSecretContent(
+    CertifiedKey identity,
+    List<X509Certificate> cas,
+    X509Certificate issuer,
+    boolean suitsOldNodes) {
 
   /**
    * @param name the DNS name that the certificate must have
@@ -23,7 +28,10 @@ record NodeSecretContent(CertifiedKey identity, List<X509Certificate> cas, X509C
     List<X509Certificate> cas =
         Pem.certificates(ObjectNames.CA_KEY, files.getOrDefault(ObjectNames.CA_KEY, ""));
     return new NodeSecretContent(
-        identity, cas, new NodeTrust(cas, name).verify(identity.chain(), now));
+        identity,
+        cas,
+        new NodeTrust(cas, name).verify(identity.chain(), now),
+        identity.suitsOldNodes(files));
   }
 
   CertificateState.Expiry expiry() {

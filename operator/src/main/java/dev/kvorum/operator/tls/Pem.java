@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 final class Pem {
 
   private static final Pattern KEY =
-      Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
+      Pattern.compile(
+          "-----BEGIN (RSA |RSA-PSS |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
 
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 

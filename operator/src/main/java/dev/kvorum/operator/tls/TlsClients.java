@@ -2,6 +2,7 @@ package dev.kvorum.operator.tls;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.plan.DataOwner;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -80,7 +81,7 @@ public final class TlsClients {
 
   private Entry read(KVCluster cluster, String secret, Optional<Entry> last, Instant now)
       throws CertificateProblem {
-    CertificateStore store = new CertificateStore(client, cluster);
+    CertificateStore store = new CertificateStore(client, cluster, DataOwner.UNKNOWN);
     NodeSecretContent certificate = store.certificate(secret, now);
     TrustBundle bundle =
         store

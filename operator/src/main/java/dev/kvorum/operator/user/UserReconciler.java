@@ -18,6 +18,7 @@ import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +60,9 @@ public final class UserReconciler implements Reconciler<KVUser> {
         || user.isMarkedForDeletion() && !user.hasFinalizer(FINALIZER)) {
       return UpdateControl.noUpdate();
     }
-    Optional<KVUser> older = ClusterResources.olderRival(user, rivals(user, context));
+    Optional<KVUser> older =
+        ClusterResources.olderRival(
+            user, rivals(user, context), each -> each.hasFinalizer(FINALIZER));
     if (user.isMarkedForDeletion()) {
       Optional<String> obstacle = older.isPresent() ? Optional.empty() : remove(user);
       if (obstacle.isPresent()) {
@@ -110,11 +113,12 @@ public final class UserReconciler implements Reconciler<KVUser> {
     try {
       TokenSecret secret = TokenSecret.read(client, user);
       if (!secret.isForeign()) {
-        if (!user.hasFinalizer(FINALIZER)) {
-          secret.checkWritable();
-          PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER);
+        if (user.hasFinalizer(FINALIZER)) {
+          return sync.rightsAndToken(secret, () -> {});
         }
-        return sync.rightsAndToken(secret);
+        secret.checkWritable();
+        return sync.rightsAndToken(
+            secret, () -> PrimaryUpdateAndCacheUtils.addFinalizer(context, FINALIZER));
       }
       refused =
           UserState.refused(
@@ -135,7 +139,8 @@ public final class UserReconciler implements Reconciler<KVUser> {
   }
 
   /**
-   * Removes the user with all its tokens, unless its cluster is gone.
+   * Removes the user with all its tokens, unless its cluster is gone or the user is not this
+   * resource's.
    *
    * @return why that isn't possible now
    */
@@ -145,8 +150,24 @@ public final class UserReconciler implements Reconciler<KVUser> {
       if (cluster.isEmpty()) {
         return Optional.empty();
       }
+      if (!new UserSync(request -> nodes.ask(cluster.get(), request), user).mayRemove()) {
+        events.publish(
+            user,
+            Level.WARNING,
+            "UserKept",
+            "user %s is not removed: this resource was not accepted for it".formatted(user.user()));
+        return Optional.empty();
+      }
       String path = DesiredUser.of(user).path();
       AdminResponse end = nodes.ask(cluster.get(), (admin, node) -> admin.delete(node, path));
+      if (end.isSuccess()) {
+        events.publish(
+            cluster.get(),
+            Level.INFO,
+            "UserRemoved",
+            "KVUser %s was deleted, and user %s is removed with its tokens"
+                .formatted(user.getMetadata().getName(), user.user()));
+      }
       List<String> silent = UserState.silentNodes(user.getSpec().cluster(), end);
       if (!silent.isEmpty()) {
         events.warn(

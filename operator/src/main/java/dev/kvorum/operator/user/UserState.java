@@ -75,6 +75,11 @@ record UserState(
         .orElse(List.of());
   }
 
+  /** The Secret's name stays in the status once the resource has been ready. */
+  static boolean wasReady(KVUser resource) {
+    return resource.getStatus() != null && resource.getStatus().secretName() != null;
+  }
+
   /** Whether a check every few seconds would be of no use. A node may be silent for days. */
   boolean rests() {
     return !isAccepted || tokenId.isPresent();
@@ -99,7 +104,7 @@ record UserState(
             List.of(
                 metadata.condition("Accepted", isAccepted, reason, message),
                 metadata.condition("Ready", tokenId.isPresent(), reason, message)),
-            tokenId.isPresent() ? TokenSecret.name(resource) : null,
+            tokenId.isPresent() || wasReady(resource) ? TokenSecret.name(resource) : null,
             tokenId.orElse(null),
             silent.isEmpty() ? null : silent));
   }

@@ -43,18 +43,44 @@ final class UserSync {
    *   <li>The operator asks that node, which doesn't know the token.
    *   <li>The operator replaces a valid token, and its clients get 401.
    * </ol>
+   *
+   * @param onAccepted runs once the user has its rights, and before it gets a token
    */
-  UserState rightsAndToken(TokenSecret secret) throws IOException {
+  UserState rightsAndToken(TokenSecret secret, Runnable onAccepted) throws IOException {
     AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
     TokenPlan plan = TokenPlan.of(read.body(), secret.tokenId());
     if (read.isSuccess()
         && desired.isMetBy(read.body())
         && plan.changesNothing()
         && UserState.silentNodes(user).isEmpty()) {
+      onAccepted.run();
       return ready(plan.kept().orElseThrow(), read);
     }
     AdminResponse written = putRights(read);
-    return written.isSuccess() ? settleTokens(written, secret) : UserState.of(written);
+    if (!written.isSuccess()) {
+      return UserState.of(written);
+    }
+    onAccepted.run();
+    return settleTokens(written, secret);
+  }
+
+  /**
+   * False for a user that somebody else has created, and for which the resource was never accepted.
+   * The operator of 0.2.0 gave such a resource the finalizer, too.
+   */
+  boolean mayRemove() throws IOException {
+    if (UserState.wasReady(user)) {
+      return true;
+    }
+    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
+    if (read.isSuccess()) {
+      return desired.isMetBy(read.body())
+          || read.body().path("tokens").findValuesAsText("note").contains(ObjectNames.TOKEN_NOTE);
+    }
+    if (read.status() == HttpURLConnection.HTTP_NOT_FOUND || read.isNotAvailable()) {
+      return true; // the node may lag, and a token must not outlive its resource
+    }
+    throw new IOException(read.why());
   }
 
   /**

@@ -25,7 +25,7 @@ class KeyspaceTest {
       apiVersion: kvorum.dev/v1alpha1
       kind: KVKeyspace
       metadata: {name: sessions}
-      spec: {cluster: %s, shards: 2, history: 1h, deletionPolicy: Delete}
+      spec: {cluster: %s, shards: 2, history: 1h0m0s, deletionPolicy: Delete}
       """
           .formatted(TestCluster.NAME);
 
@@ -41,13 +41,22 @@ class KeyspaceTest {
   void aKeyspaceThatWasDroppedByMistakeComesBack(TestCluster cluster) throws Exception {
     cluster.apply("{}");
     cluster.awaitSettled();
-    apply(cluster);
+    apply(cluster, RESOURCE, "Ready");
     cluster.kv(0, "put", "--keyspace", "sessions", "a", "kept");
     cluster.kubectl("delete", "kvkeyspace", "sessions");
     String listed = cluster.kv(0, "keyspaces", "list");
     assertTrue(listed.contains("sessions~1 "), listed);
     cluster.kv(0, "keyspaces", "undrop", "1");
-    apply(cluster);
+    String events = cluster.kubectl("get", "events", "--field-selector=reason=KeyspaceDropped");
+    assertTrue(events.contains("kv keyspaces undrop 1"), events);
+    apply(cluster, RESOURCE.replace("shards: 2", "mode: leaderless"), "Accepted=False");
+    cluster.kubectl("delete", "kvkeyspace", "sessions"); // it was refused, so the key must stay
+    apply(cluster, RESOURCE, "Ready");
+    assertEquals(
+        "1h",
+        cluster
+            .kubectl("get", "kvkeyspace/sessions", "--output=jsonpath={.status.settings.history}")
+            .strip());
     assertEquals("kept", cluster.kv(0, "get", "--keyspace", "sessions", "a").strip());
     cluster.figure("a KVKeyspace was made, dropped and restored, and its key is there");
     watchThroughTheIngress(cluster);
@@ -71,9 +80,9 @@ class KeyspaceTest {
     cluster.figure("a watch got a change through the ingress");
   }
 
-  private void apply(TestCluster cluster) throws IOException {
-    Path file = Files.writeString(directory.resolve("keyspace.yaml"), RESOURCE);
+  private void apply(TestCluster cluster, String resource, String condition) throws IOException {
+    Path file = Files.writeString(directory.resolve("keyspace.yaml"), resource);
     cluster.kubectl("apply", "--filename=" + file);
-    cluster.kubectl("wait", "--for=condition=Ready", "kvkeyspace/sessions", "--timeout=5m");
+    cluster.kubectl("wait", "--for=condition=" + condition, "kvkeyspace/sessions", "--timeout=5m");
   }
 }

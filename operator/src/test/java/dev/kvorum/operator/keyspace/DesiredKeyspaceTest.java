@@ -45,6 +45,15 @@ class DesiredKeyspaceTest {
   }
 
   @Test
+  void durationsOfGoAreSentAsOldNodesParseThem() {
+    assertEquals(
+        "{\"defaultTtl\":\"720h\",\"history\":\"90m\"}",
+        of("defaultTtl: 720h0m0s, history: 1h30m").body().toString());
+    assertTrue(isMet("defaultTtl: 0.5h, history: 1h0m0s"));
+    assertFalse(isMet("defaultTtl: 30m0.5s"));
+  }
+
+  @Test
   void aLeaderlessKeyspaceIsAskedFor() {
     assertEquals("{\"mode\":\"leaderless\"}", of("mode: leaderless").body().toString());
     assertFalse(isMet("mode: leaderless"));

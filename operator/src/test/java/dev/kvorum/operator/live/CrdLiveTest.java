@@ -92,6 +92,8 @@ class CrdLiveTest {
         "httpRoute: {enabled: true, gateway: public, hostnames: [kv.example, '*.example']}",
         "ingress: {host: ''}",
         "metrics: {interval: 1m30s}",
+        "metrics: {interval: 1.5s}",
+        "config: {finish-upgrade-after: 720h0m0s, dead-after: 1h30m, request-timeout: 1.5s}",
         "resources: {requests: {memory: 2Gi}, limits: {memory: 2Gi}}",
         "resources: {requests: {cpu: 2, memory: 268435456}, limits: {cpu: '2', memory: 256Mi}}",
         "config: {sync: interval, sync-interval: 50ms, dead-after: 24h, block-cache: 64Mi}",

@@ -12,6 +12,7 @@ final class FakeKeyspaces {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final SortedMap<String, ObjectNode> keyspaces = new TreeMap<>();
+  private int created;
 
   synchronized boolean has(String name) {
     return keyspaces.containsKey(name);
@@ -30,9 +31,17 @@ final class FakeKeyspaces {
     return switch (method) {
       case "GET" -> has(name) ? new Answer(200, keyspaces.get(name).toString()) : missing(name);
       case "PUT" -> put(name, (ObjectNode) JSON.readTree(body));
-      case "DELETE" -> keyspaces.remove(name) == null ? missing(name) : new Answer(200, "{}");
+      case "DELETE" -> drop(name);
       default -> new Answer(405, "{}");
     };
+  }
+
+  private Answer drop(String nameOrId) {
+    return keyspaces.keySet().stream()
+        .filter(name -> name.equals(nameOrId) || setting(name, "id").equals(nameOrId))
+        .findFirst()
+        .map(name -> new Answer(200, keyspaces.remove(name).toString()))
+        .orElseGet(() -> missing(nameOrId));
   }
 
   private Answer put(String name, ObjectNode settings) {
@@ -43,18 +52,18 @@ final class FakeKeyspaces {
             _ ->
                 JSON.createObjectNode()
                     .put("name", name)
-                    .put("id", "7")
+                    .put("id", String.valueOf(++created))
                     .put("phase", "active")
                     .put("engine", "rocksdb"));
     if (settings.has("engine") && !settings.path("engine").equals(keyspace.path("engine"))) {
-      return new Answer(409, "{\"detail\":\"Engine of a keyspace can't change.\"}");
+      return Answer.problem(409, "Engine of a keyspace can't change.");
     }
     keyspace.setAll(settings);
-    keyspace.put("shardsWanted", settings.path("shards").asInt(1));
+    keyspace.put("shardsWanted", keyspace.path("shards").asInt(1));
     return new Answer(isNew ? 201 : 200, keyspace.toString());
   }
 
   private static Answer missing(String name) {
-    return new Answer(404, "{\"detail\":\"There is no keyspace " + name + ".\"}");
+    return Answer.problem(404, "There is no keyspace " + name + ".");
   }
 }

@@ -40,7 +40,16 @@ final class FakeNodes {
     }
   }
 
-  record Answer(int status, String body) {}
+  record Answer(int status, String body) {
+    static Answer problem(int status, String detail) {
+      return new Answer(
+          status,
+          JSON.createObjectNode()
+              .put("type", "urn:kvorum:problem:fake")
+              .put("detail", detail)
+              .toString());
+    }
+  }
 
   /** The bootstrap record's text, as nodes read it from the API server. */
   private final Supplier<Optional<String>> record;
@@ -116,7 +125,7 @@ final class FakeNodes {
       case "GET operations" -> new Answer(200, "{\"running\":[],\"ended\":[]}");
       case "POST nodes" -> change(members.get(words[2]), words[3]);
       case "DELETE nodes" -> leave(members.get(words[2]));
-      default -> new Answer(404, "{\"detail\":\"not pretended: " + path + "\"}");
+      default -> Answer.problem(404, "not pretended: " + path);
     };
   }
 
@@ -142,11 +151,12 @@ final class FakeNodes {
 
   private Answer change(Disk node, String what) {
     if (node == null) {
-      return new Answer(404, "{\"detail\":\"no such node\"}");
+      return Answer.problem(404, "no such node");
     }
     node.draining = what.equals("drain") || node.draining && !what.equals("undrain");
     empty(node);
-    return new Answer(200, "{}");
+    return new Answer(
+        200, what.equals("permit") ? "{\"safe\":true}" : "{\"ordinal\":" + node.ordinal + "}");
   }
 
   private void empty(Disk node) {
@@ -155,10 +165,10 @@ final class FakeNodes {
 
   private Answer leave(Disk node) {
     if (node == null) {
-      return new Answer(404, "{\"detail\":\"no such node\"}");
+      return Answer.problem(404, "no such node");
     }
     if (!node.draining || node.replicas > 0 || running.getOrDefault(node.node(), false)) {
-      return new Answer(409, "{\"detail\":\"the node is in use\"}");
+      return Answer.problem(409, "the node is in use");
     }
     members.remove(node.node());
     return new Answer(200, "{\"removed\":\"" + node.node() + "\"}");

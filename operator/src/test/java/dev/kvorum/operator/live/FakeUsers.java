@@ -1,5 +1,7 @@
 package dev.kvorum.operator.live;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -78,6 +80,10 @@ final class FakeUsers {
   }
 
   private Answer put(String name, ObjectNode user) {
+    if (user.findValuesAsText("prefix").stream()
+        .anyMatch(each -> each.getBytes(UTF_8).length > 256)) {
+      return Answer.problem(400, "A prefix has up to 256 bytes.");
+    }
     writes++;
     user.put("name", name);
     user.set("tokens", has(name) ? users.get(name).path("tokens") : JSON.createArrayNode());
@@ -112,6 +118,6 @@ final class FakeUsers {
   }
 
   private static Answer missing() {
-    return new Answer(404, "{\"detail\":\"There is no such user or token.\"}");
+    return Answer.problem(404, "There is no such user or token.");
   }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.model.NodeStatefulSet;
+import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.tls.CertificateProblem;
 import dev.kvorum.operator.tls.ClusterCertificates;
 import dev.kvorum.operator.tls.OpenSsl;
@@ -16,12 +16,10 @@ import dev.kvorum.operator.tls.OpenSsl.KeyFormat;
 import dev.kvorum.operator.tls.TlsClients;
 import dev.kvorum.operator.tls.TlsNode;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,12 +29,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The operator trusts what the nodes trust, and a node that it can't verify is unknown. */
 @EnableKubernetesMockClient(https = false, crud = true)
 class AdminTlsTest {
 
   private static final String ANSWERS = "answers";
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final KVCluster CLUSTER =
       Samples.cluster("tls: {nodes: Required, secretName: given}");
 
@@ -53,6 +54,25 @@ class AdminTlsTest {
     ca = new OpenSsl(scratch);
     first = ca.issue(TLS_NAME, KeyFormat.RSA_PKCS1, 30);
     operator = new TlsClients(client, this::now);
+  }
+
+  @Test
+  void chainWithTheRootFirstWorks() throws Exception {
+    Map<String, String> files = OpenSsl.withRootFirst(first);
+    write(files);
+    assertEquals(ANSWERS, ask(files, files.get("ca.crt")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RSA-PSS",
+        "RSA-PSS -pkeyopt rsa_pss_keygen_md:sha384 -pkeyopt rsa_pss_keygen_mgf1_md:sha384 -pkeyopt rsa_pss_keygen_saltlen:48"
+      })
+  void rsaPssKeyWorks(String algorithm) throws Exception {
+    Map<String, String> files = ca.issueWithKey(TLS_NAME, algorithm);
+    write(files);
+    assertEquals(ANSWERS, ask(files, files.get("ca.crt")));
   }
 
   @Test
@@ -127,27 +147,23 @@ class AdminTlsTest {
     var secret = client.resource(OpenSsl.secret("shop", "given", files));
     secret.delete();
     secret.create();
-    new ClusterCertificates(client).reconcile(CLUSTER, "given", now());
+    new ClusterCertificates(client).reconcile(CLUSTER, DataOwner.NOBODY, "given", now());
   }
 
   /** Asks a node that shows and trusts this, and returns why that fails. */
   private String ask(Map<String, String> presented, String trusted) throws Exception {
     try (TlsNode node = new TlsNode(presented, trusted)) {
       var endpoint = new AdminEndpoint(node.address(), Optional.of(operator.of(CLUSTER, "given")));
-      NodePoll poll = NodePoll.of(new NodeAdminClient(), new TreeMap<>(Map.of(0, endpoint)), "/");
+      NodePoll poll =
+          NodePoll.of(
+              new NodeAdminClient(HttpClient.newHttpClient(), TIMEOUT, TIMEOUT),
+              new TreeMap<>(Map.of(0, endpoint)),
+              "/admin/status");
       return poll.answers().containsKey(0) ? ANSWERS : poll.unverified().getOrDefault(0, "silent");
     }
   }
 
   private static Pod pod(KVCluster cluster) {
-    var template = NodeStatefulSet.of(cluster, 1, new Quantity("1Gi")).getSpec().getTemplate();
-    Pod pod = new Pod();
-    pod.setMetadata(template.getMetadata().edit().withName("kv-0").withNamespace("shop").build());
-    pod.setSpec(template.getSpec());
-    pod.setStatus(
-        Serialization.unmarshal(
-            "{\"phase\":\"Running\",\"podIP\":\"10.0.0.1\",\"containerStatuses\":[{\"state\":{\"running\":{}}}]}",
-            PodStatus.class));
-    return pod;
+    return Samples.runningPod(cluster, "10.0.0.1");
   }
 }

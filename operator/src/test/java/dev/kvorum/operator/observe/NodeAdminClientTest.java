@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeAdminClientTest {
 
@@ -39,18 +41,32 @@ class NodeAdminClientTest {
     }
   }
 
-  @Test
-  void answerThatIsNoJsonIsNotQuoted() throws IOException {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      201 | {"token":kvt_secret | HTTP 201
+      200 | <html>Log in</html> | HTTP 200
+      200 | {"status":"ok"}     | HTTP 200
+      200 | ''                  | HTTP 200
+      308 | ''                  | HTTP 308, redirect to /login
+      404 | {"detail":"none"}   | HTTP 404
+      502 | ''                  | HTTP 502
+      """)
+  void answerThatIsNotFromANodeIsNeitherTakenNorQuoted(int status, String body, String shown)
+      throws IOException {
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     node.createContext(
         "/",
         exchange -> {
           try (exchange) {
-            exchange.sendResponseHeaders(201, 0);
-            exchange
-                .getResponseBody()
-                .write("{\"token\":kvt_secret".getBytes(StandardCharsets.UTF_8));
+            if (status == 308) {
+              exchange.getResponseHeaders().add("Location", "/login");
+            }
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
           }
         });
     node.start();
@@ -59,8 +75,13 @@ class NodeAdminClientTest {
       IOException failure =
           assertThrows(
               IOException.class,
-              () -> new NodeAdminClient().post(AdminEndpoint.plain(address), "/", "{}"));
-      assertEquals(address + " has not answered with JSON", failure.getMessage());
+              () ->
+                  new NodeAdminClient()
+                      .post(AdminEndpoint.plain(address), "/admin/nodes/7/permit"));
+      assertEquals(
+          "the answer of %s to POST /admin/nodes/7/permit is not from a node (%s), so the outcome is unknown: check for a proxy or service mesh before the admin port"
+              .formatted(address, shown),
+          failure.getMessage());
       assertNull(failure.getCause());
     } finally {
       node.stop(0);

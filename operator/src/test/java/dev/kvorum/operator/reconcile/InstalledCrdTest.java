@@ -23,7 +23,7 @@ class InstalledCrdTest {
   @Test
   void fieldIsLeftOutUntilTheCrdHasIt() {
     AtomicLong now = new AtomicLong();
-    InstalledCrd crd = new InstalledCrd(client, now::get);
+    InstalledCrd crd = new InstalledCrd(client, "minStorageSize", now::get);
     KVClusterStatus status =
         Serialization.unmarshal("minStorageSize: 1Gi\nshardCount: 4", KVClusterStatus.class);
     api.expect().get().withPath(SCHEMA).andReturn(200, "{\"properties\":{}}").once();

@@ -42,7 +42,11 @@ class LeaderZonesTest {
         exchange -> {
           try (exchange) {
             sent.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            byte[] body = "{\"detail\":\"Finish the upgrade.\"}".getBytes(UTF_8);
+            byte[] body =
+                (nodeAnswers == 200
+                        ? sent.getLast()
+                        : "{\"type\":\"urn:kvorum:problem:fake\",\"detail\":\"Finish the upgrade.\"}")
+                    .getBytes(UTF_8);
             exchange.sendResponseHeaders(nodeAnswers, body.length);
             exchange.getResponseBody().write(body);
           }

@@ -76,7 +76,10 @@ class StepExecutorTest {
           try (exchange) {
             asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             byte[] body =
-                "{\"reasons\":[\"shard 1 lacks entries\"]}".getBytes(StandardCharsets.UTF_8);
+                (nodeAnswers == 200
+                        ? "{\"safe\":true,\"ordinal\":2}"
+                        : "{\"type\":\"urn:kvorum:problem:fake\",\"reasons\":[\"shard 1 lacks entries\"]}")
+                    .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(nodeAnswers, body.length);
             exchange.getResponseBody().write(body);
           }

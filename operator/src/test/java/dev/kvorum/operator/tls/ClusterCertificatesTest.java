@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.Samples;
+import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
 import dev.kvorum.operator.tls.OpenSsl.KeyFormat;
@@ -36,6 +37,7 @@ class ClusterCertificatesTest {
   KubernetesMockServer api;
   KubernetesClient client;
   @TempDir Path scratch;
+  private DataOwner owner = DataOwner.NOBODY;
 
   @Test
   void ownCertificateIsIssuedOnceAndRenewedAfterEightMonths() throws Exception {
@@ -151,6 +153,7 @@ class ClusterCertificatesTest {
   @Test
   void secretsGoWithAClusterThatDeletesItsData() {
     usable(OWN, Duration.ZERO);
+    owner = DataOwner.RESOURCE;
     usable(OWN + ", storage: {size: 1Gi, retain: Delete}", Duration.ZERO);
     assertTrue(secret("kv-ca").get().hasOwnerReferenceFor("1"));
     assertTrue(secret("kv-tls").get().hasOwnerReferenceFor("1"));
@@ -160,6 +163,7 @@ class ClusterCertificatesTest {
   void ownersFollowTheRetentionOfAPausedCluster() throws Exception {
     usable(OWN, Duration.ZERO);
     X509Certificate first = certificate();
+    owner = DataOwner.RESOURCE;
     usable(OWN + ", pause: true, storage: {size: 1Gi, retain: Delete}", Duration.ofDays(300));
     assertTrue(secret("kv-ca").get().hasOwnerReferenceFor("1"));
     assertTrue(secret("kv-tls").get().hasOwnerReferenceFor("1"));
@@ -168,9 +172,36 @@ class ClusterCertificatesTest {
     assertEquals(first, certificate());
   }
 
+  @Test
+  void retainedCaDoesNotGoWithAClusterThatIsNotAccepted() {
+    usable(OWN, Duration.ZERO);
+    for (DataOwner each : List.of(DataOwner.UNKNOWN, DataOwner.NOBODY)) {
+      owner = each;
+      usable(OWN + ", storage: {size: 1Gi, retain: Delete}", Duration.ZERO);
+      assertEquals(List.of(), secret("kv-ca").get().getMetadata().getOwnerReferences());
+    }
+  }
+
+  @Test
+  void oldNodesAreNotRestartedWithFilesThatTheyCannotRead() throws Exception {
+    OpenSsl ca = new OpenSsl(scratch);
+    String old = GIVEN + ", image: 'kvorum/kvnode:0.2.0'";
+    give();
+    usable(old, Duration.ZERO);
+    for (var files :
+        List.of(
+            OpenSsl.withRootFirst(ca.issue(TLS_NAME, KeyFormat.P256_SEC1, 30)),
+            ca.issueWithKey(TLS_NAME, "RSA-PSS"))) {
+      client.resource(OpenSsl.secret("shop", "kv-tls", files)).update();
+      String why = unusable(old).because();
+      assertTrue(why.contains("nodes before 0.3.0"), why);
+      usable(GIVEN, Duration.ZERO);
+    }
+  }
+
   private CertificateState reconcile(String spec, Duration later) {
     return new ClusterCertificates(client)
-        .reconcile(Samples.cluster(spec), "kv-tls", Instant.now().plus(later));
+        .reconcile(Samples.cluster(spec), owner, "kv-tls", Instant.now().plus(later));
   }
 
   private void usable(String spec, Duration later) {

@@ -17,10 +17,11 @@ import org.opentest4j.TestAbortedException;
 /** A CA that isn't the operator's. Tests that use it are skipped without {@code openssl}. */
 public final class OpenSsl {
 
-  /** The keys that cert-manager can write. */
+  /** The keys that cert-manager can write, and RSA-PSS. */
   public enum KeyFormat {
     RSA_PKCS1("RSA -pkeyopt rsa_keygen_bits:2048", " -traditional", "RSA PRIVATE KEY"),
     RSA_PKCS8("RSA -pkeyopt rsa_keygen_bits:2048", "", "PRIVATE KEY"),
+    RSA_PSS_PKCS1("RSA-PSS", " -traditional", "RSA-PSS PRIVATE KEY"),
     P256_SEC1("EC -pkeyopt ec_paramgen_curve:P-256", " -traditional", "EC PRIVATE KEY"),
     P521_SEC1("EC -pkeyopt ec_paramgen_curve:P-521", " -traditional", "EC PRIVATE KEY"),
     P256_PKCS8("EC -pkeyopt ec_paramgen_curve:P-256", "", "PRIVATE KEY"),
@@ -58,7 +59,8 @@ public final class OpenSsl {
   Map<String, String> issue(String name, KeyFormat format, int days, String usages)
       throws IOException {
     run("genpkey -out made.key -algorithm " + format.algorithm);
-    run("pkey -in made.key -out tls.key" + format.option);
+    String command = format == KeyFormat.RSA_PSS_PKCS1 ? "rsa" : "pkey";
+    run(command + " -in made.key -out tls.key" + format.option);
     Map<String, String> files = certify(name, days, usages);
     assertEquals(
         "-----BEGIN " + format.label + "-----", files.get("tls.key").lines().findFirst().get());
@@ -68,14 +70,15 @@ public final class OpenSsl {
   /**
    * @param algorithm with its options, as {@code openssl genpkey} takes it
    */
-  Map<String, String> issueWithKey(String name, String algorithm) throws IOException {
-    run("genpkey -out tls.key -algorithm " + algorithm);
+  public Map<String, String> issueWithKey(String name, String algorithm) throws IOException {
+    run("genpkey -out made.key -algorithm " + algorithm);
+    run("pkey -in made.key -out tls.key");
     return certify(name, 30, "serverAuth,clientAuth");
   }
 
   private Map<String, String> certify(String name, int days, String usages) throws IOException {
     run(
-        ("req -x509 -key tls.key -CA ca.crt -CAkey ca.key -subj / -days %d -out tls.crt"
+        ("req -x509 -key made.key -CA ca.crt -CAkey ca.key -subj / -days %d -out tls.crt"
                 + " -addext basicConstraints=CA:false -addext subjectAltName=critical,DNS:%s"
                 + " -addext extendedKeyUsage=%s")
             .formatted(days, name, usages));
@@ -84,6 +87,12 @@ public final class OpenSsl {
       files.put(file, Files.readString(folder.resolve(file)));
     }
     return files;
+  }
+
+  public static Map<String, String> withRootFirst(Map<String, String> files) {
+    Map<String, String> changed = new TreeMap<>(files);
+    changed.put("tls.crt", files.get("ca.crt") + files.get("tls.crt"));
+    return changed;
   }
 
   public static Secret secret(String namespace, String name, Map<String, String> files) {

@@ -1,5 +1,7 @@
 package dev.kvorum.operator.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
@@ -11,7 +13,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** An admin port on loopback that needs a client's certificate, and answers {@code {}}. */
+/** An admin port on loopback that needs a client's certificate, and answers with a status. */
 public final class TlsNode implements AutoCloseable {
 
   private final HttpsServer server;
@@ -46,8 +48,8 @@ public final class TlsNode implements AutoCloseable {
         "/",
         exchange -> {
           try (exchange) {
-            exchange.sendResponseHeaders(200, 2);
-            exchange.getResponseBody().write(new byte[] {'{', '}'});
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"nodeId\":\"7\"}".getBytes(UTF_8));
           }
         });
     server.start();

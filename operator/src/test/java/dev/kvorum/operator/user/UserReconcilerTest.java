@@ -1,0 +1,102 @@
+package dev.kvorum.operator.user;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.api.KVUserStatus;
+import dev.kvorum.operator.live.MockedCluster;
+import dev.kvorum.operator.model.ObjectNames;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@EnableKubernetesMockClient(https = false, crud = true)
+class UserReconcilerTest {
+  private static final String ORDERS = "/admin/users/orders";
+
+  /** The CRD counts characters, and nodes count bytes. */
+  private static final String REFUSED =
+      "grants: [{keyspace: default, may: [read], prefix: " + "ü".repeat(200) + "}]";
+
+  KubernetesMockServer api;
+  KubernetesClient client;
+  private MockedCluster<KVUserStatus, KVUser> cluster;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster =
+        new MockedCluster<>(
+            client, KVUser.class, admin -> new UserReconciler(client, admin, "test"));
+    cluster.ask("PUT", ORDERS, "{\"admin\":\"all\"}");
+    // The mock would store the Secret of a dry run.
+    api.expect()
+        .post()
+        .withPath("/api/v1/namespaces/shop/secrets?dryRun=All")
+        .andReturn(201, new Secret())
+        .always();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void refusedResourceRemovesNoUser() throws Exception {
+    assertEquals("Refused", cluster.apply("orders", REFUSED).at("/conditions/0/reason").asText());
+    assertTrue(cluster.delete("orders"));
+    assertTrue(cluster.has(ORDERS));
+  }
+
+  @Test
+  void resourceThatNoNodeHasSeenRemovesNoUser() throws Exception {
+    cluster.intercept(502);
+    cluster.apply("orders", "admin: all");
+    cluster.endInterception();
+    assertTrue(cluster.delete("orders"));
+    assertTrue(cluster.has(ORDERS));
+  }
+
+  @Test
+  void resourceThatTheReleasedOperatorRefusedRemovesNoUser() throws Exception {
+    cluster.writeAsReleased("orders", REFUSED, UserReconciler.FINALIZER, "False");
+    assertTrue(cluster.delete("orders"));
+    assertTrue(cluster.has(ORDERS));
+    assertEquals(1, cluster.events("UserKept").size());
+  }
+
+  @Test
+  void tokenOfTheReleasedOperatorIsRevokedAlsoAfterARefusedChange() throws Exception {
+    cluster.ask("POST", ORDERS + "/tokens", "{\"note\":\"" + ObjectNames.TOKEN_NOTE + "\"}");
+    cluster.writeAsReleased("orders", REFUSED, UserReconciler.FINALIZER, "False");
+    assertTrue(cluster.delete("orders"));
+    assertFalse(cluster.has(ORDERS));
+  }
+
+  @Test
+  void acceptedResourceRemovesItsUserWithAnEventAlsoAfterARefusedChange() throws Exception {
+    String token = cluster.apply("orders", "").path("tokenId").asText();
+    cluster.apply("orders", REFUSED);
+    cluster.ask("DELETE", "/admin/tokens/" + token, "");
+    assertTrue(cluster.delete("orders"));
+    assertFalse(cluster.has(ORDERS));
+    assertEquals(1, cluster.events("UserRemoved").size());
+  }
+
+  @Test
+  void answerOfAProxyIsNoRevocation() throws Exception {
+    cluster.apply("orders", "");
+    for (int status : List.of(200, 404, 501)) {
+      cluster.intercept(status);
+      assertFalse(cluster.delete("orders"));
+    }
+  }
+}

@@ -26,8 +26,7 @@ COPY --from=program /opt/kvorum ./
 # The cache of what a start loads fits only the very runtime that it is made by. It has the compiler's profiles, but no
 # machine code, which would be for the builder's processor.
 RUN mkdir /tmp/training \
- && java -XX:AOTCacheOutput=/opt/kvorum/kvnode.aot -XX:+UnlockDiagnosticVMOptions \
-      -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
+ && java -XX:AOTCacheOutput=/opt/kvorum/kvnode.aot \
       @jvm.options -Djava.library.path=/opt/kvorum/lib -Xmx256m -cp /opt/kvorum/kvnode.jar \
       dev.kvorum.kvnode.StartupTraining /tmp/training \
  && test -s kvnode.aot \

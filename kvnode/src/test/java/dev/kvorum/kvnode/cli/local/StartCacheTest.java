@@ -70,6 +70,14 @@ class StartCacheTest {
   }
 
   @Test
+  void itHasNoMachineCodeForTheProcessorThatCreatedIt() throws Exception {
+    Run run = run("-Xlog:aot+codecache*=debug,class+load");
+    assertTrue(comesFromTheCache(run), run.err());
+    assertEquals(
+        List.of(), run.out().lines().filter(line -> line.contains("AOT code entries")).toList());
+  }
+
+  @Test
   void withoutOneAStartIsSilentlySlower() throws Exception {
     Files.delete(cache());
     Run run = run("-Xlog:class+load");

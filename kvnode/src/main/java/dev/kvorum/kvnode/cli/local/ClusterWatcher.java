@@ -17,8 +17,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ClusterWatcher {
 
-  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
-  private static final int POLLS_PER_LEADER_CHECK = 10;
+  /** Without /proc each poll starts ps for each node. */
+  private static final int POLLS_PER_SECOND = ProcessInfo.hasProc() ? 10 : 1;
+
+  private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos() / POLLS_PER_SECOND;
 
   private final LocalCluster cluster;
   private final Map<Integer, Process> children;
@@ -51,7 +53,7 @@ final class ClusterWatcher {
       if (!stop.isStopping()) {
         poll();
       }
-      if (poll % POLLS_PER_LEADER_CHECK == 0 && !stop.isStopping()) {
+      if (poll % POLLS_PER_SECOND == 0 && !stop.isStopping()) {
         leaderChanges.poll();
       }
     }

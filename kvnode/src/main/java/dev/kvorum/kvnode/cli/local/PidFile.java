@@ -70,7 +70,7 @@ record PidFile(Path path) {
     }
     long pid = Long.parseLong(lines.get(0));
     Optional<ProcessInfo> info =
-        ProcessInfo.of(pid).filter(seen -> seen.started().equals(lines.get(1)));
+        ProcessInfo.withState(pid).filter(seen -> seen.started().equals(lines.get(1)));
     if (info.isPresent()) {
       return info.get().isPaused()
           ? new NodeProcessState.Paused(pid)

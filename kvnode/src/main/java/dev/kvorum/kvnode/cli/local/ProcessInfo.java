@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +25,18 @@ public record ProcessInfo(char state, int threads, String started) {
    * Empty where no such process runs; one that has ended and waits for its parent counts as gone.
    */
   public static Optional<ProcessInfo> of(long pid) {
-    Optional<ProcessInfo> info =
-        Files.isDirectory(PROC.resolve("self")) ? fromProc(pid) : fromJdk(pid);
+    Optional<ProcessInfo> info = hasProc() ? fromProc(pid) : fromJdk(pid);
     return info.filter(seen -> !seen.hasEnded());
+  }
+
+  /** As {@link #of}, and it recognizes a paused process without /proc, too. */
+  static Optional<ProcessInfo> withState(long pid) {
+    return hasProc() ? of(pid) : withoutProc(pid);
+  }
+
+  /** False on macOS. */
+  static boolean hasProc() {
+    return Files.isDirectory(PROC.resolve("self"));
   }
 
   /**
@@ -64,6 +74,26 @@ public record ProcessInfo(char state, int threads, String started) {
         fields[0].charAt(0),
         Integer.parseInt(fields[THREADS_FIELD]),
         "tick " + fields[STARTED_FIELD]);
+  }
+
+  static Optional<ProcessInfo> withoutProc(long pid) {
+    return fromJdk(pid)
+        .map(
+            seen ->
+                new ProcessInfo(stateFromPs(pid).orElse(seen.state), seen.threads, seen.started));
+  }
+
+  /** Empty also where a sandbox forbids ps: nodes must still start and stop there. */
+  private static Optional<Character> stateFromPs(long pid) {
+    var ps =
+        new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid))
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    try (InputStream out = ps.start().getInputStream()) {
+      String state = new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      return state.isEmpty() ? Optional.empty() : Optional.of(state.charAt(0));
+    } catch (IOException unavailable) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<ProcessInfo> fromJdk(long pid) {

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ProcessInfoTest {
 
@@ -20,6 +22,25 @@ class ProcessInfoTest {
     assertEquals(new ProcessInfo('S', 31, "tick 998877"), sight('S', 31));
     assertTrue(sight('T', 31).isPaused());
     assertFalse(sight('S', 31).isPaused());
+  }
+
+  @Test
+  @Timeout(60)
+  void pauseAndResumeAreSeenWithoutProc() throws Exception {
+    Process process = new ProcessBuilder("cat").start();
+    long pid = process.pid();
+    try {
+      Signals.pause(pid);
+      while (!ProcessInfo.withState(pid).orElseThrow().isPaused()) {
+        assertFalse(process.waitFor(10, TimeUnit.MILLISECONDS));
+      }
+      assertTrue(ProcessInfo.withoutProc(pid).orElseThrow().isPaused());
+      Signals.resume(pid);
+      assertFalse(ProcessInfo.withoutProc(pid).orElseThrow().isPaused());
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
+    assertTrue(ProcessInfo.withoutProc(pid).isEmpty());
   }
 
   @Test

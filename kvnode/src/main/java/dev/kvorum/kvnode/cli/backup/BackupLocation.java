@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.FolderArguments;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -17,9 +18,16 @@ abstract class BackupLocation {
 
   abstract String url();
 
+  abstract Path folder(FolderArguments paths);
+
   /** Returns the exit code. */
   int use(CommandEnvironment commandEnvironment, BackupRepository.Work work) {
-    return BackupRepository.use(url(), keyFile, commandEnvironment, work);
+    var paths = new FolderArguments(commandEnvironment);
+    return BackupRepository.use(
+        BackupTargets.isPath(url()) ? folder(paths).toString() : url(),
+        keyFile,
+        commandEnvironment,
+        work);
   }
 
   /** Of a verb that writes a backup. */
@@ -32,6 +40,12 @@ abstract class BackupLocation {
     String url() {
       return url;
     }
+
+    @Override
+    Path folder(FolderArguments paths) {
+      FolderArguments.refuseRemote("--to", url);
+      return paths.resolve("--to", url);
+    }
   }
 
   /** Of a verb that reads backups. */
@@ -43,6 +57,11 @@ abstract class BackupLocation {
     @Override
     String url() {
       return url;
+    }
+
+    @Override
+    Path folder(FolderArguments paths) {
+      return paths.resolve("--in", url);
     }
   }
 }

@@ -3,12 +3,12 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.FolderArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,14 +36,14 @@ final class BackupSalvage implements Callable<Integer> {
       required = true,
       paramLabel = "DIR",
       description = "The data directory of the node.")
-  private Path data;
+  private String data;
 
   @Option(
       names = "--scratch",
       required = true,
       paramLabel = "DIR",
       description = "A folder with room for a copy of it, which is deleted at the end.")
-  private Path scratch;
+  private String scratch;
 
   @Mixin private BackupLocation.To location;
   @Mixin private Output output;
@@ -61,10 +61,14 @@ final class BackupSalvage implements Callable<Integer> {
 
   private void salvage(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
+    var paths = new FolderArguments(commandEnvironment);
     repository.probe();
     CutSource disk;
     try {
-      disk = node.salvager().open(data, scratch, err::println);
+      disk =
+          node.salvager()
+              .open(
+                  paths.resolve("--data", data), paths.resolve("--scratch", scratch), err::println);
     } catch (IOException e) {
       throw BackupFailures.failed(
           data + " can't be salvaged: " + BackupFailures.describe(e), "Nothing in it was changed.");

@@ -26,13 +26,20 @@ final class BackupTargets {
 
   private BackupTargets() {}
 
+  /** Whether the text is meant as a path, and not as a URL. */
+  static boolean isPath(String url) {
+    return !WITH_SCHEME.matcher(url).matches()
+        && !url.isEmpty()
+        && !url.matches("(?i)(s3|file):.*");
+  }
+
   static BackupTarget open(String url, Map<String, String> environment) {
+    if (isPath(url)) {
+      return new FolderTarget(Path.of(url));
+    }
     Matcher parts = WITH_SCHEME.matcher(url);
     if (!parts.matches()) {
-      if (url.isEmpty() || url.matches("(?i)(s3|file):.*")) {
-        throw unknown(url);
-      }
-      return new FolderTarget(Path.of(url));
+      throw unknown(url);
     }
     String scheme = parts.group(1).toLowerCase(Locale.ROOT);
     if (scheme.equals("file") && parts.group(2).startsWith("/")) {

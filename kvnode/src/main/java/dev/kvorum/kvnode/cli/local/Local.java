@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FolderArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class Local implements Callable<Integer> {
 
   public static CommandLine commandLine(
       CommandEnvironment commandEnvironment, NodeProgram program) {
-    DataOption data = new DataOption();
+    DataOption data = new DataOption(new FolderArguments(commandEnvironment));
     CommandLine local = new CommandLine(new Local(data, program, commandEnvironment));
     local.addMixin("data", data);
     return local

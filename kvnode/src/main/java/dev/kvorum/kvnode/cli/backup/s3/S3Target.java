@@ -11,11 +11,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * The objects below a prefix of a bucket. Each file is one PUT, so a repeat after a lost answer
@@ -25,13 +30,20 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
 
   private static final int NOT_FOUND = 404;
 
+  /**
+   * A bucket with Object Lock needs a checksum, and Content-MD5 is the one that all stores know.
+   */
   @Override
   public void put(String path, byte[] content) throws IOException {
     call(
         "writing " + path,
         () ->
             client.putObject(
-                request -> request.bucket(bucket).key(prefix + path),
+                request ->
+                    request
+                        .bucket(bucket)
+                        .key(prefix + path)
+                        .contentMD5(Md5Utils.md5AsBase64(content)),
                 RequestBody.fromContentProvider(
                     () -> new ByteArrayInputStream(content),
                     content.length,
@@ -40,20 +52,11 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
 
   @Override
   public Optional<byte[]> get(String path) throws IOException {
-    return call(
+    return callIfFound(
         "reading " + path,
-        () -> {
-          try {
-            return Optional.of(
-                client.getObject(
-                    request -> request.bucket(bucket).key(prefix + path), S3Target::whole));
-          } catch (AwsServiceException e) {
-            if (e.statusCode() == NOT_FOUND) { // its code is in a body that may be cut off
-              return Optional.empty();
-            }
-            throw e;
-          }
-        });
+        () ->
+            client.getObject(
+                request -> request.bucket(bucket).key(prefix + path), S3Target::whole));
   }
 
   /**
@@ -79,15 +82,28 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
         () ->
             client
                 .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix + folder))
-                .contents()
                 .stream()
+                .flatMap(page -> objects(page).stream())
                 .map(object -> object.key().substring(prefix.length()))
                 .toList());
   }
 
+  /** The SDK reads any XML as an empty listing, also a login page or a list of buckets. */
+  private static List<S3Object> objects(ListObjectsV2Response page) {
+    if (page.contents().isEmpty()
+        && page.name() == null
+        && page.isTruncated() == null
+        && page.keyCount() == null) {
+      throw NonRetryableException.create(
+          "the answer is no listing of a bucket; check AWS_ENDPOINT_URL, KV_S3_ADDRESSING_STYLE and the proxy");
+    }
+    return page.contents();
+  }
+
+  /** For a missing object Amazon answers 204, and Google Cloud Storage 404. */
   @Override
   public void delete(String path) throws IOException {
-    call(
+    callIfFound(
         "deleting " + path,
         () -> client.deleteObject(request -> request.bucket(bucket).key(prefix + path)));
   }
@@ -95,6 +111,23 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
   @Override
   public void close() {
     client.close();
+  }
+
+  private static <T> Optional<T> callIfFound(String action, Supplier<T> request)
+      throws IOException {
+    return call(
+        action,
+        () -> {
+          try {
+            return Optional.of(request.get());
+          } catch (AwsServiceException e) {
+            // The status decides, because NoSuchKey is in a body that may be cut off.
+            if (e.statusCode() == NOT_FOUND && !(e instanceof NoSuchBucketException)) {
+              return Optional.empty();
+            }
+            throw e;
+          }
+        });
   }
 
   private static <T> T call(String action, Supplier<T> request) throws IOException {
@@ -107,7 +140,7 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
               ? ""
               : " " + error.errorCode() + ": " + error.errorMessage();
       throw new IOException(action + " failed with " + e.statusCode() + code, e);
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (SdkException | UncheckedIOException | IllegalArgumentException e) {
       // A store that refuses a large object closes the connection, and its answer is lost.
       String hint =
           String.valueOf(e.getMessage()).contains("writing request body")

@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -22,7 +22,9 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
@@ -64,24 +66,25 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     if (!parts.matches()) {
       throw new IllegalArgumentException("'s3://" + location + "' is not s3://bucket/prefix");
     }
+    var variables = new S3Variables(environment);
     Region region =
-        Region.of(variable(environment, "AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1"));
+        Region.of(variables.first("AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1"));
     S3ClientBuilder builder =
-        configured(S3Client.builder(), region)
-            .credentialsProvider(credentials(environment, region))
-            // Other stores refuse the checksums that the SDK adds by default; a backup is read back
-            // anyway.
+        configured(S3Client.builder(), variables, region)
+            .credentialsProvider(credentials(variables, region))
+            // Other stores refuse the checksums that the SDK adds by default.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
-    endpoint(environment, "AWS_ENDPOINT_URL_S3")
-        .ifPresent(url -> builder.endpointOverride(url).forcePathStyle(true));
+    Optional<URI> endpoint = endpoint(variables, "AWS_ENDPOINT_URL_S3");
+    endpoint.ifPresent(builder::endpointOverride);
+    builder.forcePathStyle(isPathStyle(variables, endpoint));
     String prefix = Objects.requireNonNullElse(parts.group(2), "");
     return new S3Target(builder.build(), parts.group(1), prefix.isEmpty() ? "" : prefix + "/");
   }
 
   private static <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configured(
-      B builder, Region region) {
+      B builder, S3Variables variables, Region region) {
     RetryStrategy retries =
         AwsRetryStrategy.standardRetryStrategy().toBuilder()
             .maxAttempts(ATTEMPTS)
@@ -92,10 +95,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     return builder
         .region(region)
         .defaultsMode(DefaultsMode.STANDARD) // "auto" would ask the metadata service
-        .httpClientBuilder(
-            UrlConnectionHttpClient.builder()
-                .connectionTimeout(Duration.ofSeconds(10))
-                .socketTimeout(Duration.ofSeconds(60)))
+        .httpClientBuilder(_ -> new S3HttpClient(variables))
         .overrideConfiguration(
             options ->
                 options
@@ -104,37 +104,68 @@ public final class S3TargetProvider implements BackupTarget.Provider {
                     .defaultProfileFile(ProfileFile.aggregator().build()));
   }
 
-  private static AwsCredentialsProvider credentials(
-      Map<String, String> environment, Region region) {
-    Optional<String> id = variable(environment, "AWS_ACCESS_KEY_ID");
-    Optional<String> secret = variable(environment, "AWS_SECRET_ACCESS_KEY");
+  private static AwsCredentialsProvider credentials(S3Variables variables, Region region) {
+    Optional<String> id = variables.first("AWS_ACCESS_KEY_ID");
+    Optional<String> secret = variables.first("AWS_SECRET_ACCESS_KEY");
     if (id.isPresent() && secret.isPresent()) {
       return StaticCredentialsProvider.create(
-          variable(environment, "AWS_SESSION_TOKEN")
+          variables
+              .first("AWS_SESSION_TOKEN")
               .<AwsCredentials>map(
                   token -> AwsSessionCredentials.create(id.get(), secret.get(), token))
               .orElseGet(() -> AwsBasicCredentials.create(id.get(), secret.get())));
     }
-    Optional<String> role = variable(environment, "AWS_ROLE_ARN");
-    Optional<String> tokenFile = variable(environment, "AWS_WEB_IDENTITY_TOKEN_FILE");
-    if (role.isEmpty() || tokenFile.isEmpty()) {
-      throw new IllegalArgumentException(
-          "s3:// needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE");
+    Optional<String> role = variables.first("AWS_ROLE_ARN");
+    Optional<String> tokenFile = variables.first("AWS_WEB_IDENTITY_TOKEN_FILE");
+    if (role.isPresent() && tokenFile.isPresent()) {
+      return webIdentity(role.get(), Path.of(tokenFile.get()), variables, region);
     }
+    return variables
+        .first("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+        .map(S3TargetProvider::podIdentity)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "s3:// needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or AWS_CONTAINER_CREDENTIALS_FULL_URI"));
+  }
+
+  private static AwsCredentialsProvider webIdentity(
+      String role, Path tokenFile, S3Variables variables, Region region) {
     StsClientBuilder sts =
-        configured(StsClient.builder(), region)
+        configured(StsClient.builder(), variables, region)
             .credentialsProvider(AnonymousCredentialsProvider.create());
-    endpoint(environment, "AWS_ENDPOINT_URL_STS").ifPresent(sts::endpointOverride);
+    endpoint(variables, "AWS_ENDPOINT_URL_STS").ifPresent(sts::endpointOverride);
     return StsWebIdentityTokenFileCredentialsProvider.builder()
         .stsClient(sts.build())
-        .roleArn(role.get())
-        .roleSessionName(variable(environment, "AWS_ROLE_SESSION_NAME").orElse("kvorum-backup"))
-        .webIdentityTokenFile(Path.of(tokenFile.get()))
+        .roleArn(role)
+        .roleSessionName(variables.first("AWS_ROLE_SESSION_NAME").orElse("kvorum-backup"))
+        .webIdentityTokenFile(tokenFile)
         .build();
   }
 
-  private static Optional<URI> endpoint(Map<String, String> environment, String ofService) {
-    Optional<String> url = variable(environment, ofService, "AWS_ENDPOINT_URL");
+  /** The SDK reads the agent's URL and the token from the environment of the process itself. */
+  private static AwsCredentialsProvider podIdentity(String url) {
+    AwsCredentialsProvider agent = ContainerCredentialsProvider.builder().build();
+    return () -> {
+      try {
+        return agent.resolveCredentials();
+      } catch (SdkException e) {
+        String reason =
+            switch (Objects.requireNonNullElse(e.getCause(), e)) {
+              case SdkServiceException refusal -> "it answers " + refusal.statusCode();
+              // The JDK's message would show the token.
+              case IllegalArgumentException _ ->
+                  "the URL or the token has an invalid character, such as a line break";
+              case Throwable other -> String.valueOf(other.getMessage());
+            };
+        throw NonRetryableException.create(
+            "no credentials from AWS_CONTAINER_CREDENTIALS_FULL_URI, " + url + ": " + reason);
+      }
+    };
+  }
+
+  private static Optional<URI> endpoint(S3Variables variables, String ofService) {
+    Optional<String> url = variables.first(ofService, "AWS_ENDPOINT_URL");
     if (url.filter(text -> !text.matches("https?://[^/\\s]+\\S*")).isPresent()) {
       throw new IllegalArgumentException(
           "the endpoint '" + url.get() + "' is not http://host:port or https://host");
@@ -142,11 +173,14 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     return url.map(URI::create);
   }
 
-  /** The first of some variables that is set. Values of Secrets often end with a line break. */
-  private static Optional<String> variable(Map<String, String> environment, String... names) {
-    return Stream.of(names)
-        .map(name -> environment.getOrDefault(name, "").strip())
-        .filter(value -> !value.isEmpty())
-        .findFirst();
+  /** Other stores than Amazon's seldom have a DNS name for each bucket. */
+  private static boolean isPathStyle(S3Variables variables, Optional<URI> endpoint) {
+    String style =
+        variables.first("KV_S3_ADDRESSING_STYLE").orElse(endpoint.isPresent() ? "path" : "virtual");
+    if (!style.matches("path|virtual")) {
+      throw new IllegalArgumentException(
+          "KV_S3_ADDRESSING_STYLE is '" + style + "', and must be path or virtual");
+    }
+    return style.equals("path");
   }
 }

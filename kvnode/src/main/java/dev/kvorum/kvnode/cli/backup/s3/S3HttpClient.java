@@ -1,0 +1,131 @@
+package dev.kvorum.kvnode.cli.backup.s3;
+
+import java.io.IOException;
+import java.net.Authenticator;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+
+/**
+ * Sends the requests for S3 and STS, one at a time, with the CAs and the proxy that the environment
+ * names. A refused certificate or proxy password fails at once, because no retry would help.
+ */
+final class S3HttpClient implements SdkHttpClient {
+
+  private record Route(String scheme, Optional<ForwardProxy> proxy) {}
+
+  private final S3Variables variables;
+  private final CaBundle caBundle;
+  private final Map<Route, SdkHttpClient> clients = new ConcurrentHashMap<>();
+
+  S3HttpClient(S3Variables variables) {
+    this.variables = variables;
+    this.caBundle = CaBundle.of(variables);
+    // By default the JDK refuses Basic authentication for tunnels. It reads this property once.
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+  }
+
+  @Override
+  public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+    URI target = request.httpRequest().getUri();
+    Optional<ForwardProxy> proxy = proxy(target);
+    ExecutableHttpRequest prepared =
+        clients
+            .computeIfAbsent(new Route(target.getScheme(), proxy), this::client)
+            .prepareRequest(request);
+    return new ExecutableHttpRequest() {
+      @Override
+      public HttpExecuteResponse call() throws IOException {
+        proxy
+            .filter(each -> !each.user().isEmpty())
+            .ifPresent(each -> Authenticator.setDefault(each.authenticator()));
+        try {
+          HttpExecuteResponse response = prepared.call();
+          if (response.httpResponse().statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
+            prepared.abort();
+            throw passwordRefused(proxy);
+          }
+          return response;
+        } catch (IOException e) {
+          failIfPermanent(e, target, proxy);
+          throw proxy.isEmpty() ? e : new IOException(e.getMessage() + ", via " + proxy.get(), e);
+        }
+      }
+
+      @Override
+      public void abort() {
+        prepared.abort();
+      }
+    };
+  }
+
+  /** A proxy in the JVM's options wins. The SDK and the JDK apply that one themselves. */
+  private Optional<ForwardProxy> proxy(URI target) {
+    return Stream.of("http", target.getScheme())
+            .anyMatch(scheme -> System.getProperty(scheme + ".proxyHost") != null)
+        ? Optional.empty()
+        : ForwardProxy.of(target, variables);
+  }
+
+  private SdkHttpClient client(Route route) {
+    ProxyConfiguration.Builder options =
+        ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
+    if (route.proxy().isPresent()) {
+      ForwardProxy proxy = route.proxy().get();
+      options.endpoint(proxy.url());
+      if (route.scheme().equals("http")) { // the JDK can't repeat a PUT after a challenge
+        options.username(proxy.user()).password(proxy.password());
+      }
+    }
+    return UrlConnectionHttpClient.builder()
+        .connectionTimeout(Duration.ofSeconds(10))
+        .socketTimeout(Duration.ofSeconds(60))
+        .tlsTrustManagersProvider(caBundle::trustManagers)
+        .proxyConfiguration(options.build())
+        .build();
+  }
+
+  /** The exceptions have no cause: the SDK retries all that an IOException has caused. */
+  private void failIfPermanent(IOException e, URI target, Optional<ForwardProxy> proxy) {
+    String certificate = "the certificate of " + target.getAuthority();
+    if (hasCause(e, CertPathBuilderException.class)) {
+      throw NonRetryableException.create(
+          certificate + " is from an unknown CA; " + caBundle.advice());
+    }
+    if (hasCause(e, CertificateException.class)) {
+      throw NonRetryableException.create(certificate + " is refused: " + e.getMessage());
+    }
+    if (String.valueOf(e.getMessage()).matches(".*Proxy returns \"\\S+ 407.*")) {
+      throw passwordRefused(proxy);
+    }
+  }
+
+  private static NonRetryableException passwordRefused(Optional<ForwardProxy> proxy) {
+    return NonRetryableException.create(
+        proxy.map(ForwardProxy::toString).orElse("the proxy")
+            + " answers 407; it needs a valid password, as in http://user:password@host:port");
+  }
+
+  private static boolean hasCause(@Nullable Throwable e, Class<? extends Throwable> kind) {
+    return e != null && (kind.isInstance(e) || hasCause(e.getCause(), kind));
+  }
+
+  @Override
+  public void close() {
+    clients.values().forEach(SdkHttpClient::close);
+  }
+}

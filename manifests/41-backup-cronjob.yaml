@@ -51,6 +51,11 @@ spec:
               value: /trust/ca.crt
             - name: KVORUM_TOKEN_FILE
               value: /user/token
+            # Some network plugins admit a new pod only after some seconds.
+            - name: KVORUM_CONNECT_WAIT
+              value: 30s
+            - name: AWS_CA_BUNDLE
+              value: /store-ca/ca.crt
             resources:
               requests:
                 cpu: 250m
@@ -65,6 +70,8 @@ spec:
             volumeMounts:
             - name: tmp
               mountPath: /tmp
+            - name: store-ca
+              mountPath: /store-ca
             - name: trust
               mountPath: /trust
             - name: user
@@ -72,6 +79,11 @@ spec:
           volumes:
           - name: tmp
             emptyDir: {}
+          # Only a store with a private CA needs this ConfigMap.
+          - name: store-ca
+            configMap:
+              name: demo-backup-ca
+              optional: true
           - name: trust
             configMap:
               name: demo-trust

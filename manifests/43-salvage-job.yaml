@@ -35,6 +35,8 @@ spec:
         # Keyspaces of the engine memory need as much as they had in the node.
         - name: KV_BACKUP_HEAP
           value: 512m
+        - name: AWS_CA_BUNDLE
+          value: /store-ca/ca.crt
         resources:
           requests:
             cpu: 250m
@@ -49,6 +51,8 @@ spec:
         volumeMounts:
         - name: tmp
           mountPath: /tmp
+        - name: store-ca
+          mountPath: /store-ca
         - name: data
           mountPath: /data
           readOnly: true
@@ -56,6 +60,11 @@ spec:
       # It needs room for a copy of the volume.
       - name: tmp
         emptyDir: {}
+      # Only a store with a private CA needs this ConfigMap.
+      - name: store-ca
+        configMap:
+          name: demo-backup-ca
+          optional: true
       - name: data
         persistentVolumeClaim:
           claimName: data-demo-0

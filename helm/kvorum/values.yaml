@@ -92,7 +92,9 @@ backup:
   keep: 14
   # A Secret with the variables for S3, and KV_BACKUP_KEY to encrypt, in the cluster's namespace.
   secretName: ""
-  # In place of that Secret's keys: an account for which the cloud projects an identity token.
+  # For a store with a private CA: a ConfigMap that has it as ca.crt, in the cluster's namespace.
+  caConfigMap: ""
+  # In place of access keys in the Secret: an account with an IAM role, by IRSA or EKS Pod Identity.
   serviceAccountName: ""
   # Default: docker.io/kvorum/backup with the chart's appVersion.
   image: ""

@@ -93,6 +93,13 @@ spec:
             - name: KVORUM_TOKEN_FILE
               value: /user/token
             {{- end }}
+            # Some network plugins admit a new pod only after some seconds.
+            - name: KVORUM_CONNECT_WAIT
+              value: 30s
+            {{- with .Values.backup.caConfigMap }}
+            - name: AWS_CA_BUNDLE
+              value: /store-ca/ca.crt
+            {{- end }}
             resources:
               {{- toYaml .Values.backup.resources | nindent 14 }}
             securityContext:
@@ -103,6 +110,10 @@ spec:
             volumeMounts:
             - name: tmp
               mountPath: /tmp
+            {{- with .Values.backup.caConfigMap }}
+            - name: store-ca
+              mountPath: /store-ca
+            {{- end }}
             {{- if $tls }}
             - name: trust
               mountPath: /trust
@@ -114,6 +125,12 @@ spec:
           volumes:
           - name: tmp
             emptyDir: {}
+          {{- with .Values.backup.caConfigMap }}
+          - name: store-ca
+            configMap:
+              name: {{ . | quote }}
+              optional: true
+          {{- end }}
           {{- if $tls }}
           - name: trust
             configMap:

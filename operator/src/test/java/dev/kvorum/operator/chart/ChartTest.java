@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,11 +95,32 @@ class ChartTest {
             "cluster.enabled=true",
             "cluster.user=false",
             "backup.to=s3://backups/demo",
+            "backup.caConfigMap=demo-backup-ca",
             "backup.secretName=demo-backup");
     assertEquals(
         Yaml.file("manifests/41-backup-cronjob.yaml").path("spec"),
         one(objects, "CronJob").path("spec"));
     assertEquals("all", one(objects, "KVUser").at("/spec/admin").asText());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"41-backup-cronjob, 30s", "42-restore-job, 30s", "43-salvage-job, ''"})
+  void jobsMountTheCaOfTheStoreAndWaitForTheNodes(String sample, String wait) throws Exception {
+    JsonNode job = Yaml.file("manifests/" + sample + ".yaml");
+    assertEquals(wait, entry(job, "env", "KVORUM_CONNECT_WAIT").path("value").asText());
+    assertEquals(
+        entry(job, "volumeMounts", "store-ca").path("mountPath").asText() + "/ca.crt",
+        entry(job, "env", "AWS_CA_BUNDLE").path("value").asText());
+    assertTrue(entry(job, "volumes", "store-ca").at("/configMap/optional").asBoolean());
+  }
+
+  private static JsonNode entry(JsonNode object, String list, String name) {
+    return object
+        .findPath(list)
+        .valueStream()
+        .filter(each -> each.path("name").asText().equals(name))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   @Test

@@ -76,7 +76,7 @@ final class AdminRequests implements AutoCloseable {
   /**
    * @param problem empty only for a node's success
    */
-  record HttpReply(int status, Optional<ProblemDetail> problem, byte[] body) {
+  record HttpReply(Optional<ProblemDetail> problem, byte[] body) {
 
     boolean isProblem(String type) {
       return problem.filter(found -> found.is(type)).isPresent();
@@ -169,7 +169,7 @@ final class AdminRequests implements AutoCloseable {
     HttpConnection connection = kept != null ? kept : wasAnswered ? connect() : connectFirst();
     try {
       Response response = connection.exchange(request);
-      var answer = new HttpReply(response.status(), response.problem(), response.bytes());
+      var answer = new HttpReply(response.problem(), response.bytes());
       wasAnswered = true;
       if (connection.reusableAfter(response)) {
         idle.add(connection);

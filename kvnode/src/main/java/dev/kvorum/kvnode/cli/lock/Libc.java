@@ -50,8 +50,8 @@ final class Libc {
     return call("getpgid", (int) process.pid()) == call("getpgid", SELF);
   }
 
-  static boolean isInOurSession(ProcessHandle process) {
-    return call("getsid", (int) process.pid()) == call("getsid", SELF);
+  static int sessionOf(ProcessHandle process) {
+    return call("getsid", (int) process.pid());
   }
 
   /** Installs a handler without effect. Children would inherit SIG_IGN, but not a handler. */

@@ -34,6 +34,12 @@ final class LockedCommand {
   private final ProcessTree tree = new ProcessTree();
   private final Set<ProcessHandle> terminated = new HashSet<>();
 
+  /**
+   * The sessions in which workers hold the lock: ours, and those that they had at an interruption.
+   * A daemon in another one, such as the connection that ssh keeps, would hold it for ever.
+   */
+  private final Set<Integer> sessions = new HashSet<>();
+
   /** The last signal that has asked the job to end. */
   private Optional<CaughtSignal> termination = Optional.empty();
 
@@ -101,21 +107,23 @@ final class LockedCommand {
 
   /** Returns the command's exit code, or that of a signal that has interrupted the wait. */
   private int awaitWorkers(int commandCode, Workers workers) throws InterruptedException {
+    if (workers == Workers.LEAVE && termination.isEmpty()) {
+      return commandCode;
+    }
     int code = commandCode;
     boolean wasKilled =
         code > CaughtSignal.EXIT_BASE && code <= CaughtSignal.EXIT_BASE + SIGNAL_MAX;
+    addSessionsOf(List.of(ProcessHandle.current()));
+    if (wasKilled && termination.isEmpty()) {
+      addSessionsOf(tree.scan());
+    }
     List<ProcessHandle> left = List.of();
     for (long polls = 0; ; polls++) {
       if (polls % POLLS_PER_SCAN == 0 || left.stream().anyMatch(ProcessTree::hasEnded)) {
         tree.scan();
-        left = tree.roots();
+        left = tree.roots().stream().filter(this::holdsLock).toList();
         if (wasKilled || termination.isPresent()) {
           left.forEach(this::terminateUnlessEnding);
-        } else if (workers == Workers.LEAVE) {
-          return code;
-        } else {
-          // A daemon, such as the connection that ssh keeps, would hold the lock for ever.
-          left = left.stream().filter(Libc::isInOurSession).toList();
         }
       }
       if (left.isEmpty()) {
@@ -137,9 +145,18 @@ final class LockedCommand {
   private void forward(CaughtSignal signal, List<ProcessHandle> recipients) {
     if (signal.isTermination()) {
       termination = Optional.of(signal);
+      addSessionsOf(tree.scan());
     }
     boolean isForAll = signal.isTermination() && !signal.wentToGroup();
     (isForAll ? tree.scan() : recipients).forEach(signal::forwardTo);
+  }
+
+  private void addSessionsOf(List<ProcessHandle> processes) {
+    processes.stream().map(Libc::sessionOf).forEach(sessions::add);
+  }
+
+  private boolean holdsLock(ProcessHandle worker) {
+    return sessions.contains(Libc.sessionOf(worker));
   }
 
   /** A second signal would cut the clean-up of a worker short. */

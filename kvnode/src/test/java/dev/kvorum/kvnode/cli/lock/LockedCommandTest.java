@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.lock;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.JavaProcess;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Signals and workers of {@code kv lock} as a process. It runs in a session of its own, so a signal
@@ -35,6 +37,7 @@ class LockedCommandTest {
   /** Prints each signal, and exits with 7 after SIGALRM. */
   private static final String PRINTS_SIGNALS =
       """
+      ulimit -c 0
       for s in HUP INT QUIT TERM USR1 USR2; do trap "echo $s" $s; done
       trap 'exit 7' ALRM
       echo $$
@@ -148,11 +151,34 @@ class LockedCommandTest {
     assertFalse(ProcessTree.hasEnded(daemon));
   }
 
-  @Test
-  void workersAreLeftOnRequest() throws Exception {
-    lock("sleep 300 & echo $!", "--leave-workers");
+  @ParameterizedTest
+  @CsvSource({"INT, 7", "TERM, 143"})
+  void aDaemonThatTheCleanUpRestartsRunsOnWithoutTheLock(String signal, int code) throws Exception {
+    lock(
+        """
+        restart() { setsid %s & read line; exit 7; }
+        trap restart INT TERM
+        echo $$
+        while :; do sleep 0.05; done 2>/dev/null
+        """
+            .formatted(WORKER));
+    readProcess();
+    signalKv(signal);
+    ProcessHandle daemon = readProcess();
+    kv.getOutputStream().close();
+    assertNull(kv.inputReader().readLine());
+    assertExit(code);
+    assertFalse(ProcessTree.hasEnded(daemon));
+  }
+
+  /** A script with pipefail exits with 141 after a broken pipe. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 141})
+  void workersAreLeftOnRequest(int code) throws Exception {
+    lock("sleep 300 & echo $!; read line; exit " + code, "--leave-workers");
     ProcessHandle worker = readProcess();
-    assertExit(0);
+    kv.getOutputStream().close();
+    assertExit(code);
     assertFalse(ProcessTree.hasEnded(worker));
   }
 

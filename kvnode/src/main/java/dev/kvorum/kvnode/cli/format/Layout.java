@@ -68,12 +68,12 @@ sealed interface Layout {
     }
   }
 
-  /** A table that {@code kv scan} may have printed, with the same meaning so far. */
-  record TableOrScan(Layout table) implements Layout {
+  /** A table that {@code kv scan} may have printed. */
+  record TableOrScan(Table table) implements Layout {
 
     @Override
     public RowReader open(Reader text) throws IOException {
-      return table.open(new ScanTextGuard(text));
+      return new TableOrScanReader(text, table);
     }
 
     @Override

@@ -99,9 +99,14 @@ final class LayoutFinder {
       throw new UnreadableFileException(
           1, "it is an event of kv watch", PrintedEvents.ADVICE + " For a table: --format tsv.");
     }
-    boolean mayBeScan = ScanTextGuard.check(sample);
-    Layout table = table(sample, separators(beginning));
-    return mayBeScan ? new Layout.TableOrScan(table) : table;
+    if (!ScanTextDetector.check(sample)) {
+      return table(sample, separators(beginning));
+    }
+    try {
+      return new Layout.TableOrScan(table(sample, separators(beginning)));
+    } catch (UnreadableFileException noTable) {
+      throw TableOrScanReader.withAdvice(noTable);
+    }
   }
 
   private static void refuseTextBeforeJson(List<String> lines) throws UnreadableFileException {
@@ -125,7 +130,7 @@ final class LayoutFinder {
         .orElse(SEPARATORS);
   }
 
-  private Layout table(Sample sample, List<Character> separators) throws IOException {
+  private Layout.Table table(Sample sample, List<Character> separators) throws IOException {
     List<Candidate> candidates = new ArrayList<>();
     Optional<UnreadableFileException> failure = Optional.empty();
     for (char separator : separators) {
@@ -169,7 +174,7 @@ final class LayoutFinder {
                   .map(candidate -> Layout.Table.nameOf(candidate.separator()))
                   .collect(Collectors.joining(" and "))
               + " may be what separates key and value",
-          "Say which: --separator '" + fitting.getLast().separator() + "'.");
+          "Say which: --separator " + Layout.Table.nameOf(fitting.getLast().separator()) + ".");
     }
     return fitting.isEmpty()
         ? Collections.max(candidates, Comparator.comparing(Candidate::widest))

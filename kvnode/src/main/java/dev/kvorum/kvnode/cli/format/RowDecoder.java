@@ -115,7 +115,8 @@ final class RowDecoder {
       return OptionalLong.of(Long.parseLong(ttl.text()));
     }
     JsonMember end = members.get(EXPIRES_AT);
-    if (end == null || !end.isSet() || value.equals(EXPIRES_AT)) {
+    boolean isData = key.equals(EXPIRES_AT) || value.equals(EXPIRES_AT);
+    if (end == null || isData || !end.isSet() || end.text().equals("-1")) {
       return OptionalLong.empty();
     }
     if (!end.text().matches("[1-9][0-9]{0,12}")) {

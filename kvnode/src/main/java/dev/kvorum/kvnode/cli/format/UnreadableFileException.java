@@ -21,6 +21,12 @@ public final class UnreadableFileException extends IOException {
     this.advice = advice;
   }
 
+  UnreadableFileException(UnreadableFileException cause, String moreAdvice) {
+    super(cause.getMessage(), cause);
+    this.line = cause.line;
+    this.advice = cause.advice + " " + moreAdvice;
+  }
+
   public long line() {
     return line;
   }

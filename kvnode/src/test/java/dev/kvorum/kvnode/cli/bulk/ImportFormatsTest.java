@@ -125,6 +125,19 @@ class ImportFormatsTest {
   }
 
   @Test
+  void aTimeThatIsTheKeyIsNoExpiry() throws IOException {
+    ofStream("{\"expiresAtMillis\":\"17\",\"value\":\"x\"}", "--key-column=expiresAtMillis")
+        .wrote(Map.of("17", "x"));
+  }
+
+  @Test
+  void anExpiryOfMinusOneMeansNone() throws IOException {
+    var run =
+        ofStream("{\"key\":\"a\",\"value\":\"x\",\"expiresAtMillis\":-1}").wrote(Map.of("a", "x"));
+    assertFalse(run.lines().get("a").has("ttlMs"));
+  }
+
+  @Test
   void aRepeatedHeaderIsNoKey() throws IOException {
     ofStream("key,value\na,1\nkey,value\nb,2\n\ufeffkey,value\n")
         .wrote(Map.of("a", "1", "b", "2"))

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code kv} prints as data comes back the same through an import, or is refused. */
+/**
+ * What {@code kv} prints as data comes back the same through an import, or the import reports why
+ * not.
+ */
 class ReimportTest {
 
   @TempDir private Path folder;
@@ -72,25 +75,45 @@ class ReimportTest {
   }
 
   @Test
-  void textOfAScanIsNotMisreadAsATable() throws IOException {
+  void aTableThatMayBeAScanStaysATableWithAWarning() throws IOException {
     for (String value : List.of("x\\ny", "\"x\"", "\\xff")) {
-      ofStream("a/1\t1\na/2\t" + value + "\n").refused("--format scan").saidOnce("line 2");
+      String text = "a/1\t1\na/2\t" + value + "\n";
+      var keys = Map.of("a/1", "1", "a/2", value.replace("\"", ""));
+      ofStream(text).wrote(keys).saidOnce("--format scan").saidOnce("line 2");
+      ofFile(folder, text).wrote(keys).saidOnce("--format scan");
     }
     String large =
         IntStream.range(0, 5)
             .mapToObj(i -> "a/" + i + "\t" + "x".repeat(900_000) + "\n")
             .collect(Collectors.joining());
-    ofStream(large + "b\tx\\ny\n").exited(3).saidOnce("line 6: it may be text of kv scan");
+    ofStream(large + "b\tx\\ny\n").exited(0).saidOnce("line 6").saidOnce("--format scan");
+  }
+
+  @Test
+  void aScanThatIsSplitAtCommasGetsAWarning() throws IOException {
+    ofStream("a/1\t\"x,y\n").exited(0).saidOnce("tabs are read as data").saidOnce("--format scan");
+  }
+
+  @Test
+  void aScanThatIsNoTableIsRefusedWithItsFormat() throws IOException {
+    ofStream("a/1\tx,y\n").refused("--format scan").saidOnce("--separator tab.");
+    String rows =
+        IntStream.range(100, 300).mapToObj(i -> i + "\t1\n").collect(Collectors.joining());
+    ofFile(folder, rows + "b\t\"open\n").refused("--format scan");
   }
 
   @Test
   void tablesThatNoScanPrintsStayTables() throws IOException {
-    ofStream("a/2\tC:\\new\na/1\t1\na/3\t3\n")
-        .wrote(Map.of("a/2", "C:\\new", "a/1", "1", "a/3", "3"));
-    ofStream("a/1\tC:\\dir\n").wrote(Map.of("a/1", "C:\\dir"));
-    ofStream("key\tvalue\nz\t\"x\"\n").wrote(Map.of("z", "x"));
-    ofStream("a/1\t\"x\"\r\n").wrote(Map.of("a/1", "x"));
-    ofStream("a/1\t\"x\"\n", "--format=tsv").wrote(Map.of("a/1", "x"));
+    for (RecordedImport run :
+        List.of(
+            ofStream("a/2\tC:\\new\na/1\t1\na/3\t3\n")
+                .wrote(Map.of("a/2", "C:\\new", "a/1", "1", "a/3", "3")),
+            ofStream("a/1\tC:\\dir\n").wrote(Map.of("a/1", "C:\\dir")),
+            ofStream("key\tvalue\nz\t\"x\"\n").wrote(Map.of("z", "x")),
+            ofStream("a/1\t\"x\"\r\n").wrote(Map.of("a/1", "x")),
+            ofStream("a/1\t\"x\"\n", "--format=tsv").wrote(Map.of("a/1", "x")))) {
+      assertFalse(run.err().contains("--format"), run.err());
+    }
   }
 
   @Test

@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Passes a text on, unless {@code kv scan} may have printed it and a table would give it another
- * meaning: a table keeps backslashes and removes quotes, and a scan needs the opposite. Only a text
- * of {@link ScanLine}s in the order of their keys may be a scan.
+ * Passes a text on, and detects whether {@code kv scan} may have printed it. A table keeps
+ * backslashes and removes quotes, and a scan needs the opposite. Only a text of {@link ScanLine}s
+ * in the order of their keys may be a scan.
  */
-final class ScanTextGuard extends Reader {
+final class ScanTextDetector extends Reader {
 
   private static final int BUFFER_CHARS = 8 << 10;
 
@@ -23,42 +23,30 @@ final class ScanTextGuard extends Reader {
   private boolean descending = true;
   private boolean wellFormed = true;
 
-  /** The first line with two meanings, 0 without one. */
   private long ambiguousLine;
 
-  ScanTextGuard(Reader text) {
+  ScanTextDetector(Reader text) {
     this.text = text;
   }
 
-  /**
-   * Whether the text may be a scan, as far as it can be read ahead.
-   *
-   * @throws UnreadableFileException if so, and a line has two meanings
-   */
+  /** Whether the text may be a scan, as far as it can be read ahead. */
   static boolean check(Sample sample) throws IOException {
-    try (var guard = new ScanTextGuard(sample.allText())) {
+    try (var detector = new ScanTextDetector(sample.allText())) {
       try {
         char[] chars = new char[BUFFER_CHARS];
         int count = 0;
-        while (count >= 0 && guard.mayBeScan()) {
-          count = guard.inspect(chars, 0, chars.length);
+        while (count >= 0 && detector.mayBeScan()) {
+          count = detector.read(chars, 0, chars.length);
         }
       } catch (CharacterCodingException cutOff) {
         // The sample ends inside a character, or the full read reports the error.
       }
-      guard.refuseAmbiguous();
-      return guard.mayBeScan() && guard.lines > 0;
+      return detector.mayBeScan() && detector.lines > 0;
     }
   }
 
   @Override
   public int read(char[] target, int offset, int length) throws IOException {
-    int count = inspect(target, offset, length);
-    refuseAmbiguous();
-    return count;
-  }
-
-  private int inspect(char[] target, int offset, int length) throws IOException {
     int count = text.read(target, offset, length);
     for (int i = offset; i < offset + count && mayBeScan(); i++) {
       if (target[i] == '\n') {
@@ -90,17 +78,13 @@ final class ScanTextGuard extends Reader {
     }
   }
 
-  private boolean mayBeScan() {
+  boolean mayBeScan() {
     return wellFormed && (ascending || descending);
   }
 
-  private void refuseAmbiguous() throws UnreadableFileException {
-    if (mayBeScan() && ambiguousLine > 0) {
-      throw new UnreadableFileException(
-          ambiguousLine,
-          "it may be text of kv scan or a table, which differ in backslashes and quotes",
-          "Say which: --format scan or --format tsv.");
-    }
+  /** The first line with a backslash or a quoted cell, 0 without one. */
+  long ambiguousLine() {
+    return ambiguousLine;
   }
 
   @Override

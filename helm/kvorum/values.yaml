@@ -93,6 +93,7 @@ backup:
   # A Secret with the variables for S3, and KV_BACKUP_KEY to encrypt, in the cluster's namespace.
   secretName: ""
   # For a store with a private CA: a ConfigMap that has it as ca.crt, in the cluster's namespace.
+  # It needs a backup image of 0.3.0 or later.
   caConfigMap: ""
   # In place of access keys in the Secret: an account with an IAM role, by IRSA or EKS Pod Identity.
   serviceAccountName: ""

@@ -191,9 +191,20 @@ class S3EnvironmentTest {
       environment.put("HTTP_PROXY", "http://me:mistyped@" + proxy.address());
       String message = list(3);
       assertContains(message, proxy.address() + " of HTTP_PROXY answers 407", NO_RETRY);
+      assertContains(message, "add 127.0.0.1 to NO_PROXY");
       assertFalse(message.contains("mistyped"), message);
       assertTrue(proxy.heads.size() <= 2, proxy.heads.toString());
     }
+  }
+
+  /** 0.2.0 ignored this variable and reached the store directly. */
+  @Test
+  void anUnsupportedProxyIsReportedWithTheWayAroundIt() throws Exception {
+    start("https");
+    environment.put("HTTPS_PROXY", "socks5://127.0.0.1:" + store.port());
+    assertContains(list(3), "HTTPS_PROXY is not http://", "add 127.0.0.1 to NO_PROXY");
+    environment.put("NO_PROXY", "127.0.0.1");
+    assertContains(list(0), EMPTY);
   }
 
   private void start(String scheme) throws Exception {

@@ -42,11 +42,16 @@ record ForwardProxy(String variable, String host, int port, String user, String 
             ? List.of("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
             : List.of("http_proxy", "HTTP_PROXY");
     return names.stream()
-        .flatMap(name -> variables.first(name).map(url -> parse(name, url)).stream())
+        .flatMap(name -> variables.first(name).map(url -> parse(name, url, target)).stream())
         .findFirst();
   }
 
-  private static ForwardProxy parse(String variable, String url) {
+  /** Ends the message of a failure that a proxy may have caused. */
+  static String bypassAdvice(URI target) {
+    return "; to connect directly, add " + target.getHost() + " to NO_PROXY";
+  }
+
+  private static ForwardProxy parse(String variable, String url, URI target) {
     Matcher parts = URL.matcher(url);
     int port =
         parts.matches()
@@ -54,7 +59,9 @@ record ForwardProxy(String variable, String host, int port, String user, String 
             : 0;
     if (port < 1 || port > PORT_MAX) { // the message omits the value, which may have a password
       throw new IllegalArgumentException(
-          variable + " is not http://host:port or http://user:password@host:port");
+          variable
+              + " is not http://host:port or http://user:password@host:port"
+              + bypassAdvice(target));
     }
     return new ForwardProxy(
         variable,

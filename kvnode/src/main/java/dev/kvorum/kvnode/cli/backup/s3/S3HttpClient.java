@@ -57,12 +57,15 @@ final class S3HttpClient implements SdkHttpClient {
           HttpExecuteResponse response = prepared.call();
           if (response.httpResponse().statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
             prepared.abort();
-            throw passwordRefused(proxy);
+            throw passwordRefused(target, proxy);
           }
           return response;
         } catch (IOException e) {
           failIfPermanent(e, target, proxy);
-          throw proxy.isEmpty() ? e : new IOException(e.getMessage() + ", via " + proxy.get(), e);
+          throw proxy.isEmpty()
+              ? e
+              : new IOException(
+                  e.getMessage() + ", via " + proxy.get() + ForwardProxy.bypassAdvice(target), e);
         }
       }
 
@@ -110,14 +113,15 @@ final class S3HttpClient implements SdkHttpClient {
       throw NonRetryableException.create(certificate + " is refused: " + e.getMessage());
     }
     if (String.valueOf(e.getMessage()).matches(".*Proxy returns \"\\S+ 407.*")) {
-      throw passwordRefused(proxy);
+      throw passwordRefused(target, proxy);
     }
   }
 
-  private static NonRetryableException passwordRefused(Optional<ForwardProxy> proxy) {
+  private static NonRetryableException passwordRefused(URI target, Optional<ForwardProxy> proxy) {
     return NonRetryableException.create(
         proxy.map(ForwardProxy::toString).orElse("the proxy")
-            + " answers 407; it needs a valid password, as in http://user:password@host:port");
+            + " answers 407; it needs a valid password, as in http://user:password@host:port"
+            + (proxy.isEmpty() ? "" : ForwardProxy.bypassAdvice(target)));
   }
 
   private static boolean hasCause(@Nullable Throwable e, Class<? extends Throwable> kind) {

@@ -46,7 +46,7 @@ class ForwardProxyTest {
   @ValueSource(strings = {"socks5://me:secret@proxy:1", "http://proxy:70000", "a b"})
   void anotherFormIsRefusedWithoutShowingIt(String url) {
     assertEquals(
-        "HTTPS_PROXY is not http://host:port or http://user:password@host:port",
+        "HTTPS_PROXY is not http://host:port or http://user:password@host:port; to connect directly, add s3.test to NO_PROXY",
         assertThrows(IllegalArgumentException.class, () -> proxy(url)).getMessage());
   }
 

@@ -49,7 +49,16 @@ public final class ConfigReader {
 
   /** Environment variables of the launcher and the client, which nodes ignore. */
   private static final Set<String> NOT_FOR_NODES =
-      Set.of("java-opts", "endpoints", "admin", "ca", "cert", "key", "token-file", "connect-wait");
+      Set.of(
+          "java-opts",
+          "endpoints",
+          "admin",
+          "ca",
+          "cert",
+          "key",
+          "token-file",
+          "connect-wait",
+          "lock-token");
 
   private final Map<String, Setting> given = new TreeMap<>();
   private final Map<String, String> environment;

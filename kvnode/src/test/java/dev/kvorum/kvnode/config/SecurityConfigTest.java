@@ -38,6 +38,8 @@ class SecurityConfigTest {
             "c",
             "KVORUM_KEY",
             "k",
+            "KVORUM_LOCK_TOKEN",
+            "7",
             "KVORUM_TOKEN_FILE",
             "t",
             "KVORUM_TLS_NAME",

@@ -141,7 +141,8 @@ final class WatchService implements Gate.Guarded {
 
   /**
    * Adapts a refusal that a client can recover from (503, 410) to browsers: an {@code EventSource}
-   * gives up for good after any status but 200, so it gets a stream that ends at once.
+   * gives up for good after any status but 200, so it gets a stream that ends at once. A program
+   * that also accepts other types gets the status.
    */
   private static HttpResponse refusal(HttpResponse.Whole problem, ServerRequest request) {
     boolean isBrowser =
@@ -183,7 +184,6 @@ final class WatchService implements Gate.Guarded {
   private void run(ChangeStream stream, boolean lists, EventWriter events) throws IOException {
     metrics.watchBegan();
     try {
-
       if (lists) {
         stream.listAndRun(events);
       } else {

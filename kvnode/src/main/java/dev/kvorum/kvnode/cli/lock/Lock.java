@@ -91,6 +91,11 @@ public final class Lock implements Callable<Integer> {
     if (ttl.compareTo(TTL_MIN) < 0) {
       throw CommandFailedException.usage("--ttl is at least 5s", "");
     }
+    if (command.stream().anyMatch(word -> word.indexOf('\ufffd') >= 0)) {
+      throw CommandFailedException.usage(
+          "the command has bytes that are not UTF-8, which Java would change",
+          "Put them into a script or an environment variable.");
+    }
     String target = KeyTarget.of(endpointOptions.keyspace(), KeyEncoding.ofText(name));
     HttpLockClient client =
         new HttpLockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);

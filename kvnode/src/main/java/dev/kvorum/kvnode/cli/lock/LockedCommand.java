@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The command that runs while a lock is held, and its workers: the processes that it starts. */
 final class LockedCommand {
@@ -26,6 +25,7 @@ final class LockedCommand {
   private static final int POLLS_PER_SCAN = 20;
   private static final int KILLS_MAX = 100;
   private static final int SIGNAL_MAX = 31;
+  private static final int SHOWN_IDS_MAX = 10;
 
   private final List<String> words;
   private final Lease lease;
@@ -123,7 +123,7 @@ final class LockedCommand {
         tree.scan();
         left = tree.roots().stream().filter(this::holdsLock).toList();
         if (wasKilled || termination.isPresent()) {
-          left.forEach(this::terminateUnlessEnding);
+          terminate(left.stream().filter(this::needsSigterm).toList());
         }
       }
       if (left.isEmpty()) {
@@ -160,11 +160,15 @@ final class LockedCommand {
   }
 
   /** A second signal would cut the clean-up of a worker short. */
-  private void terminateUnlessEnding(ProcessHandle worker) {
-    if (!ProcessTree.hasEnded(worker)
+  private boolean needsSigterm(ProcessHandle worker) {
+    return !ProcessTree.hasEnded(worker)
         && !terminated.contains(worker)
-        && termination.map(signal -> signal.hasMissed(worker)).orElse(true)) {
-      List<ProcessHandle> all = Stream.concat(Stream.of(worker), worker.descendants()).toList();
+        && termination.map(signal -> signal.hasMissed(worker)).orElse(true);
+  }
+
+  private void terminate(List<ProcessHandle> workers) {
+    if (!workers.isEmpty()) {
+      List<ProcessHandle> all = tree.withDescendants(workers);
       terminated.addAll(all);
       all.forEach(ProcessHandle::destroy);
       report("the command was interrupted, so its workers get SIGTERM: " + ids(all));
@@ -200,8 +204,10 @@ final class LockedCommand {
   }
 
   private static String ids(List<ProcessHandle> processes) {
+    int more = processes.size() - SHOWN_IDS_MAX;
     return processes.stream()
+        .limit(SHOWN_IDS_MAX)
         .map(process -> Long.toString(process.pid()))
-        .collect(Collectors.joining(" "));
+        .collect(Collectors.joining(" ", "", more > 0 ? " and " + more + " more" : ""));
   }
 }

@@ -1,8 +1,13 @@
 package dev.kvorum.kvnode.cli.lock;
 
 import dev.kvorum.kvnode.cli.local.ProcessInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -20,6 +25,12 @@ final class ProcessTree {
   private final Set<ProcessHandle> unrelated = new LinkedHashSet<>();
 
   private Predicate<ProcessHandle> isAdopted = _ -> false;
+
+  /**
+   * The process table of the last scan. The JDK reads all of it for each question about children:
+   * with hundreds of orphans that takes longer than a lock lasts.
+   */
+  private final Map<ProcessHandle, List<ProcessHandle>> childrenByParent = new HashMap<>();
 
   /**
    * Counts each new child of this process as a member, where the system hands orphans over.
@@ -51,15 +62,18 @@ final class ProcessTree {
       }
     }
     unrelated.removeIf(process -> !process.isAlive());
-    addDescendants(unrelated);
-    ProcessHandle.current().children().filter(isAdopted).forEach(members::add);
-    addDescendants(members);
+    readProcessTable();
+    unrelated.addAll(withDescendants(unrelated));
+    childrenOf(ProcessHandle.current()).stream().filter(isAdopted).forEach(members::add);
+    members.addAll(withDescendants(members));
     return List.copyOf(members);
   }
 
   /** The members whose parent is none. */
   List<ProcessHandle> roots() {
-    return rootsOf(members);
+    return members.stream()
+        .filter(process -> process.parent().filter(members::contains).isEmpty())
+        .toList();
   }
 
   /** A zombie has: in a container there may be nobody to reap it. */
@@ -67,17 +81,28 @@ final class ProcessTree {
     return !process.isAlive() || (Libc.IS_LINUX && ProcessInfo.of(process.pid()).isEmpty());
   }
 
-  private static void addDescendants(Set<ProcessHandle> processes) {
-    for (ProcessHandle root : rootsOf(processes)) {
-      if (root.isAlive()) {
-        root.descendants().forEach(processes::add);
-      }
+  /** The processes, and then their descendants as of the last scan. */
+  List<ProcessHandle> withDescendants(Collection<ProcessHandle> processes) {
+    Set<ProcessHandle> seen = new HashSet<>(processes);
+    List<ProcessHandle> all = new ArrayList<>(processes);
+    for (int i = 0; i < all.size(); i++) {
+      childrenOf(all.get(i)).stream().filter(seen::add).forEach(all::add);
     }
+    return all;
   }
 
-  private static List<ProcessHandle> rootsOf(Set<ProcessHandle> processes) {
-    return processes.stream()
-        .filter(process -> process.parent().filter(processes::contains).isEmpty())
-        .toList();
+  private List<ProcessHandle> childrenOf(ProcessHandle parent) {
+    return childrenByParent.getOrDefault(parent, List.of());
+  }
+
+  private void readProcessTable() {
+    childrenByParent.clear();
+    for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
+      process
+          .parent()
+          .ifPresent(
+              parent ->
+                  childrenByParent.computeIfAbsent(parent, _ -> new ArrayList<>()).add(process));
+    }
   }
 }

@@ -100,6 +100,28 @@ class LockedCommandTest {
   }
 
   @Test
+  void hundredsOfOrphansEndInOneStep() throws Exception {
+    lock("for i in $(seq 200); do (sleep 300 >/dev/null 2>&1 & echo $!); done; read line");
+    for (int i = 0; i < 200; i++) {
+      readProcess();
+    }
+
+    signalKv("USR1");
+
+    assertTrue(readLine().endsWith(" and 190 more"));
+    assertExit(138);
+    assertTrue(started.stream().allMatch(ProcessTree::hasEnded));
+  }
+
+  @Test
+  void anArgumentThatWouldBeChangedIsRefused() throws Exception {
+    lockFrom("exec \"$@\" $'\\xfc'", "exit 7");
+
+    assertTrue(readLine().contains("not UTF-8"));
+    assertExit(2);
+  }
+
+  @Test
   void aWorkerFinishesItsCleanUpAfterCtrlCHasEndedTheCommand() throws Exception {
     lock(
         """

@@ -31,11 +31,8 @@ class GetsBesideScansTest {
   private static final int ROUNDS = 40;
   private static final int GETS = 50;
 
-  /**
-   * Limit for blocks that are read again, for each 100 gets. Without the protection it is 8. It is
-   * not 0, because two blocks in the same shard of the cache may evict each other.
-   */
-  private static final int READ_AGAIN_MAX = 4;
+  /** Less than the keys of one block of an index or filter. */
+  private static final int WARM_UP_STEP = 100;
 
   @TempDir private Path directory;
 
@@ -46,7 +43,9 @@ class GetsBesideScansTest {
     fill(columnFamily);
     sharedDatabase.db().setPerfLevel(PerfLevel.ENABLE_COUNT);
     SplittableRandom random = new SplittableRandom(1);
-    get(columnFamily, random); // loads them into the cache
+    for (int key = 0; key < KEYS; key += WARM_UP_STEP) {
+      get(columnFamily, key); // loads all of them into the cache
+    }
     long blocks = 0;
     long cpuNanos = 0;
     try (RocksIterator scan = columnFamily.iterator(sharedDatabase.reads())) {
@@ -55,7 +54,7 @@ class GetsBesideScansTest {
         PerfContext counts = sharedDatabase.db().getPerfContext();
         counts.reset();
         long begun = cpu();
-        get(columnFamily, random);
+        random.ints(GETS, 0, KEYS).forEach(key -> get(columnFamily, key));
         cpuNanos += cpu() - begun;
         blocks += counts.getIndexBlockReadCount() + counts.getFilterBlockReadCount();
       }
@@ -65,11 +64,9 @@ class GetsBesideScansTest {
       sharedDatabase.release();
     }
     System.out.printf(
-        "a get beside a scan: %.1f us of CPU, %.2f index and filter blocks read%n",
-        cpuNanos / 1e3 / ROUNDS / GETS, (double) blocks / ROUNDS / GETS);
-    assertTrue(
-        blocks <= ROUNDS * GETS * READ_AGAIN_MAX / 100,
-        blocks + " index and filter blocks were read again");
+        "a get beside a scan: %.1f us of CPU, %d index and filter blocks read%n",
+        cpuNanos / 1e3 / ROUNDS / GETS, blocks);
+    assertTrue(blocks < ROUNDS, blocks + " index and filter blocks were read again");
   }
 
   private static void fill(ColumnFamily columnFamily) {
@@ -80,13 +77,12 @@ class GetsBesideScansTest {
       columnFamily.apply(new Batch(key + 1).put(name(key), value));
     }
     columnFamily.flush();
+    // A compaction in the background would replace files whose blocks are in the cache.
+    columnFamily.compact(() -> false);
   }
 
-  private static void get(ColumnFamily columnFamily, SplittableRandom random) {
-    for (int get = 0; get < GETS; get++) {
-      byte[] name = name(random.nextInt(KEYS));
-      assertTrue(columnFamily.get(columnFamily.database().reads(), name).isPresent());
-    }
+  private static void get(ColumnFamily columnFamily, int key) {
+    assertTrue(columnFamily.get(columnFamily.database().reads(), name(key)).isPresent());
   }
 
   private static void scan(RocksIterator scan) {

@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.config;
 
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.http.AllowedSites;
@@ -187,12 +185,11 @@ public final class ConfigReader {
   }
 
   private Path expand(String path) {
-    try {
-      return FileArguments.path(path, environment);
-    } catch (CommandFailedException e) {
-      throw new ConfigException(
-          "the home directory in '" + path + "' is unknown: write the full path");
-    }
+    return TildePath.expand(path, environment)
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    "the home directory in '" + path + "' is unknown: write the full path"));
   }
 
   private String host() {

@@ -35,10 +35,10 @@ final class AdminRequestResponses {
       case AdminRequestOutcome.Accepted(ClusterState state) ->
           Json.answer(Status.ACCEPTED_202, done.apply(state));
       case AdminRequestOutcome.Begun(long operation) ->
-          Json.answer(Status.ACCEPTED_202, Json.object().put("operation", StatusJson.id(operation)))
+          Json.answer(Status.ACCEPTED_202, Json.object().put("operation", Labels.id(operation)))
               .with(
                   HeaderValues.create(
-                      HeaderNames.LOCATION, "/admin/operations/" + StatusJson.id(operation)));
+                      HeaderNames.LOCATION, "/admin/operations/" + Labels.id(operation)));
       case AdminRequestOutcome.Permitted(long untilMillis) -> permitted(untilMillis);
       case AdminRequestOutcome.Unsafe(List<String> reasons) -> unsafe(reasons);
       case AdminRequestOutcome.Refused(RequestRefusal why) ->

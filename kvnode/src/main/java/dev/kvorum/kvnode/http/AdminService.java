@@ -114,7 +114,7 @@ final class AdminService implements Gate.Guarded {
       case Transfer.Begun(long toNode) ->
           Json.answer(
               Status.ACCEPTED_202,
-              Json.object().put("shard", StatusJson.id(id)).put("toNode", StatusJson.id(toNode)));
+              Json.object().put("shard", Labels.id(id)).put("toNode", Labels.id(toNode)));
       case Transfer.Refused(String why) -> Problems.answer(ProblemType.TRANSFER_REFUSED, why);
     };
   }

@@ -58,7 +58,7 @@ final class AtomicBatches {
         return lines(new Outcome.Committed(List.of()), () -> {});
       }
       for (int i = 0; i < lines.size(); i++) {
-        if (caller.isRefused(keyspace, lines.get(i))) {
+        if (caller.isRefused(lines.get(i).neededRight(), keyspace, lines.get(i).key())) {
           throw BatchBody.bad(
               ProblemType.FORBIDDEN, body.value(), i, caller.forbidden("").detail());
         }
@@ -99,7 +99,7 @@ final class AtomicBatches {
         judged instanceof Outcome.Committed ? Status.OK_200 : Status.PRECONDITION_FAILED_412;
     return new HttpResponse.Streamed(
         status,
-        List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE),
+        List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
         out -> {
           try {
             var lines = new BatchResponses(out);

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.access.Authentication;
 import dev.kvorum.kvnode.access.Authentication.Reason;
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.access.Token;
+import dev.kvorum.kvnode.http.ClientSession.Remembered;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.tls.LiveTls;
 import io.helidon.http.Header;
@@ -27,13 +28,6 @@ final class Authenticator {
 
   /** A connection's certificate is checked again this often, as CAs change and it may expire. */
   private static final long CERTIFICATE_MILLIS = LiveTls.RELOAD_INTERVAL.toMillis();
-
-  /**
-   * A connection's last verified credential, so that its next request costs a comparison.
-   *
-   * @param header the value of {@code Authorization}; empty for a certificate
-   */
-  record Remembered(byte[] header, long revision, Authentication.Proven proven) {}
 
   private final Supplier<Optional<ClusterState>> cluster;
   private final Optional<LiveTls> tls;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.shard.machine.Command;
 
 /** One operation of a batch. */
@@ -8,6 +9,10 @@ sealed interface BatchLine {
   byte[] key();
 
   Preconditions preconditions();
+
+  default Right neededRight() {
+    return this instanceof Write ? Right.WRITE : Right.READ;
+  }
 
   /** A put, a touch or a delete. */
   record Write(Command.Write command, Preconditions preconditions) implements BatchLine {

@@ -113,7 +113,7 @@ final class BatchParser {
       }
       case TOUCH -> {
         if (!members.containsKey(BatchField.TTL)) {
-          throw new BadLine("A touch needs ttl, which takes " + TimeToLive.FORM + ".");
+          throw new BadLine("A touch needs ttl, which takes " + TtlText.FORM + ".");
         }
         yield new BatchLine.Write(
             new Command.Touch(
@@ -149,8 +149,7 @@ final class BatchParser {
       throw new BadLine("ttl and ttlMs are given: give one of them.");
     }
     if (text != null) {
-      return TimeToLive.parse(text)
-          .orElseThrow(() -> new BadLine("ttl takes " + TimeToLive.FORM + "."));
+      return TtlText.parse(text).orElseThrow(() -> new BadLine("ttl takes " + TtlText.FORM + "."));
     }
     if (millis == null) {
       return OptionalLong.empty();

@@ -79,7 +79,7 @@ final class BatchService {
         // moment.
         return new HttpResponse.Streamed(
             Status.OK_200,
-            List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE),
+            List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
             out ->
                 new BatchRun(
                         parsed,
@@ -100,7 +100,7 @@ final class BatchService {
     Optional<HttpResponse.Whole> refusal = Optional.empty();
     List<BatchLine> permitted = new ArrayList<>(lines.size());
     for (BatchLine line : lines) {
-      if (caller.isRefused(keyspace, line)) {
+      if (caller.isRefused(line.neededRight(), keyspace, line.key())) {
         refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
         permitted.add(
             new BatchLine.Refused(line.key(), line.preconditions(), refusal.orElseThrow()));

@@ -61,9 +61,8 @@ final class Caller {
   }
 
   /** Whether a line of a batch must not be carried out. */
-  boolean isRefused(String keyspace, BatchLine line) {
-    Right needed = line instanceof BatchLine.Write ? Right.WRITE : Right.READ;
-    return !passes(principal.may(needed, keyspace, line.key()));
+  boolean isRefused(Right needed, String keyspace, byte[] key) {
+    return !passes(principal.may(needed, keyspace, key));
   }
 
   /** Whether the credential and the right of a running watch still hold (safety rule S9). */

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.access.Authentication;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +9,15 @@ import java.util.function.Supplier;
 /** The credentials of one connection. For the connection's thread. */
 final class ClientSession {
 
+  /**
+   * A connection's last verified credential, so that its next request costs a comparison.
+   *
+   * @param header the value of {@code Authorization}; empty for a certificate
+   */
+  record Remembered(byte[] header, long revision, Authentication.Proven proven) {}
+
   private final Supplier<List<X509Certificate>> certificates;
-  private Optional<Authenticator.Remembered> remembered = Optional.empty();
+  private Optional<Remembered> remembered = Optional.empty();
 
   ClientSession(Supplier<List<X509Certificate>> certificates) {
     this.certificates = certificates;
@@ -20,11 +28,11 @@ final class ClientSession {
     return certificates.get();
   }
 
-  Optional<Authenticator.Remembered> remembered() {
+  Optional<Remembered> remembered() {
     return remembered;
   }
 
-  void remember(Authenticator.Remembered last) {
+  void remember(Remembered last) {
     remembered = Optional.of(last);
   }
 }

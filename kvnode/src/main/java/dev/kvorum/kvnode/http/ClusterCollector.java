@@ -48,7 +48,7 @@ final class ClusterCollector extends Collector {
   private MetricFamilySamples operations() {
     Map<String, Long> running =
         cluster.state().map(ClusterState::operations).orElse(List.<Operation>of()).stream()
-            .map(OperationJson::kind)
+            .map(Labels::kind)
             .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
     var family =
         new GaugeMetricFamily(
@@ -67,8 +67,7 @@ final class ClusterCollector extends Collector {
             List.of("node"));
     cluster
         .roundTrips()
-        .forEach(
-            each -> family.addMetric(List.of(StatusJson.id(each.node())), each.micros() / 1e6));
+        .forEach(each -> family.addMetric(List.of(Labels.id(each.node())), each.micros() / 1e6));
     return family;
   }
 

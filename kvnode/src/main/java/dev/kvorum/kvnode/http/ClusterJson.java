@@ -59,7 +59,7 @@ final class ClusterJson {
     for (BlockedOperation each : waiting) {
       ObjectNode json = to.addObject().put("why", each.why());
       ArrayNode shards = json.putArray("shards");
-      each.shards().forEach(shard -> shards.add(StatusJson.id(shard)));
+      each.shards().forEach(shard -> shards.add(Labels.id(shard)));
     }
     return to;
   }
@@ -91,7 +91,7 @@ final class ClusterJson {
         .ifPresent(
             permit ->
                 json.putObject("permit")
-                    .put("node", StatusJson.id(permit.node()))
+                    .put("node", Labels.id(permit.node()))
                     .put("untilMillis", permit.untilMillis()));
     return json;
   }
@@ -105,7 +105,7 @@ final class ClusterJson {
             .count();
     ObjectNode json =
         Json.object()
-            .put("id", StatusJson.id(node.id()))
+            .put("id", Labels.id(node.id()))
             .put("ordinal", node.ordinal())
             .put("address", node.address())
             .put("zone", node.zone())
@@ -154,7 +154,7 @@ final class ClusterJson {
 
   private ObjectNode shard(ShardDescriptor shard) {
     ObjectNode json = Json.object();
-    json.put("id", StatusJson.id(shard.id()));
+    json.put("id", Labels.id(shard.id()));
     json.put("keyspace", shard.keyspace());
     json.put("hashFrom", shard.range().from());
     json.put("hashTo", shard.range().to());
@@ -164,7 +164,7 @@ final class ClusterJson {
     }
     json.put("phase", name(shard.phase()));
     json.put("change", change(shard.change()));
-    leader(shard).ifPresent(node -> json.put("leaderNode", StatusJson.id(node)));
+    leader(shard).ifPresent(node -> json.put("leaderNode", Labels.id(node)));
     ArrayNode replicas = json.putArray("replicas");
     shard.replicas().forEach(place -> replicas.add(replica(shard, place)));
     return json;
@@ -173,8 +173,8 @@ final class ClusterJson {
   private ObjectNode replica(ShardDescriptor shard, Placement place) {
     ObjectNode json =
         Json.object()
-            .put("replica", StatusJson.id(place.replica()))
-            .put("node", StatusJson.id(place.node()))
+            .put("replica", Labels.id(place.replica()))
+            .put("node", Labels.id(place.node()))
             .put("standing", name(place.standing()));
     Optional<ObservedCluster.ReplicaSummary> seen =
         observed

@@ -150,7 +150,7 @@ final class ClusterService {
               QueryParameters.isTrue("lost", request.query().first("lost").orElse("false"));
           return AdminRequestResponses.of(
               isLost ? cluster.nodes().removeLost(id) : cluster.nodes().remove(id),
-              _ -> Json.object().put("removed", StatusJson.id(id)),
+              _ -> Json.object().put("removed", Labels.id(id)),
               ProblemType.NOT_IN_CLUSTER);
         });
   }

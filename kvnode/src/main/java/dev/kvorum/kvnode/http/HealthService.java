@@ -80,8 +80,7 @@ final class HealthService implements Service {
   }
 
   private HttpResponse notYet(NodeStatus status) {
-    return notReady(
-        "The node's phase is " + StatusJson.phase(status.phase()) + ". " + status.detail());
+    return notReady("The node's phase is " + Labels.phase(status.phase()) + ". " + status.detail());
   }
 
   private HttpResponse notReady(String why) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import io.helidon.http.HttpException;
+import io.helidon.http.HttpPrologue;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.Handler;
@@ -58,9 +59,7 @@ final class HttpRequestHandler implements Handler {
       metrics.streamEnded(httpResponse.status().code());
     } else {
       metrics.answered(
-          RequestKind.of(request.prologue()),
-          httpResponse.status().code(),
-          System.nanoTime() - began);
+          kindOf(request.prologue()), httpResponse.status().code(), System.nanoTime() - began);
     }
     httpExchange.discardBody();
   }
@@ -85,5 +84,20 @@ final class HttpRequestHandler implements Handler {
     } catch (RuntimeException | Error e) {
       return InternalErrors.answer(e, request);
     }
+  }
+
+  private static RequestKind kindOf(HttpPrologue prologue) {
+    String path = prologue.uriPath().rawPath();
+    if (!path.startsWith(KvPath.ROOT)) {
+      return RequestKind.OTHER;
+    }
+    return switch (prologue.method().text()) {
+      case "GET", "HEAD" -> KvPath.isRange(prologue) ? RequestKind.SCAN : RequestKind.GET;
+      case "PUT" -> RequestKind.PUT;
+      case "DELETE" -> RequestKind.DELETE;
+      case "PATCH" -> RequestKind.TOUCH;
+      case "POST" -> KvPath.isRange(prologue) ? RequestKind.BATCH : RequestKind.OTHER;
+      case String _ -> RequestKind.OTHER;
+    };
   }
 }

@@ -22,6 +22,11 @@ final class Json {
 
   static final Header CONTENT_TYPE =
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/json");
+
+  /** Without the charset, Python's {@code requests} guesses one. */
+  static final Header LINES_CONTENT_TYPE =
+      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson; charset=utf-8");
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private Json() {}

@@ -6,9 +6,6 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
-import io.helidon.http.Header;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,10 +18,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Writes lines of JSON (NDJSON) in which keys and values are any bytes; for one thread. */
 public final class JsonLines {
-
-  /** Without the charset, Python's {@code requests} guesses one. */
-  static final Header CONTENT_TYPE =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson; charset=utf-8");
 
   private static final JsonFactory JSON =
       new JsonFactoryBuilder()

@@ -105,8 +105,8 @@ record KeyspaceBody(
     }
     return value.asText().equals("0s")
         ? OptionalLong.of(0)
-        : TimeToLive.parse(value.asText())
-            .orElseThrow(() -> JsonRequestBody.bad("defaultTtl takes " + TimeToLive.FORM + "."));
+        : TtlText.parse(value.asText())
+            .orElseThrow(() -> JsonRequestBody.bad("defaultTtl takes " + TtlText.FORM + "."));
   }
 
   private static OptionalLong history(JsonNode value) {

@@ -23,7 +23,7 @@ final class KeyspaceJson {
             .put("replicationFactor", keyspace.replicationFactor())
             .put("shards", state.shardsOf(keyspace.name()).size())
             .put("shardsWanted", keyspace.shardsWanted())
-            .put("id", StatusJson.id(keyspace.id()))
+            .put("id", Labels.id(keyspace.id()))
             .put("phase", phase(keyspace, state))
             .put("mode", ClusterJson.name(keyspace.mode()))
             .put(

@@ -230,7 +230,7 @@ final class KeyspaceService {
         now ->
             now.keyspace(keyspace.id())
                 .map(dropped -> KeyspaceJson.of(dropped, now, Optional.empty()))
-                .orElseGet(() -> Json.object().put("id", StatusJson.id(keyspace.id()))),
+                .orElseGet(() -> Json.object().put("id", Labels.id(keyspace.id()))),
         ProblemType.KEYSPACE_NOT_FOUND);
   }
 

@@ -164,7 +164,7 @@ final class NodeCollector extends Collector {
         new GaugeMetricFamily(
             "kvorum_node_phase", "1 for the phase that the node is in.", List.of("phase"));
     for (NodeControl.Phase phase : NodeControl.Phase.values()) {
-      family.addMetric(List.of(StatusJson.phase(phase)), phase == status.phase() ? 1 : 0);
+      family.addMetric(List.of(Labels.phase(phase)), phase == status.phase() ? 1 : 0);
     }
     return family;
   }
@@ -285,6 +285,6 @@ final class NodeCollector extends Collector {
   }
 
   private static String id(long id) {
-    return StatusJson.id(id);
+    return Labels.id(id);
   }
 }

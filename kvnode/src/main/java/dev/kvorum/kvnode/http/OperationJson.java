@@ -49,15 +49,6 @@ final class OperationJson {
         .orElseGet(() -> ended(state.finished(id).orElseThrow()));
   }
 
-  /** The kind's name, also in metrics. */
-  static String kind(Operation operation) {
-    return switch (operation) {
-      case Move _ -> "move";
-      case Merge _ -> "merge";
-      case Reshard _ -> "reshard";
-    };
-  }
-
   private static ObjectNode running(
       Operation operation, ClusterState state, Optional<ObservedCluster> observed) {
     ObjectNode json = common(operation, "running");
@@ -89,20 +80,20 @@ final class OperationJson {
 
   private static ObjectNode common(Operation operation, String state) {
     ObjectNode json = Json.object();
-    json.put("id", StatusJson.id(operation.id()));
-    json.put("kind", kind(operation));
+    json.put("id", Labels.id(operation.id()));
+    json.put("kind", Labels.kind(operation));
     json.put("state", state);
     switch (operation) {
       case Move move -> {
-        json.put("shard", StatusJson.id(move.shard()));
+        json.put("shard", Labels.id(move.shard()));
         if (move.from() != Operation.NOWHERE) {
-          json.put("from", StatusJson.id(move.from()));
+          json.put("from", Labels.id(move.from()));
         }
-        json.put("to", StatusJson.id(move.to()));
+        json.put("to", Labels.id(move.to()));
       }
       case Merge merge -> {
-        json.put("receiver", StatusJson.id(merge.receiver()));
-        json.put("donor", StatusJson.id(merge.donor()));
+        json.put("receiver", Labels.id(merge.receiver()));
+        json.put("donor", Labels.id(merge.donor()));
       }
       case Reshard reshard -> {
         json.put("keyspace", reshard.keyspace());

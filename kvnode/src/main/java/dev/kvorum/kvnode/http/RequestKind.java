@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import io.helidon.http.HttpPrologue;
 
 /** The {@code operation} label of request metrics. */
 enum RequestKind {
@@ -20,20 +19,5 @@ enum RequestKind {
 
   String label() {
     return label;
-  }
-
-  static RequestKind of(HttpPrologue prologue) {
-    String path = prologue.uriPath().rawPath();
-    if (!path.startsWith(KvPath.ROOT)) {
-      return OTHER;
-    }
-    return switch (prologue.method().text()) {
-      case "GET", "HEAD" -> KvPath.isRange(prologue) ? SCAN : GET;
-      case "PUT" -> PUT;
-      case "DELETE" -> DELETE;
-      case "PATCH" -> TOUCH;
-      case "POST" -> KvPath.isRange(prologue) ? BATCH : OTHER;
-      case String _ -> OTHER;
-    };
   }
 }

@@ -66,7 +66,7 @@ final class ResourceNames {
 
   private static String names(List<NodeInfo> nodes) {
     return nodes.stream()
-        .map(node -> "%s (%s)".formatted(StatusJson.id(node.id()), node.label()))
+        .map(node -> "%s (%s)".formatted(Labels.id(node.id()), node.label()))
         .collect(Collectors.joining(", "));
   }
 

@@ -130,7 +130,7 @@ final class RestoreService {
   private HttpResponse cancel(Keyspace keyspace) {
     return AdminRequestResponses.of(
         cluster.restores().cancel(keyspace.id()),
-        _ -> Json.object().put("id", StatusJson.id(keyspace.id())),
+        _ -> Json.object().put("id", Labels.id(keyspace.id())),
         ProblemType.KEYSPACE_NOT_FOUND);
   }
 

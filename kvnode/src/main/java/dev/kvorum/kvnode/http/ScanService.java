@@ -75,7 +75,7 @@ final class ScanService {
       case ScanResult.Page _ ->
           new HttpResponse.Streamed(
               Status.OK_200,
-              List.of(JsonLines.CONTENT_TYPE, CacheControl.NO_CACHE),
+              List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
               pagedScan::write);
     };
   }

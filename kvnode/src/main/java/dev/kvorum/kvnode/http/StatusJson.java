@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.shard.route.NodeControl.Node;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Storage;
@@ -27,9 +26,9 @@ final class StatusJson {
   static ObjectNode of(NodeStatus status) {
     ObjectNode json = Json.object();
     status.clusterId().ifPresent(id -> json.put("clusterId", id));
-    json.put("nodeId", id(status.nodeId()));
+    json.put("nodeId", Labels.id(status.nodeId()));
     json.put("name", status.name());
-    json.put("phase", phase(status.phase()));
+    json.put("phase", Labels.phase(status.phase()));
     json.put("detail", status.detail());
     json.put("version", status.version());
     json.set("storage", storage(status.storage()));
@@ -62,15 +61,6 @@ final class StatusJson {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  /** The format of all ids on the admin port. */
-  static String id(long id) {
-    return Long.toUnsignedString(id);
-  }
-
-  static String phase(Phase phase) {
-    return lower(phase).replace('_', '-');
-  }
-
   private static ObjectNode storage(Storage storage) {
     return Json.object()
         .put("engine", storage.engine())
@@ -84,7 +74,7 @@ final class StatusJson {
 
   private static ObjectNode node(Node node) {
     return Json.object()
-        .put("id", id(node.id()))
+        .put("id", Labels.id(node.id()))
         .put("ordinal", node.ordinal())
         .put("address", node.address())
         .put("reachable", node.reachable());
@@ -92,7 +82,7 @@ final class StatusJson {
 
   private static ObjectNode shard(ShardStatus shard) {
     ObjectNode json = Json.object();
-    json.put("id", id(shard.id()));
+    json.put("id", Labels.id(shard.id()));
     json.put("keyspace", shard.keyspace());
     json.put("hashFrom", shard.hashFrom());
     json.put("hashTo", shard.hashTo());
@@ -100,14 +90,14 @@ final class StatusJson {
     if (shard.isLeaderless()) {
       json.put("mode", "leaderless");
     }
-    shard.leaderNode().ifPresent(node -> json.put("leaderNode", id(node)));
+    shard.leaderNode().ifPresent(node -> json.put("leaderNode", Labels.id(node)));
     ArrayNode nodes = json.putArray("nodes");
-    shard.nodes().forEach(node -> nodes.add(id(node)));
+    shard.nodes().forEach(node -> nodes.add(Labels.id(node)));
     shard.local().ifPresent(local -> json.set("local", local(local)));
     ObjectNode lags = json.putObject("lagByNode");
     shard.lagByNode().entrySet().stream()
-        .sorted(Map.Entry.comparingByKey(Comparator.comparing(StatusJson::id)))
-        .forEach(lag -> lags.put(id(lag.getKey()), lag.getValue()));
+        .sorted(Map.Entry.comparingByKey(Comparator.comparing(Labels::id)))
+        .forEach(lag -> lags.put(Labels.id(lag.getKey()), lag.getValue()));
     shard.spareVoters().ifPresent(spare -> json.put("spareVoters", spare));
     return json;
   }
@@ -115,7 +105,7 @@ final class StatusJson {
   private static ObjectNode local(ReplicaStatus local) {
     ObjectNode json = Json.object();
     local.sweep().ifPresent(sweep -> json.set("sweep", sweep(sweep)));
-    return json.put("replica", id(local.replica()))
+    return json.put("replica", Labels.id(local.replica()))
         .put("role", local.role())
         .put("term", local.term())
         .put("commit", local.commit())

@@ -18,7 +18,7 @@ final class UpgradeJson {
     ArrayNode nodes = json.putArray("nodes");
     for (NodeInfo node : state.nodes()) {
       ObjectNode known =
-          nodes.addObject().put("id", StatusJson.id(node.id())).put("ordinal", node.ordinal());
+          nodes.addObject().put("id", Labels.id(node.id())).put("ordinal", node.ordinal());
       levels.levelOf(node.id()).ifPresent(level -> known.put("level", level));
     }
     levels.obstacle(state).ifPresent(why -> json.put("obstacle", why));

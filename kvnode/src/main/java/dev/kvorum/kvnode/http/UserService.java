@@ -173,7 +173,7 @@ final class UserService {
     for (NodeInfo node : cluster.users().silentNodes(state)) {
       silent
           .addObject()
-          .put("id", StatusJson.id(node.id()))
+          .put("id", Labels.id(node.id()))
           .put("ordinal", node.ordinal())
           .put("address", node.address());
     }

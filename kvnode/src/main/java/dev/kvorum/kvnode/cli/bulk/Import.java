@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.PrintableText;
-import dev.kvorum.kvnode.http.TimeToLive;
+import dev.kvorum.kvnode.http.TtlText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -132,8 +132,8 @@ public final class Import implements Callable<Integer> {
   private OptionalLong ttlMillis() {
     return ttl.isEmpty()
         ? OptionalLong.empty()
-        : TimeToLive.parse(ttl.get())
-            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + TimeToLive.FORM, ""));
+        : TtlText.parse(ttl.get())
+            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + TtlText.FORM, ""));
   }
 
   private InputFile open() throws IOException {

@@ -3,12 +3,12 @@
  *
  * <p>{@link dev.kvorum.kvnode.cli.Kv#run} takes the arguments and returns the number of an {@link
  * dev.kvorum.kvnode.cli.shell.ExitCode}. Each verb is one small class that parses with picocli,
- * speaks to nodes over HTTP only ({@code cli.client}), and prints to its {@link
+ * speaks to nodes over HTTP only (the module {@code client}), and prints to its {@link
  * dev.kvorum.kvnode.cli.shell.CommandEnvironment}. A failure is thrown as a {@link
  * dev.kvorum.kvnode.cli.shell.CommandFailedException}, which says what went wrong and what to do; a
- * stack trace is never shown. {@code cli.admin} shows and changes a cluster's nodes and shards,
- * {@code cli.local} starts and watches a cluster of processes on this machine, {@code cli.bench}
- * measures one, {@code cli.bulk} writes and reads files.
+ * stack trace is never shown. {@code cli.keys} reads and writes keys, {@code cli.admin} shows and
+ * changes a cluster's nodes and shards, {@code cli.local} starts and watches a cluster of processes
+ * on this machine, {@code cli.bench} measures one, {@code cli.bulk} writes and reads files.
  *
  * <p>A client verb imports nothing of the node: it is a client like any other, and starts fast.
  * {@code kv serve} and {@code kv local} reach the node through {@link

@@ -1,13 +1,14 @@
 package dev.kvorum.kvnode.config;
 
+import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.http.AllowedSites;
 import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
+import dev.kvorum.kvnode.text.TildePath;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.config;
 
+import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
-import dev.kvorum.kvnode.http.AllowedSites;
 import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.peer.PeerAddress;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.config;
 
-import dev.kvorum.kvnode.http.DurationText;
-import dev.kvorum.kvnode.http.SizeText;
+import dev.kvorum.client.http.DurationText;
+import dev.kvorum.kvnode.text.SizeText;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.config;
 
-import dev.kvorum.kvnode.http.NameSuggestion;
+import dev.kvorum.kvnode.text.NameSuggestion;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.InternalErrors;
+import dev.kvorum.kvnode.http.connection.ContentLengthFilter;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
+import dev.kvorum.kvnode.http.kv.EventWriter;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;

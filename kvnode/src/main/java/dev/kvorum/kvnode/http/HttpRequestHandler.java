@@ -1,5 +1,23 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.InternalErrors;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.Service;
+import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.http.connection.Connections;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
+import dev.kvorum.kvnode.http.kv.EventWriter;
+import dev.kvorum.kvnode.http.kv.KvPath;
+import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.metrics.RequestKind;
 import io.helidon.http.HttpException;
 import io.helidon.http.HttpPrologue;
 import io.helidon.http.RequestException;

@@ -1,5 +1,13 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
+import dev.kvorum.kvnode.http.common.CacheControl;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import io.helidon.http.DirectHandler;
 import io.helidon.http.DirectHandler.EventType;
 import io.helidon.http.DirectHandler.TransportRequest;

@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.Service;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.process;
 
 import dev.kvorum.kvnode.access.Token;
-import dev.kvorum.kvnode.cli.shell.PrintableText;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.format.DateTimeFormatter;

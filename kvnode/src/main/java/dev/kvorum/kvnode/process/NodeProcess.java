@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.process;
 
-import dev.kvorum.kvnode.cli.shell.PrintableText;
 import dev.kvorum.kvnode.config.ConfigException;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.config.NodeConfig;
@@ -8,6 +7,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

@@ -2,11 +2,11 @@ package dev.kvorum.kvnode.process;
 
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.config.SecurityConfig;
-import dev.kvorum.kvnode.http.HttpLimits;
-import dev.kvorum.kvnode.http.HttpOptions;
-import dev.kvorum.kvnode.http.HttpSecurity;
 import dev.kvorum.kvnode.http.HttpServers;
-import dev.kvorum.kvnode.http.Metrics;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.http.common.HttpSecurity;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.node.Node;
 import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.shard.route.NodeControl;

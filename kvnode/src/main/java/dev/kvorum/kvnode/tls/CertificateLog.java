@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.PemFile;
+import dev.kvorum.client.tls.TlsFileException;
 import java.nio.file.Path;
 
 /**

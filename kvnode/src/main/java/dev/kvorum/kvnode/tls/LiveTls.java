@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
+import dev.kvorum.client.tls.TlsFileException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.cert.CertificateException;

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
+import dev.kvorum.client.tls.TlsFileException;
+import dev.kvorum.client.tls.TlsIdentity;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
+import dev.kvorum.client.tls.TlsIdentity;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.log.AtomicFile;
 import dev.kvorum.kvnode.log.Disk;
 import java.io.IOException;

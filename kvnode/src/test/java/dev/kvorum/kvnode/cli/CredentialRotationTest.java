@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.cli;
 
-import static dev.kvorum.kvnode.cli.ScriptedServer.problem;
+import static dev.kvorum.client.http.ScriptedServer.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.admin.AdminClient;
-import dev.kvorum.kvnode.cli.client.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CredentialVariables;
 import dev.kvorum.kvnode.http.ClosedServers;
 import dev.kvorum.kvnode.tls.TestCa;

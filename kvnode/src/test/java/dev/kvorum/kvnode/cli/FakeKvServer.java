@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,16 +48,6 @@ public final class FakeKvServer implements AutoCloseable {
     canned = new Canned(status, body);
   }
 
-  public static String problem(String slug, String title, String detail) {
-    return "{\"type\":\"urn:kvorum:problem:"
-        + slug
-        + "\",\"title\":\""
-        + title
-        + "\",\"detail\":\""
-        + detail
-        + "\"}";
-  }
-
   private synchronized void answer(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readAllBytes();
     requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
@@ -79,7 +70,8 @@ public final class FakeKvServer implements AutoCloseable {
       reply(
           exchange,
           404,
-          problem("keyspace-not-found", "There is no such keyspace", "'default' always exists."));
+          ScriptedServer.problemJson(
+              "keyspace-not-found", "There is no such keyspace", "'default' always exists."));
     }
   }
 
@@ -90,7 +82,10 @@ public final class FakeKvServer implements AutoCloseable {
     exchange.getResponseHeaders().set("ETag", isPut ? "\"" + (version + 1) + "\"" : current);
     boolean matches = lastHeaders.getOrDefault("if-match", current).equals(current);
     if (exists && (lastHeaders.containsKey("if-none-match") || !matches)) {
-      reply(exchange, 412, problem("precondition-failed", "The key is not in that state", ""));
+      reply(
+          exchange,
+          412,
+          ScriptedServer.problemJson("precondition-failed", "The key is not in that state", ""));
       return;
     }
     switch (exchange.getRequestMethod()) {
@@ -117,7 +112,7 @@ public final class FakeKvServer implements AutoCloseable {
   }
 
   private static String notFound() {
-    return problem("key-not-found", "There is no such key", "");
+    return ScriptedServer.problemJson("key-not-found", "There is no such key", "");
   }
 
   private static void reply(HttpExchange exchange, int status, String body) throws IOException {

@@ -1,9 +1,10 @@
 package dev.kvorum.kvnode.cli;
 
-import static dev.kvorum.kvnode.cli.ScriptedServer.problem;
+import static dev.kvorum.client.http.ScriptedServer.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.kvorum.client.http.ScriptedServer;
 import dev.kvorum.kvnode.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,13 +1,14 @@
 package dev.kvorum.kvnode.cli;
 
-import static dev.kvorum.kvnode.cli.ScriptedServer.inTurn;
-import static dev.kvorum.kvnode.cli.ScriptedServer.problem;
-import static dev.kvorum.kvnode.cli.ScriptedServer.response;
+import static dev.kvorum.client.http.ScriptedServer.inTurn;
+import static dev.kvorum.client.http.ScriptedServer.problem;
+import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,9 @@
 package dev.kvorum.kvnode.cli;
 
-import static dev.kvorum.kvnode.cli.ScriptedServer.response;
+import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

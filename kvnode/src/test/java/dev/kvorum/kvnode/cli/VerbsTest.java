@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ class VerbsTest {
   void aNodeThatIsNotReadyLeavesItToOthers() throws IOException {
     try (FakeKvServer outside = new FakeKvServer()) {
       outside.alwaysAnswer(
-          503, FakeKvServer.problem("not-ready", "Not ready", "Nothing was done."));
+          503, ScriptedServer.problemJson("not-ready", "Not ready", "Nothing was done."));
       String both = outside.url() + "," + store.url();
       assertEquals(0, Typed.with("KVORUM_ENDPOINTS", both).run("put", "a", "1"));
       Typed get = Typed.with("KVORUM_ENDPOINTS", both);
@@ -75,7 +76,7 @@ class VerbsTest {
 
   @Test
   void aValueMayLookLikeAProblem() throws IOException {
-    String value = FakeKvServer.problem("not-ready", "Not ready", "");
+    String value = ScriptedServer.problemJson("not-ready", "Not ready", "");
     typed().run("put", "a", value);
     Typed get = Typed.with("KVORUM_ENDPOINTS", store.url() + "," + nobody());
     assertEquals(0, get.run("get", "a"), get.err());
@@ -218,7 +219,7 @@ class VerbsTest {
   void refusalIsThreeWithTheNodesWords() {
     store.alwaysAnswer(
         503,
-        FakeKvServer.problem(
+        ScriptedServer.problemJson(
             "no-leader", "No leader was found in time", "Send the request again."));
     for (String[] command :
         new String[][] {{"get", "a"}, {"put", "a", "1"}, {"delete", "a"}, {"scan"}}) {
@@ -238,7 +239,7 @@ class VerbsTest {
   void unknownOutcomeIsFour() {
     store.alwaysAnswer(
         504,
-        FakeKvServer.problem(
+        ScriptedServer.problemJson(
             "outcome-unknown", "It is not known whether the write was applied", ""));
     Typed put = typed();
     assertEquals(4, put.run("put", "a", "1"));
@@ -255,9 +256,10 @@ class VerbsTest {
     store.alwaysAnswer(502, "<html>Bad Gateway</html>");
     assertEquals(4, typed().run("put", "a", "1"));
     assertEquals(4, typed().run("delete", "a"));
-    store.alwaysAnswer(500, FakeKvServer.problem("internal-error", "The node has failed", ""));
+    store.alwaysAnswer(
+        500, ScriptedServer.problemJson("internal-error", "The node has failed", ""));
     assertEquals(4, typed().run("put", "a", "1"));
-    store.alwaysAnswer(503, FakeKvServer.problem("busy", "Too much to do", ""));
+    store.alwaysAnswer(503, ScriptedServer.problemJson("busy", "Too much to do", ""));
     assertEquals(3, typed().run("put", "a", "1"));
   }
 

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,7 +13,7 @@ class WatchTest {
   private static final String STREAM = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n";
   private static final String NO_KEYSPACE =
       "HTTP/1.1 404 Not Found\r\n\r\n"
-          + FakeKvServer.problem("keyspace-not-found", "There is no such keyspace", "");
+          + ScriptedServer.problemJson("keyspace-not-found", "There is no such keyspace", "");
 
   private static Typed run(int code, String[] words, String... answers) throws IOException {
     try (var server = new ScriptedServer(answers)) {

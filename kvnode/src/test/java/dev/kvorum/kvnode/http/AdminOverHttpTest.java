@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import dev.kvorum.kvnode.shard.route.NodeControl.Transfer;

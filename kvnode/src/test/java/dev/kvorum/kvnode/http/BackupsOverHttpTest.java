@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;

@@ -1,13 +1,16 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.client.tls.ClientTls;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.http.common.HttpSecurity;
 import dev.kvorum.kvnode.meta.UserCommand;
-import dev.kvorum.kvnode.tls.ClientTls;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tls.TestCa;
@@ -52,14 +55,14 @@ public final class ClosedServers implements AutoCloseable {
     return token(name, StoredToken.NEVER);
   }
 
-  Token token(String user, long expiresAtMillis) {
+  public Token token(String user, long expiresAtMillis) {
     Token token = Token.generate(new SplittableRandom());
     var stored = new StoredToken(token.id(), token.sha256(), "", 0, expiresAtMillis);
     change(revision -> new UserCommand.AddToken(revision, user, stored));
     return token;
   }
 
-  void change(LongFunction<UserCommand> command) {
+  public void change(LongFunction<UserCommand> command) {
     ports.cluster.change(command.apply(ports.cluster.state().access().revision()));
   }
 
@@ -76,7 +79,7 @@ public final class ClosedServers implements AutoCloseable {
     return connect(tlsPort, Optional.empty());
   }
 
-  RawConnection connect(int tlsPort, TestCa.Issued own) throws IOException {
+  public RawConnection connect(int tlsPort, TestCa.Issued own) throws IOException {
     KeyFiles presented = CA.write(folder.resolve("client"), own);
     return connect(
         tlsPort, Optional.of(new ClientTls.KeyPairFiles(presented.certificate(), presented.key())));
@@ -88,14 +91,14 @@ public final class ClosedServers implements AutoCloseable {
   }
 
   /** With the nodes' own certificate. */
-  Response administer(String head, String body) throws IOException {
+  public Response administer(String head, String body) throws IOException {
     try (var connection = connect(adminTlsPort(), CA.issue())) {
       return connection.exchange(
           TestServers.versioned(head), body.getBytes(StandardCharsets.UTF_8));
     }
   }
 
-  static String bearer(Token token) {
+  public static String bearer(Token token) {
     return "\r\nAuthorization: Bearer " + token.text();
   }
 

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.kv.BatchRun;
+import dev.kvorum.kvnode.http.kv.ScanParameters;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalOptions;

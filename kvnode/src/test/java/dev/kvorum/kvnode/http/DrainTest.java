@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.http.common.HttpSecurity;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.io.EOFException;
 import java.io.IOException;

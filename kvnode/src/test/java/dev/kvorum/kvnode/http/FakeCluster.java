@@ -45,7 +45,7 @@ public final class FakeCluster {
   static final long NOW_MILLIS = 1_700_000_000_000L;
 
   final FakeBackups backups = new FakeBackups();
-  final ClusterMap map = new ClusterMap();
+  public final ClusterMap map = new ClusterMap();
   volatile Optional<ObservedCluster> observed = Optional.empty();
   volatile SafeToStop judged = new SafeToStop(true, List.of());
 

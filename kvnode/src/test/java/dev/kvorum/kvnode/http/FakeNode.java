@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.stream.LongStream;
 
 /** A node that leads one of its two shards; tests set its phase and results. */
-final class FakeNode implements NodeControl {
+public final class FakeNode implements NodeControl {
 
   static final long BIG_ID = Long.parseUnsignedLong("17446744073709551615");
 
@@ -17,7 +17,7 @@ final class FakeNode implements NodeControl {
   volatile SafeToStop safeToStop = new SafeToStop(true, List.of());
   volatile Transfer transfer = new Transfer.Begun(BIG_ID);
   volatile Optional<Long> askedToNode = Optional.empty();
-  volatile int shards = 2;
+  public volatile int shards = 2;
 
   @Override
   public NodeStatus status() {

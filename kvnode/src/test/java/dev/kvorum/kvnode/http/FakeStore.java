@@ -30,15 +30,16 @@ import java.util.function.Supplier;
  * An in-memory store with one keyspace, {@code default}. It records the last request, and tests can
  * set its outcomes.
  */
-final class FakeStore implements KeyValueStore {
+public final class FakeStore implements KeyValueStore {
 
-  record Row(byte[] value, long version, OptionalLong ttlMillis) {
-    Row(byte[] value, long version) {
+  public record Row(byte[] value, long version, OptionalLong ttlMillis) {
+    public Row(byte[] value, long version) {
       this(value, version, OptionalLong.empty());
     }
   }
 
-  final NavigableMap<byte[], Row> rows = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+  public final NavigableMap<byte[], Row> rows =
+      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
   volatile long version;
   volatile Command lastCommand;
@@ -47,7 +48,7 @@ final class FakeStore implements KeyValueStore {
   volatile ScanRequest lastScan;
 
   /** If set, these provide the outcomes instead of the map. */
-  volatile Optional<Supplier<Outcome.OfWrite>> writes = Optional.empty();
+  public volatile Optional<Supplier<Outcome.OfWrite>> writes = Optional.empty();
 
   volatile Optional<Supplier<Outcome.OfRead>> reads = Optional.empty();
 
@@ -58,7 +59,8 @@ final class FakeStore implements KeyValueStore {
   volatile PageHook pages = _ -> Optional.empty();
 
   /** Answers requests for changes. */
-  volatile Function<ChangesRequest, ChangesResult> changes = _ -> new ChangesResult.HistoryOff();
+  public volatile Function<ChangesRequest, ChangesResult> changes =
+      _ -> new ChangesResult.HistoryOff();
 
   volatile boolean isLeaderless;
 
@@ -273,7 +275,7 @@ final class FakeStore implements KeyValueStore {
   }
 
   /** A write that signals its start and blocks until it is released. */
-  static Outcome.OfWrite awaited(CountDownLatch entered, CountDownLatch release) {
+  public static Outcome.OfWrite awaited(CountDownLatch entered, CountDownLatch release) {
     entered.countDown();
     try {
       release.await();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** An HTTP connection that sends exactly the given bytes and parses responses strictly. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
 
   private static final int READ_TIMEOUT_MILLIS = 60_000;
 
@@ -33,12 +33,12 @@ final class RawConnection implements AutoCloseable {
   /**
    * @param headers names in lower case
    */
-  record Response(int status, Map<String, String> headers, byte[] body) {
-    String text() {
+  public record Response(int status, Map<String, String> headers, byte[] body) {
+    public String text() {
       return new String(body, StandardCharsets.UTF_8);
     }
 
-    String header(String name) {
+    public String header(String name) {
       return headers.getOrDefault(name, "");
     }
 
@@ -61,13 +61,13 @@ final class RawConnection implements AutoCloseable {
     return once(port, head, new byte[0]);
   }
 
-  Response exchange(String head, byte[] body) throws IOException {
+  public Response exchange(String head, byte[] body) throws IOException {
     String length = body.length == 0 ? "" : "Content-Length: " + body.length + "\r\n";
     send(latin1(head + "\r\nHost: localhost\r\n" + length + "\r\n"), body);
     return read(head.startsWith("HEAD "));
   }
 
-  void send(byte[]... parts) throws IOException {
+  public void send(byte[]... parts) throws IOException {
     var all = new ByteArrayOutputStream();
     for (byte[] part : parts) {
       all.write(part);
@@ -76,16 +76,16 @@ final class RawConnection implements AutoCloseable {
     socket.getOutputStream().flush();
   }
 
-  static byte[] latin1(String text) {
+  public static byte[] latin1(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  Response read() throws IOException {
+  public Response read() throws IOException {
     return read(false);
   }
 
   /** Whether the server has closed the connection, with nothing left to read. */
-  boolean atEnd() throws IOException {
+  public boolean atEnd() throws IOException {
     return in.read() < 0;
   }
 
@@ -134,7 +134,7 @@ final class RawConnection implements AutoCloseable {
   }
 
   /** The next part of a body in chunks; empty at its end. */
-  byte[] chunk() throws IOException {
+  public byte[] chunk() throws IOException {
     byte[] chunk = exactly(Integer.parseInt(line(), 16));
     line();
     return chunk;
@@ -148,7 +148,7 @@ final class RawConnection implements AutoCloseable {
     return bytes;
   }
 
-  String line() throws IOException {
+  public String line() throws IOException {
     var line = new StringBuilder();
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0) {

@@ -1,41 +1,44 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import java.io.IOException;
 
 /** Both HTTP ports with a fake store and a fake node behind them. */
 public final class TestServers implements AutoCloseable {
 
-  final FakeStore store = new FakeStore();
-  final FakeNode node = new FakeNode();
+  public final FakeStore store = new FakeStore();
+  public final FakeNode node = new FakeNode();
   public final FakeCluster cluster = new FakeCluster();
-  final Metrics metrics = new Metrics(node, cluster.control);
+  public final Metrics metrics = new Metrics(node, cluster.control);
   final HttpServers servers;
 
   public TestServers() {
     this(HttpLimits.DEFAULT);
   }
 
-  TestServers(HttpLimits limits) {
+  public TestServers(HttpLimits limits) {
     this(HttpOptions.onAnyPort().with(limits));
   }
 
-  TestServers(HttpOptions options) {
+  public TestServers(HttpOptions options) {
     servers = HttpServers.start(options, store, node, cluster.control, metrics);
   }
 
   /**
    * @param head request line without the version, and more headers after CRLF
    */
-  Response client(String head) throws IOException {
+  public Response client(String head) throws IOException {
     return client(head, "");
   }
 
-  Response client(String head, String body) throws IOException {
+  public Response client(String head, String body) throws IOException {
     return RawConnection.once(servers.clientPort(), versioned(head), RawConnection.latin1(body));
   }
 
-  Response admin(String head) throws IOException {
+  public Response admin(String head) throws IOException {
     return admin(head, "");
   }
 
@@ -47,11 +50,11 @@ public final class TestServers implements AutoCloseable {
     return "http://127.0.0.1:" + servers.adminPort();
   }
 
-  RawConnection connect() throws IOException {
+  public RawConnection connect() throws IOException {
     return new RawConnection(servers.clientPort());
   }
 
-  static String versioned(String head) {
+  public static String versioned(String head) {
     int end = head.indexOf('\r');
     return end < 0
         ? head + " HTTP/1.1"

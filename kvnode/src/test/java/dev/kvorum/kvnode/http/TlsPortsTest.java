@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
-import dev.kvorum.kvnode.tls.PemFile;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

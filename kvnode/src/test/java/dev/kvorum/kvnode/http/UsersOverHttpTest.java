@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.meta.UserCommand;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.tls.ClientTls;
 import dev.kvorum.kvnode.CapturedLog;
-import dev.kvorum.kvnode.tls.ClientTls;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tls.TestCa;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.config.ConfigReader;
-import dev.kvorum.kvnode.http.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpLimits;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -81,7 +81,7 @@ final class BrokenCalls {
   }
 
   static void grantedNow(CodeBuilder code) {
-    String timer = "cli.lock.LeaseTimer";
+    String timer = "client.lock.LeaseTimer";
     Mutation.call(code.aload(0), timer, "sending", MethodTypeDesc.of(CD_void));
     Mutation.field(code.aload(0).dup(), timer, "sentNanos", CD_long);
     code.putfield(Mutation.type(timer), "renewedNanos", CD_long).return_();

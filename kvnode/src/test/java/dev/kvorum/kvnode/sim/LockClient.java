@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.cli.lock.LeaseTimer;
+import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.Outcome;

@@ -399,7 +399,7 @@ enum Mutant {
   /** The holder of a lock counts its time from the answer (safety rule A15). */
   COUNTS_A_LOCK_FROM_THE_ANSWER(
       new Mutation(
-          "cli.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow))),
+          "client.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow))),
 
   /** A cursor counts though the history no longer has what follows it (safety rule A13). */
   TRIMS_WITHOUT_WATERMARK(

@@ -32,7 +32,7 @@ final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(Mutation.ROOT)) {
+    if (!name.startsWith(Mutation.ROOT) && !name.startsWith(Mutation.CLIENT_ROOT)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

@@ -20,11 +20,13 @@ import java.util.function.Consumer;
  * sources need no switch for it. {@link #applyTo} throws unless the place of the change exists
  * exactly once: otherwise a mutant might break nothing, and no test would notice.
  *
- * @param owner the class, below {@code dev.kvorum.kvnode}
+ * @param owner the class, below {@code dev.kvorum.kvnode}, or below {@code dev.kvorum} for the
+ *     client
  */
 record Mutation(String owner, String method, Change change) {
 
   static final String ROOT = "dev.kvorum.kvnode.";
+  static final String CLIENT_ROOT = "dev.kvorum.client.";
 
   private static final ClassDesc BROKEN = ClassDesc.of(ROOT + "sim.BrokenCode");
 
@@ -82,7 +84,7 @@ record Mutation(String owner, String method, Change change) {
   }
 
   static ClassDesc type(String name) {
-    return ClassDesc.of(ROOT + name);
+    return ClassDesc.of(qualified(name));
   }
 
   /** Reads a field of the object on the stack. */
@@ -95,7 +97,11 @@ record Mutation(String owner, String method, Change change) {
   }
 
   String className() {
-    return ROOT + owner;
+    return qualified(owner);
+  }
+
+  private static String qualified(String name) {
+    return name.startsWith("client.") ? "dev.kvorum." + name : ROOT + name;
   }
 
   /** The class with the change in it. */
@@ -168,7 +174,7 @@ record Mutation(String owner, String method, Change change) {
   private static boolean is(InvokeInstruction invoke, Change.Call call) {
     String callee =
         invoke.owner().asInternalName().replace('/', '.') + "." + invoke.name().stringValue();
-    return callee.equals(ROOT + call.callee());
+    return callee.equals(qualified(call.callee()));
   }
 
   private static void discardArguments(CodeBuilder code, InvokeInstruction call) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.tls;
 
+import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.log.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

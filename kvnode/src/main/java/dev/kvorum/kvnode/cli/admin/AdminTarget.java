@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.EndpointSource;

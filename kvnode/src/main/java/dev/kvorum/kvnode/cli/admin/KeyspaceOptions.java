@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.http.SizeText;
+import dev.kvorum.kvnode.text.SizeText;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.cli.client.KeyTarget;
-import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.client.http.KeyTarget;
+import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
+import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.PrintableText;
+import dev.kvorum.kvnode.text.PrintableText;
 
 /** Tells which nodes have not confirmed a change of users or tokens (safety rule S10). */
 final class SilentNodes {

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
-import dev.kvorum.kvnode.cli.shell.PrintableText;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

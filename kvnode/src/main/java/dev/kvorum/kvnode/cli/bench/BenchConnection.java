@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.cli.client.NoResponseException;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.NoResponseException;
+import dev.kvorum.client.http.ProblemDetail;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
+import dev.kvorum.client.http.ExpectedAnswer;
+import dev.kvorum.client.http.ProblemDetail;
 import java.util.Optional;
 
 /** The operations; each kind is measured by itself. */

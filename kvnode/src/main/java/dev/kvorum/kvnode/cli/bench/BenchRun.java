@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.tls.TlsChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;

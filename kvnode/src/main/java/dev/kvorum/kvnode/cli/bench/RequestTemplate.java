@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.cli.client.KeyTarget;
-import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.KeyTarget;
+import dev.kvorum.client.http.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

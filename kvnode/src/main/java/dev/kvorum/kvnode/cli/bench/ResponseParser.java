@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.cli.bench;
 
-import dev.kvorum.kvnode.cli.client.AnswerJudge;
-import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
-import dev.kvorum.kvnode.cli.client.ResponseHead;
+import dev.kvorum.client.http.AnswerJudge;
+import dev.kvorum.client.http.ExpectedAnswer;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.ResponseHead;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.client.WriteOutcome;
+import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.time.Duration;

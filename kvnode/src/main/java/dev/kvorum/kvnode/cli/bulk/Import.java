@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.client.Endpoints;
+import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.format.Content;
 import dev.kvorum.kvnode.cli.format.InputFile;
 import dev.kvorum.kvnode.cli.format.RowReader;
@@ -13,8 +13,8 @@ import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
-import dev.kvorum.kvnode.cli.shell.PrintableText;
-import dev.kvorum.kvnode.http.TtlText;
+import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.text.TtlText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

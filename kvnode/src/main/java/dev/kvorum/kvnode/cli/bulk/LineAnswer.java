@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.client.WriteOutcome;
+import dev.kvorum.client.http.WriteOutcome;
 
 /**
  * The answer to one line of a request.

@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.PageReader;
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.cli.client.Endpoints;
-import dev.kvorum.kvnode.cli.client.HttpConnection;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
-import dev.kvorum.kvnode.cli.client.Request;
-import dev.kvorum.kvnode.cli.client.Response;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.PageReader;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Response;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.client.WriteOutcome;
+import dev.kvorum.client.http.WriteOutcome;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.kvnode.cli.client.Endpoints;
+import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.format.RowReader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.cli.shell.CredentialVariables;
-import dev.kvorum.kvnode.tls.PemFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
-import dev.kvorum.kvnode.cli.client.Credentials;
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Credentials;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.CredentialVariables;
 import dev.kvorum.kvnode.cli.shell.ExitCode;

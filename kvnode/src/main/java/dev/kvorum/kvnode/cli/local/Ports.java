@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.local;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 
 /** The ports of node 1; each further node has the next ones. */
 record Ports(int client, int admin, int peer) {

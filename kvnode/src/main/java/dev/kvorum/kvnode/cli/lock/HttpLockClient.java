@@ -1,17 +1,17 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.kvnode.cli.BufferedResponse;
-import dev.kvorum.kvnode.cli.QueryBuilder;
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.cli.client.Endpoints;
-import dev.kvorum.kvnode.cli.client.HttpConnection;
-import dev.kvorum.kvnode.cli.client.NoResponseException;
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
-import dev.kvorum.kvnode.cli.client.Request;
+import dev.kvorum.client.http.BufferedResponse;
+import dev.kvorum.client.http.DurationText;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.NoResponseException;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.QueryBuilder;
+import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
-import dev.kvorum.kvnode.http.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

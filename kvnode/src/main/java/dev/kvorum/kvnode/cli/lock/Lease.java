@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.lock;
 
+import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.util.concurrent.locks.LockSupport;

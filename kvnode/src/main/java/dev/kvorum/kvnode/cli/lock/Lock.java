@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.kvnode.cli.KeyEncoding;
-import dev.kvorum.kvnode.cli.client.KeyTarget;
+import dev.kvorum.client.http.KeyTarget;
+import dev.kvorum.kvnode.cli.keys.KeyEncoding;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;

@@ -1,8 +1,9 @@
 package dev.kvorum.kvnode.cli.lock;
 
+import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.PrintableText;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

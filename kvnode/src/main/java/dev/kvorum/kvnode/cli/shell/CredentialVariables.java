@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import dev.kvorum.client.http.Credentials;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.tls.ClientTls;
 import dev.kvorum.kvnode.access.Token;
-import dev.kvorum.kvnode.cli.client.Credentials;
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.tls.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

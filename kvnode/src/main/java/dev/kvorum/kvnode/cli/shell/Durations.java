@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.kvnode.http.DurationText;
+import dev.kvorum.client.http.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

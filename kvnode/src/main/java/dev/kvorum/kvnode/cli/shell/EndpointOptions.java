@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.kvnode.cli.client.Endpoints;
+import dev.kvorum.client.http.Endpoints;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 import java.util.List;
 import java.util.Optional;
 

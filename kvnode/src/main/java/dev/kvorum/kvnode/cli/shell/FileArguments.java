@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.kvnode.config.TildePath;
+import dev.kvorum.kvnode.text.TildePath;
 import java.nio.file.Path;
 import java.util.Map;
 

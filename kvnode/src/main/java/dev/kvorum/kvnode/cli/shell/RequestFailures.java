@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.kvnode.cli.client.ProblemDetail;
+import dev.kvorum.client.http.ProblemDetail;
 
 /** Chooses the exit code and the message for an answer that is no success. */
 public final class RequestFailures {

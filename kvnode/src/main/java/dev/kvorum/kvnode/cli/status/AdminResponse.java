@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.cli.client.Endpoint;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 
 /** The response of one admin port to a request for its node's status. */

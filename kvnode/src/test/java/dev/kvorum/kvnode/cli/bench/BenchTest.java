@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.http.ScriptedServer;
 import dev.kvorum.kvnode.cli.FakeKvServer;
-import dev.kvorum.kvnode.cli.ScriptedServer;
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.cli.FakeKvServer;
-import dev.kvorum.kvnode.cli.client.ExpectedAnswer;
+import dev.kvorum.client.http.ExpectedAnswer;
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
@@ -75,7 +75,7 @@ class ResponseParserTest {
 
   @Test
   void aRefusalIsNamedInTheNodesWords() throws IOException {
-    String body = FakeKvServer.problem("no-leader", "No leader was found in time", "");
+    String body = ScriptedServer.problemJson("no-leader", "No leader was found in time", "");
     Trickle input =
         Trickle.of("HTTP/1.1 503 X\r\nContent-Length: " + body.length() + "\r\n\r\n" + body, 7);
     ResponseParser responseParser = new ResponseParser();

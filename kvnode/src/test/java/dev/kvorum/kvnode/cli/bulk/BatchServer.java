@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.kvorum.kvnode.cli.FakeKvServer;
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ final class BatchServer implements AutoCloseable {
     server.createContext(
         "/kv/old",
         exchange ->
-            reply(exchange, 501, FakeKvServer.problem("not-available", "Not there yet", "")));
+            reply(exchange, 501, ScriptedServer.problemJson("not-available", "Not there yet", "")));
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.start();
   }

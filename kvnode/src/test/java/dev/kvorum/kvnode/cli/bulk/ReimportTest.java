@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.cli.ScriptedServer;
+import dev.kvorum.client.http.ScriptedServer;
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
 import java.nio.file.Files;

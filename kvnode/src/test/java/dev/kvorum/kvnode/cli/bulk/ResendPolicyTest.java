@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.cli.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.cli.client.WriteOutcome;
+import dev.kvorum.client.http.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.JavaProcess;
 import dev.kvorum.kvnode.Main;
 import dev.kvorum.kvnode.cli.FakeKvServer;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.cli.client.Endpoint;
-import dev.kvorum.kvnode.cli.client.Endpoints;
 import dev.kvorum.kvnode.cli.local.ProcessInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -130,7 +132,7 @@ class LockTest {
             () -> typed.run("lock", "job", "--ttl=10s", "--", "sh", "-c", inFolder(STUBBORN)));
     ProcessHandle command = command();
     long silent = System.nanoTime();
-    store.alwaysAnswer(503, FakeKvServer.problem("no-leader", "No leader was found", ""));
+    store.alwaysAnswer(503, ScriptedServer.problemJson("no-leader", "No leader was found", ""));
     awaitEnd(command);
     long end = System.nanoTime();
     assertTrue(end - begin >= 8e9, () -> "killed after " + (end - begin) + " ns");

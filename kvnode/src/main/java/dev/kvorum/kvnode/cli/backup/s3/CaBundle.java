@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.backup.s3;
 
-import dev.kvorum.kvnode.tls.PemFile;
-import dev.kvorum.kvnode.tls.TlsFileException;
+import dev.kvorum.client.tls.PemFile;
+import dev.kvorum.client.tls.TlsFileException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,0 +1,125 @@
+package dev.kvorum.client.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The success that nodes of all releases send to a kind of request. It relies only on what proxies
+ * keep: they change the case of headers, the framing, the charset and the form of an ETag.
+ */
+public enum ExpectedAnswer {
+  VALUE,
+  KEY_WRITTEN,
+  KEY_DELETED,
+  JSON_LINES,
+  EVENTS,
+  BACKUP_ROWS,
+  NO_CONTENT,
+  STATUS("nodeId"),
+  CLUSTER("operations"),
+  KEYSPACES("keyspaces"),
+  USERS("users"),
+  OPERATIONS("running"),
+  UPGRADE("level"),
+  LEADER_ZONES("zones"),
+  /** One keyspace, node, user, token, cut or operation. */
+  RESOURCE("id", "name", "operation", "removed");
+
+  private static final String BINARY = "application/octet-stream";
+  private static final int DOCUMENT_BYTES_MAX = 64 << 20;
+
+  /** A JSON document of this kind has at least one of them. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  private final List<String> members;
+
+  ExpectedAnswer(String... members) {
+    this.members = List.of(members);
+  }
+
+  static ExpectedAnswer to(Request request) {
+    String path = request.target().split("\\?", 2)[0];
+    if (!path.startsWith("/kv/")) {
+      return path.startsWith("/watch/") ? EVENTS : toAdminRequest(path);
+    }
+    if (!KeyTarget.hasKey(request.target())) {
+      return JSON_LINES;
+    }
+    return switch (request.method()) {
+      case "GET" -> VALUE;
+      case "DELETE" -> KEY_DELETED;
+      default -> KEY_WRITTEN;
+    };
+  }
+
+  private static ExpectedAnswer toAdminRequest(String path) {
+    if (path.startsWith("/admin/cuts/")) {
+      return path.endsWith("/rows") ? BACKUP_ROWS : NO_CONTENT;
+    }
+    if (path.startsWith("/admin/restores/") && path.endsWith("/rows")) {
+      return NO_CONTENT;
+    }
+    return switch (path) {
+      case "/admin/status" -> STATUS;
+      case "/admin/cluster" -> CLUSTER;
+      case "/admin/keyspaces" -> KEYSPACES;
+      case "/admin/users" -> USERS;
+      case "/admin/operations" -> OPERATIONS;
+      case "/admin/upgrade" -> UPGRADE;
+      case "/admin/leader-zones" -> LEADER_ZONES;
+      default -> RESOURCE;
+    };
+  }
+
+  /** How much of a body {@link #matches} needs: nothing of a stream, which may pause. */
+  int bodyBytesNeeded() {
+    if (this == KEY_WRITTEN) {
+      return 1;
+    }
+    return members.isEmpty() ? 0 : DOCUMENT_BYTES_MAX;
+  }
+
+  boolean matches(ResponseHead head, byte[] body) {
+    int status = head.status();
+    return switch (this) {
+      case VALUE -> status == 200 && isAboutKey(head) && hasTypeOfValue(head);
+      // Not by its type: Apache httpd guesses one from a key such as index.html.
+      case KEY_WRITTEN -> (status == 200 || status == 201) && body.length == 0 && isAboutKey(head);
+      case KEY_DELETED -> status == 204 && isAboutKey(head);
+      case JSON_LINES -> status == 200 && head.hasType("application/x-ndjson");
+      case EVENTS -> status == 200 && head.hasType("text/event-stream");
+      case BACKUP_ROWS -> status == 200 && head.hasType(BINARY);
+      case NO_CONTENT -> status == 204;
+      case STATUS, CLUSTER, KEYSPACES, USERS, OPERATIONS, UPGRADE, LEADER_ZONES, RESOURCE ->
+          status / 100 == 2 && members.stream().anyMatch(json(body)::has);
+    };
+  }
+
+  /** Some proxies remove ETags. Then the node's {@code Cache-Control} must be there, unchanged. */
+  private static boolean isAboutKey(ResponseHead head) {
+    return head.version().isPresent()
+        || (head.header("ETag").isEmpty()
+            && head.header("Cache-Control").filter("no-cache"::equals).isPresent());
+  }
+
+  /** A proxy may give values another type, but web pages can have numbers as ETags, too. */
+  private static boolean hasTypeOfValue(ResponseHead head) {
+    return head.hasType(BINARY) || (head.version().isPresent() && !head.hasType("text/html"));
+  }
+
+  /** Returns a node without members for a body that is not JSON. */
+  static JsonNode json(byte[] body) {
+    try {
+      return LazyMapper.JSON.readTree(body);
+    } catch (IOException notJson) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** A get or put that succeeds starts faster without Jackson. */
+  private static final class LazyMapper {
+    static final ObjectMapper JSON = new ObjectMapper();
+  }
+}

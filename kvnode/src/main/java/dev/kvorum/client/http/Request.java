@@ -1,0 +1,54 @@
+package dev.kvorum.client.http;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * An HTTP request, for any endpoint.
+ *
+ * @param target path and query, already encoded: ASCII without spaces
+ * @param body empty where there is none
+ */
+public record Request(String method, String target, Map<String, String> headers, byte[] body) {
+
+  public static Request get(String target) {
+    return new Request("GET", target, Map.of(), new byte[0]);
+  }
+
+  /**
+   * @throws IllegalArgumentException where the value has characters that would end or garble its
+   *     line
+   */
+  public Request with(String header, String value) {
+    if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
+      throw new IllegalArgumentException(header + " may only have printable ASCII characters");
+    }
+    Map<String, String> more = new LinkedHashMap<>(headers);
+    more.put(header, value);
+    return new Request(method, target, more, body);
+  }
+
+  /** Head and body as they go over the wire, in one piece so that they leave in one write. */
+  public byte[] bytesFor(Endpoint endpoint) {
+    StringBuilder head = new StringBuilder(256);
+    head.append(method)
+        .append(' ')
+        .append(target)
+        .append(" HTTP/1.1\r\nHost: ")
+        .append(endpoint.authority());
+    endpoint
+        .credentials()
+        .token()
+        .ifPresent(token -> head.append("\r\nAuthorization: Bearer ").append(token.get()));
+    headers.forEach((name, value) -> head.append("\r\n").append(name).append(": ").append(value));
+    if (body.length > 0 || method.equals("PUT")) {
+      head.append("\r\nContent-Length: ").append(body.length);
+    }
+    byte[] headBytes = head.append("\r\n\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
+    byte[] all = Arrays.copyOf(headBytes, headBytes.length + body.length);
+    System.arraycopy(body, 0, all, headBytes.length, body.length);
+    return all;
+  }
+}

@@ -1,0 +1,81 @@
+package dev.kvorum.client.http;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/** A response whose body is still to be read, by the thread that sent the request. */
+public final class Response {
+
+  private final Endpoint endpoint;
+  private final Request request;
+  private final ResponseHead head;
+  private final ResponseBody responseBody;
+  private final BufferedInputStream body;
+
+  Response(Endpoint endpoint, Request request, ResponseHead head, ResponseBody responseBody) {
+    this.endpoint = endpoint;
+    this.request = request;
+    this.head = head;
+    this.responseBody = responseBody;
+    this.body = new BufferedInputStream(responseBody);
+  }
+
+  /** Empty only for a node's success. Call it before the body is read. */
+  public Optional<ProblemDetail> problem() throws NoResponseException {
+    return AnswerJudge.judge(request, this);
+  }
+
+  /** The version of the key, from the ETag. */
+  public Optional<String> version() {
+    return head.version();
+  }
+
+  public int status() {
+    return head.status();
+  }
+
+  public Optional<String> header(String name) {
+    return head.header(name);
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  public InputStream body() {
+    return body;
+  }
+
+  /** The whole body. */
+  public byte[] bytes() throws NoResponseException {
+    try {
+      return body.readAllBytes();
+    } catch (IOException cutOff) {
+      throw new NoResponseException(endpoint, cutOff);
+    }
+  }
+
+  ResponseHead head() {
+    return head;
+  }
+
+  /** Returns the first bytes of the body without consuming them. */
+  byte[] start(int bytesMax) throws NoResponseException {
+    try {
+      body.mark(bytesMax);
+      byte[] start = body.readNBytes(bytesMax);
+      body.reset();
+      return start;
+    } catch (IOException cutOff) {
+      throw new NoResponseException(endpoint, cutOff);
+    }
+  }
+
+  /** Whether its connection can carry another request; only true after the body was read. */
+  boolean leavesConnectionUsable() {
+    return responseBody.leavesConnectionUsable()
+        && !header("Connection").filter("close"::equalsIgnoreCase).isPresent();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.kvorum.kvnode.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.http.common.BodyReader;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.List;
+import java.util.Set;
+
+/** Reads JSON bodies of admin requests; an unknown member is refused. */
+final class JsonRequestBody {
+
+  private static final String ENDS =
+      "The body is an object such as {\"from\":\"2\",\"to\":\"3\"}, with ids or ordinals of nodes.";
+
+  private static final String ZONES =
+      "The body is an object such as {\"zones\":[\"a\",\"b\"]}; an empty list ends the preference.";
+
+  private JsonRequestBody() {}
+
+  /** The source and target node of a move, by id or ordinal. */
+  record MoveRequest(String from, String to) {}
+
+  static MoveRequest move(ServerRequest request) {
+    JsonNode body = read(request, Set.of("from", "to"), ENDS);
+    return new MoveRequest(node(body.path("from")), node(body.path("to")));
+  }
+
+  private static String node(JsonNode named) {
+    if (!named.isTextual() && !named.isIntegralNumber()) {
+      throw bad(ENDS);
+    }
+    return named.asText();
+  }
+
+  static List<String> zones(ServerRequest request) {
+    JsonNode zones = read(request, Set.of("zones"), ZONES).path("zones");
+    if (!zones.isArray() || !zones.valueStream().allMatch(JsonNode::isTextual)) {
+      throw bad(ZONES);
+    }
+    return zones.valueStream().map(JsonNode::asText).toList();
+  }
+
+  static JsonNode read(ServerRequest request, Set<String> known, String form) {
+    return parse(BodyReader.read(request, HttpLimits.ADMIN_BODY_BYTES_MAX), known, form);
+  }
+
+  static JsonNode parse(byte[] body, Set<String> known, String form) {
+    if (body.length == 0) {
+      throw bad(form);
+    }
+    return check(Json.parse(body), known, form);
+  }
+
+  /** Refuses all but an object of known members. */
+  static JsonNode check(JsonNode json, Set<String> known, String form) {
+    if (!json.isObject()) {
+      throw bad(form);
+    }
+    json.fieldNames()
+        .forEachRemaining(
+            name -> {
+              if (!known.contains(name)) {
+                throw bad("'" + QueryParameters.quoted(name) + "' is not known here. " + form);
+              }
+            });
+    return json;
+  }
+
+  static Problem.ProblemException bad(String detail) {
+    return Problem.of(ProblemType.BAD_BODY, detail).asException();
+  }
+}

@@ -1,0 +1,296 @@
+package dev.kvorum.kvnode.http.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.http.DurationText;
+import dev.kvorum.kvnode.control.AdminRequestOutcome;
+import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.control.KeyspaceRequests;
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.http.common.AllowedMethods;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.Labels;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import dev.kvorum.kvnode.meta.RequestRefusal;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HttpPrologue;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists, makes, changes and drops keyspaces, on any node.
+ *
+ * <pre>{@code
+ * curl http://127.0.0.1:9081/admin/keyspaces
+ * curl -X PUT -d '{"shards":4,"defaultTtl":"1h"}' http://127.0.0.1:9081/admin/keyspaces/orders
+ * curl -X DELETE 'http://127.0.0.1:9081/admin/keyspaces/orders?confirm=orders&keep=24h'
+ * curl -X POST 'http://127.0.0.1:9081/admin/keyspaces/7/undrop'
+ * }</pre>
+ */
+final class KeyspaceService {
+  private static final String ROOT = "/admin/keyspaces";
+  private static final Pattern ONE = Pattern.compile(ROOT + "/([^/]+)");
+  private static final Pattern UNDROP = Pattern.compile(ROOT + "/([^/]+)/undrop");
+  private static final Duration KEPT_MAX = Duration.ofDays(30);
+  private static final int SHARDS = 1;
+
+  /** Leaderless shards are never split. */
+  private static final int LEADERLESS_SHARDS = 16;
+
+  private final ClusterControl cluster;
+
+  KeyspaceService(ClusterControl cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Empty for any other path. */
+  Optional<HttpResponse> answer(String path, ServerRequest request, AuditEntry audit) {
+    Matcher one = ONE.matcher(path);
+    Matcher undrop = UNDROP.matcher(path);
+    if (path.equals(ROOT)) {
+      return Optional.of(AllowedMethods.read(request, () -> list(request)));
+    }
+    if (one.matches()) {
+      return Optional.of(one(one.group(1), request, audit));
+    }
+    return undrop.matches()
+        ? Optional.of(AllowedMethods.only("POST", request, () -> undrop(undrop.group(1), request)))
+        : Optional.empty();
+  }
+
+  private HttpResponse one(String name, ServerRequest request, AuditEntry audit) {
+    return AllowedMethods.by(
+        request,
+        Map.of(
+            "GET", () -> show(name, request),
+            "PUT", () -> put(name, request, audit),
+            "DELETE", () -> drop(name, request)));
+  }
+
+  private HttpResponse list(ServerRequest request) {
+    withoutParameters(request.prologue());
+    ClusterState state = state();
+    var observed = cluster.clusterView();
+    ArrayNode all = Json.array();
+    state.keyspaces().forEach(keyspace -> all.add(KeyspaceJson.of(keyspace, state, observed)));
+    ObjectNode json = Json.object();
+    json.set("keyspaces", all);
+    return Json.answer(Status.OK_200, json);
+  }
+
+  private HttpResponse show(String name, ServerRequest request) {
+    withoutParameters(request.prologue());
+    ClusterState state = state();
+    Keyspace keyspace = known(state, name);
+    return Json.answer(Status.OK_200, KeyspaceJson.of(keyspace, state, cluster.clusterView()));
+  }
+
+  private HttpResponse put(String name, ServerRequest request, AuditEntry audit) {
+    withoutParameters(request.prologue());
+    boolean onlyMakes = isStar(request, HeaderNames.IF_NONE_MATCH);
+    boolean onlyChanges = isStar(request, HeaderNames.IF_MATCH);
+    KeyspaceBody body = KeyspaceBody.of(request);
+    Optional<Keyspace> before = state().keyspaceByNameOrId(name);
+    HttpResponse response = put(name, body, onlyMakes, onlyChanges);
+    ClusterState now = state();
+    Optional<Keyspace> after = now.keyspaceByNameOrId(name);
+    after.ifPresent(
+        keyspace -> audit.add(KeyspaceJson.of(keyspace, now, Optional.empty()).toString()));
+    if (!after.equals(before)) {
+      audit.markChanged();
+    }
+    return response;
+  }
+
+  private HttpResponse put(String name, KeyspaceBody body, boolean onlyMakes, boolean onlyChanges) {
+    ClusterState state = state();
+    Optional<Keyspace> existing = state.keyspaceByNameOrId(name);
+    if (existing.isPresent() && onlyMakes) {
+      return Problems.answer(
+          ProblemType.PRECONDITION_FAILED, "There is a keyspace " + name + " already.");
+    }
+    if (existing.isEmpty() && onlyChanges) {
+      return Problems.answer(unknown(state, name));
+    }
+    if (existing.isPresent()) {
+      return change(existing.get(), body);
+    }
+    if (!Keyspace.isName(name)) {
+      return Problems.answer(ProblemType.BAD_PARAMETER, "A keyspace's name " + Keyspace.NAME_FORM);
+    }
+    if (body.mode().equals(Optional.of(KeyspaceMode.LEADERLESS)) && hasRaftSettings(body)) {
+      return OutcomeResponses.of(new Outcome.NeedsRaft(name));
+    }
+    AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
+    return made instanceof AdminRequestOutcome.Refused
+            && state().keyspaceByNameOrId(name).isPresent()
+        ? put(name, body, onlyMakes, onlyChanges) // somebody else was faster
+        : answer(made, name);
+  }
+
+  private static boolean isStar(ServerRequest request, HeaderName header) {
+    Optional<String> value = request.headers().first(header);
+    if (value.isPresent() && !value.get().equals("*")) {
+      throw Problem.of(
+              ProblemType.BAD_HEADER,
+              header.defaultCase() + " takes * here: keyspaces have no ETag.")
+          .asException();
+    }
+    return value.isPresent();
+  }
+
+  /** Members that are left out get the values of {@code default}, or none. */
+  static KeyspaceRequests.Plan plan(ClusterState state, KeyspaceBody body) {
+    Keyspace first = state.keyspace(ClusterState.DEFAULT_KEYSPACE).orElseThrow();
+    KeyspaceMode mode = body.mode().orElse(KeyspaceMode.RAFT);
+    return new KeyspaceRequests.Plan(
+        body.engine().orElse(first.engine()),
+        body.replicationFactor().orElse(first.replicationFactor()),
+        body.shards().orElse(mode == KeyspaceMode.RAFT ? SHARDS : LEADERLESS_SHARDS),
+        body.defaultTtlMillis().orElse(0),
+        body.historyMillis().orElse(0),
+        body.quotaBytes().orElse(0),
+        mode);
+  }
+
+  private HttpResponse change(Keyspace keyspace, KeyspaceBody body) {
+    EngineKind engine = body.engine().orElse(keyspace.engine());
+    int replicationFactor = body.replicationFactor().orElse(keyspace.replicationFactor());
+    if (engine != keyspace.engine()
+        || replicationFactor != keyspace.replicationFactor()
+        || body.mode().orElse(keyspace.mode()) != keyspace.mode()) {
+      return Problems.answer(
+          ProblemType.CHANGE_REFUSED,
+          "Engine, replication factor and mode of a keyspace can't change: make another one, and"
+              + " copy by 'kv export' and 'kv import'.");
+    }
+    if (keyspace.isLeaderless() && hasRaftSettings(body)) {
+      return OutcomeResponses.of(new Outcome.NeedsRaft(keyspace.name()));
+    }
+    List<Supplier<AdminRequestOutcome>> changes = new ArrayList<>();
+    body.quotaBytes()
+        .ifPresent(bytes -> changes.add(() -> cluster.keyspaces().setQuota(keyspace.id(), bytes)));
+    body.defaultTtlMillis()
+        .ifPresent(
+            millis -> changes.add(() -> cluster.keyspaces().setDefaultTtl(keyspace.id(), millis)));
+    body.historyMillis()
+        .ifPresent(
+            millis -> changes.add(() -> cluster.keyspaces().setHistory(keyspace.id(), millis)));
+    body.shards()
+        .ifPresent(shards -> changes.add(() -> cluster.shards().reshard(keyspace.name(), shards)));
+    ClusterState state = state();
+    Optional<RequestRefusal> refusal =
+        body.shards().isPresent()
+            ? cluster.shards().reshardRefusal(state, keyspace.name(), body.shards().getAsInt())
+            : KeyspaceValidation.change(state, keyspace.id());
+    AdminRequestOutcome outcome =
+        refusal
+            .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
+            .orElseGet(() -> new AdminRequestOutcome.Done(state));
+    for (Supplier<AdminRequestOutcome> change : changes) {
+      if (outcome instanceof AdminRequestOutcome.Done
+          || outcome instanceof AdminRequestOutcome.Accepted) {
+        outcome = change.get();
+      }
+    }
+    return answer(outcome, Long.toString(keyspace.id()));
+  }
+
+  /** A default TTL and a history need an order of writes. */
+  private static boolean hasRaftSettings(KeyspaceBody body) {
+    return body.defaultTtlMillis().orElse(0) > 0 || body.historyMillis().orElse(0) > 0;
+  }
+
+  private HttpResponse drop(String name, ServerRequest request) {
+    QueryParameters parameters = QueryParameters.of(request.prologue(), Set.of("confirm", "keep"));
+    ClusterState state = state();
+    Keyspace keyspace = known(state, name);
+    long keepHours = keepHours(parameters);
+    Optional<RequestRefusal> refusal = KeyspaceValidation.drop(state, keyspace.id());
+    if (refusal.isPresent()) {
+      return Problems.answer(
+          AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
+    }
+    if (parameters.text("confirm").filter(name::equals).isEmpty()) {
+      throw QueryParameters.bad(
+          "confirm", "has to repeat the name: this takes all keys of " + name + " away.");
+    }
+    return AdminRequestResponses.of(
+        cluster.keyspaces().drop(keyspace.id(), keepHours),
+        now ->
+            now.keyspace(keyspace.id())
+                .map(dropped -> KeyspaceJson.of(dropped, now, Optional.empty()))
+                .orElseGet(() -> Json.object().put("id", Labels.id(keyspace.id()))),
+        ProblemType.KEYSPACE_NOT_FOUND);
+  }
+
+  private static long keepHours(QueryParameters parameters) {
+    Optional<String> text = parameters.text("keep");
+    Duration kept =
+        text.isEmpty()
+            ? KeyspaceRequests.KEPT
+            : DurationText.parse(text.get())
+                .filter(duration -> duration.equals(Duration.ofHours(duration.toHours())))
+                .filter(duration -> duration.toHours() <= KEPT_MAX.toHours())
+                .orElseThrow(
+                    () ->
+                        QueryParameters.bad(
+                            "keep", "takes whole hours or days from 0h to 30d, as 24h or 7d."));
+    return kept.toHours();
+  }
+
+  private HttpResponse undrop(String id, ServerRequest request) {
+    boolean replaces = QueryParameters.of(request.prologue(), Set.of("replace")).flag("replace");
+    Keyspace keyspace = known(state(), id);
+    AdminRequestOutcome outcome =
+        replaces && keyspace.isDropped()
+            ? cluster.restores().replace(keyspace.id())
+            : cluster.keyspaces().undrop(keyspace.id());
+    return answer(outcome, Long.toString(keyspace.id()));
+  }
+
+  private static void withoutParameters(HttpPrologue prologue) {
+    QueryParameters.of(prologue, Set.of());
+  }
+
+  /** Shows the keyspace as it is now; another request may have dropped it meanwhile. */
+  static HttpResponse answer(AdminRequestOutcome outcome, String keyspace) {
+    return AdminRequestResponses.of(
+        outcome,
+        now -> KeyspaceJson.of(known(now, keyspace), now, Optional.empty()),
+        ProblemType.KEYSPACE_NOT_FOUND);
+  }
+
+  static Keyspace known(ClusterState state, String name) {
+    return state.keyspaceByNameOrId(name).orElseThrow(() -> unknown(state, name).asException());
+  }
+
+  private static Problem unknown(ClusterState state, String name) {
+    return AdminRequestResponses.problem(
+        KeyspaceValidation.unknown(state, name), ProblemType.KEYSPACE_NOT_FOUND);
+  }
+
+  private ClusterState state() {
+    return ClusterService.member(cluster.state());
+  }
+}

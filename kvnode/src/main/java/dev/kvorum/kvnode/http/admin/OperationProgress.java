@@ -1,0 +1,93 @@
+package dev.kvorum.kvnode.http.admin;
+
+import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Operation;
+import dev.kvorum.kvnode.meta.Operation.Merge;
+import dev.kvorum.kvnode.meta.Operation.Move;
+import dev.kvorum.kvnode.meta.Operation.Reshard;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Describes the progress of a running operation. */
+final class OperationProgress {
+
+  private OperationProgress() {}
+
+  static String of(Operation operation, ClusterState state, Optional<ObservedCluster> observed) {
+    return switch (operation) {
+      case Reshard reshard -> reshard(reshard, state);
+      case Move move -> move(move, state, observed);
+      case Merge merge -> merge(merge, state, observed);
+    };
+  }
+
+  private static String reshard(Reshard reshard, ClusterState state) {
+    Set<Long> are =
+        state.shardsOf(reshard.keyspace()).stream()
+            .map(shard -> shard.range().from())
+            .collect(Collectors.toSet());
+    Set<Long> wanted =
+        HashRange.even(reshard.shards()).stream().map(HashRange::from).collect(Collectors.toSet());
+    return "%d shards; splits to go: %d, merges to go: %d"
+        .formatted(are.size(), lacking(wanted, are), lacking(are, wanted));
+  }
+
+  private static int lacking(Set<Long> wanted, Set<Long> are) {
+    Set<Long> rest = new HashSet<>(wanted);
+    rest.removeAll(are);
+    return rest.size();
+  }
+
+  private static String move(Move move, ClusterState state, Optional<ObservedCluster> observed) {
+    Optional<Placement> arriving =
+        state.shard(move.shard()).flatMap(shard -> shard.placeOn(move.to()));
+    if (arriving.isEmpty()) {
+      return "the new replica is not there yet";
+    }
+    return observed
+        .map(seen -> seen.shards().get(move.shard()))
+        .map(shard -> shard.replicas().get(arriving.get().replica()))
+        .map(
+            replica -> {
+              if (!replica.heard()) {
+                return "the new replica does not respond";
+              }
+              return state.shard(move.shard()).filter(state::isLeaderless).isPresent()
+                  ? sweep(replica)
+                  : "the new replica lacks %d entries".formatted(replica.lag());
+            })
+        .orElse("the new replica has not been seen");
+  }
+
+  private static String sweep(ReplicaSummary arriving) {
+    return arriving.adopting()
+        ? "the new replica copies the keys"
+        : "the replicas compare their keys";
+  }
+
+  private static String merge(Merge merge, ClusterState state, Optional<ObservedCluster> observed) {
+    long adopting =
+        observed
+            .map(seen -> seen.shards().get(merge.receiver()))
+            .map(
+                shard ->
+                    shard.replicas().values().stream().filter(ReplicaSummary::adopting).count())
+            .orElse(0L);
+    int all = state.shard(merge.receiver()).map(ShardDescriptor::replicas).orElseThrow().size();
+    return switch (merge.phase()) {
+      case FREEZING -> "the donor is being told to stop serving";
+      case UNFREEZING, UNFROZEN -> "the donor is being told to serve again";
+      case ABSORBING -> "the receiver takes over the range";
+      case ADOPTING -> "%d of %d replicas have the data".formatted(all - adopting, all);
+      case RETIRED -> "the donor is removed";
+      case PLANNED, COPYING, PROMOTING, LEAVING, SPLITTING, MERGING -> "";
+    };
+  }
+}

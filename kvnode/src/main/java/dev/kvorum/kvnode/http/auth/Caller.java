@@ -1,0 +1,91 @@
+package dev.kvorum.kvnode.http.auth;
+
+import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.kvnode.access.Principal;
+import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
+
+/**
+ * The principal of one request. Its checks throw the problem {@code forbidden} where access is
+ * enforced. A request is counted once, however many of its lines lack a right. For the request's
+ * thread.
+ */
+public final class Caller {
+
+  private final Gate gate;
+  private final Principal principal;
+  private final ServerRequest request;
+  private boolean recorded;
+
+  Caller(Gate gate, Principal principal, ServerRequest request) {
+    this.gate = gate;
+    this.principal = principal;
+    this.request = request;
+  }
+
+  public String name() {
+    return principal.name();
+  }
+
+  /** Comes before all else, so that no answer tells whether the keyspace exists. */
+  public void requireSomeRight(String keyspace) {
+    if (!passes(principal.mayUse(keyspace))) {
+      throw forbidden("").asException();
+    }
+  }
+
+  public void require(Right right, String keyspace, byte[] key) {
+    if (!passes(principal.may(right, keyspace, key))) {
+      throw forbidden("").asException();
+    }
+  }
+
+  /** A range is refused as a whole, never filtered (safety rule S8). */
+  public void requireRead(String keyspace, KeyRange range) {
+    if (!passes(principal.mayRead(keyspace, range))) {
+      throw forbidden(" A scan or a watch has to stay within one prefix that it may read.")
+          .asException();
+    }
+  }
+
+  public void requireAdmin(AdminLevel needed) {
+    if (!passes(principal.mayAdminister(needed))) {
+      throw Problem.of(
+              ProblemType.FORBIDDEN,
+              "%s This request needs the level %s."
+                  .formatted(principal.adminRights(), needed.text()))
+          .asException();
+    }
+  }
+
+  /** Whether a line of a batch must not be carried out. */
+  public boolean isRefused(Right needed, String keyspace, byte[] key) {
+    return !passes(principal.may(needed, keyspace, key));
+  }
+
+  /** Whether the credential and the right of a running watch still hold (safety rule S9). */
+  public boolean mayStillRead(String keyspace, KeyRange range) {
+    Optional<Principal> now = gate.reauthenticate(request);
+    return now.isPresent() && passes(now.get().mayRead(keyspace, range));
+  }
+
+  /**
+   * @param more sentences after those that name the caller's rights
+   */
+  public Problem forbidden(String more) {
+    return Problem.of(ProblemType.FORBIDDEN, principal.rightsOnKeys() + more);
+  }
+
+  /** Records a missing right; the request still passes where access is only observed. */
+  private boolean passes(boolean hasRight) {
+    if (!hasRight && !recorded) {
+      recorded = true;
+      gate.recordForbidden(principal, request);
+    }
+    return hasRight || !gate.isEnforced();
+  }
+}

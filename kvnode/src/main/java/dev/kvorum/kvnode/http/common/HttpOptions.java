@@ -1,0 +1,48 @@
+package dev.kvorum.kvnode.http.common;
+
+import dev.kvorum.kvnode.access.AllowedSites;
+import dev.kvorum.kvnode.heap.HeapBudget;
+
+/**
+ * The addresses of the listeners, their limits and their protection.
+ *
+ * @param host address to listen on: a name, an IPv4 or an IPv6 address
+ * @param clientPort serves {@code /kv}; 0 for any free port
+ * @param adminPort serves {@code /admin}, {@code /metrics} and the probes; 0 for any free port
+ * @param sites whose pages may call the ports through a browser
+ * @param limits of each port
+ * @param heap of the node, from which all ports reserve
+ */
+public record HttpOptions(
+    String host,
+    int clientPort,
+    int adminPort,
+    AllowedSites sites,
+    HttpLimits limits,
+    HttpSecurity security,
+    HeapBudget heap) {
+
+  /** Loopback and any free ports: for tests, and for several nodes on one machine. */
+  public static HttpOptions onAnyPort() {
+    return new HttpOptions(
+        "127.0.0.1",
+        0,
+        0,
+        AllowedSites.DEFAULT,
+        HttpLimits.DEFAULT,
+        HttpSecurity.OPEN,
+        HeapBudget.ofThisJvm());
+  }
+
+  public HttpOptions with(HttpLimits other) {
+    return new HttpOptions(host, clientPort, adminPort, sites, other, security, heap);
+  }
+
+  public HttpOptions with(HttpSecurity other) {
+    return new HttpOptions(host, clientPort, adminPort, sites, limits, other, heap);
+  }
+
+  public HttpOptions with(HeapBudget other) {
+    return new HttpOptions(host, clientPort, adminPort, sites, limits, security, other);
+  }
+}

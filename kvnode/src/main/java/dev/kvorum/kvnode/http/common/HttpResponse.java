@@ -1,0 +1,67 @@
+package dev.kvorum.kvnode.http.common;
+
+import io.helidon.http.Header;
+import io.helidon.http.Status;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A response as a value, so that services decide and {@code HttpExchange} sends. */
+public sealed interface HttpResponse {
+
+  byte[] NO_BODY = {};
+
+  Status status();
+
+  List<Header> headers();
+
+  /** Memory that it holds until the client has taken it; a stream accounts for its own. */
+  int bytes();
+
+  /** A copy with one more header. */
+  HttpResponse with(Header header);
+
+  record Whole(Status status, List<Header> headers, byte[] body) implements HttpResponse {
+    @Override
+    public int bytes() {
+      return body.length;
+    }
+
+    @Override
+    public Whole with(Header header) {
+      return new Whole(status, plus(headers, header), body);
+    }
+  }
+
+  /**
+   * Written piece by piece. The first piece is read before the status is sent; a later failure
+   * closes the connection.
+   */
+  record Streamed(Status status, List<Header> headers, Body body) implements HttpResponse {
+    @Override
+    public int bytes() {
+      return 0;
+    }
+
+    @Override
+    public Streamed with(Header header) {
+      return new Streamed(status, plus(headers, header), body);
+    }
+  }
+
+  interface Body {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  static Whole empty(Status status, Header... headers) {
+    return new Whole(status, List.of(headers), NO_BODY);
+  }
+
+  private static List<Header> plus(List<Header> headers, Header header) {
+    var more = new ArrayList<Header>(headers.size() + 1);
+    more.addAll(headers);
+    more.add(header);
+    return more;
+  }
+}

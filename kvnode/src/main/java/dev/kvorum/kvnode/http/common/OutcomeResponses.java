@@ -1,0 +1,226 @@
+package dev.kvorum.kvnode.http.common;
+
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import io.helidon.http.Header;
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.Status;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Maps an {@link Outcome} of the store to an HTTP response; no other class knows both. */
+public final class OutcomeResponses {
+
+  /**
+   * Marks a response after which the write may have been applied, may be applied later, or never.
+   */
+  public static final Header OUTCOME_UNKNOWN =
+      HeaderValues.createCached("Kvorum-Outcome", "unknown");
+
+  /** The maximum age of a stale read; absent if it is unknown, and on current reads. */
+  private static final HeaderName STALENESS = HeaderNames.create("Kvorum-Staleness-Ms");
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private static final HttpResponse.Whole NOTHING_TO_DELETE =
+      problem(ProblemType.KEY_NOT_FOUND, "The key did not exist, so nothing was deleted.");
+  private static final HttpResponse.Whole NOTHING_TO_TOUCH =
+      problem(ProblemType.KEY_NOT_FOUND, "The key doesn't exist or has expired: PUT it again.");
+  private static final HttpResponse.Whole MISSING =
+      problem(
+          ProblemType.KEY_NOT_FOUND, "No value is stored under this key. PUT one to create it.");
+  private static final HttpResponse.Whole PRECONDITION_FAILED =
+      problem(
+          ProblemType.PRECONDITION_FAILED,
+          "Nothing was changed. The ETag is the key's version; without one the key does not"
+              + " exist.");
+  private static final HttpResponse.Whole TAG_NEVER_MATCHES =
+      problem(
+          ProblemType.PRECONDITION_FAILED,
+          "Nothing was changed. If-Match has no ETag that a key can have: one is a number in quotes"
+              + " without W/, which proxies that compress put before it. The answer's ETag is the"
+              + " key's version; without one the key does not exist.");
+  private static final HttpResponse.Whole IDEMPOTENCY_KEY_REUSED =
+      problem(
+          ProblemType.IDEMPOTENCY_KEY_REUSED,
+          "Another request was sent with this Idempotency-Key within the last ten minutes: choose a"
+              + " new one.");
+  private static final HttpResponse.Whole UNKNOWN =
+      problem(
+              ProblemType.OUTCOME_UNKNOWN,
+              "The write was proposed and not confirmed in time: it may be applied now, later or"
+                  + " never. Read the key to see, or send the same request again if it had an"
+                  + " Idempotency-Key.")
+          .with(OUTCOME_UNKNOWN);
+  private static final HttpResponse.Whole BUSY =
+      problem(ProblemType.BUSY, "Nothing was done. Send the request again a little later.");
+  private static final HttpResponse.Whole NO_LEADER =
+      problem(
+          ProblemType.NO_LEADER,
+          "Nothing was done. The key's shard has no leader, or none that a majority confirmed: send"
+              + " the request again.");
+  private static final HttpResponse.Whole NOT_A_MEMBER =
+      problem(
+          ProblemType.NOT_READY,
+          "Nothing was done. This node belongs to no cluster: ask another one. GET /admin/status on"
+              + " the admin port says what it waits for.");
+  private static final HttpResponse.Whole FEATURE_NOT_ENABLED =
+      problem(
+          ProblemType.NOT_AVAILABLE,
+          "Nothing was done. This request needs all nodes to run this version, and the upgrade to"
+              + " be finished: 'kv upgrade' shows what is missing.");
+  private static final HttpResponse.Whole NO_SUCH_KEYSPACE =
+      problem(
+          ProblemType.KEYSPACE_NOT_FOUND,
+          "'default' always exists; 'kv keyspaces list' shows the others.");
+  private static final HttpResponse.Whole KEYSPACE_NOT_READY =
+      problem(
+          ProblemType.KEYSPACE_NOT_READY,
+          "Nothing was done. The keyspace is being made or restored: send the request again a little later.");
+  private static final HttpResponse.Whole QUOTA_EXCEEDED =
+      problem(
+          ProblemType.QUOTA_EXCEEDED,
+          "Nothing was written. Reads and deletions go on: delete keys, or raise the quota by 'kv"
+              + " keyspaces set'.");
+  private static final HttpResponse.Whole MEMORY_FULL =
+      problem(
+          ProblemType.MEMORY_FULL,
+          "Nothing was written. Keyspaces with the engine memory have used up their share of a"
+              + " node's heap. Reads and deletions go on: delete keys, use an engine on disk, or give"
+              + " the nodes more memory. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
+  private static final HttpResponse.Whole DISK_FULL =
+      problem(
+          ProblemType.DISK_FULL,
+          "Nothing was written. Reads and deletions go on: delete keys, or give the nodes larger"
+              + " volumes.");
+  private static final HttpResponse.Whole IDEMPOTENCY_TABLE_FULL =
+      problem(
+          ProblemType.IDEMPOTENCY_TABLE_FULL,
+          "Nothing was done. Keys are forgotten after ten minutes: send the request later, or"
+              + " without a key. More shards and more memory for the nodes make room for more keys.");
+
+  private static final HttpResponse.Whole NOT_DONE =
+      problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
+  private static final HttpResponse.Whole VALUES_TOO_LARGE =
+      problem(
+          ProblemType.BODY_TOO_LARGE,
+          "With this key, the values that the keys of the batch have are above 1 MiB together: read"
+              + " or write it by itself.");
+
+  private OutcomeResponses() {}
+
+  public static HttpResponse.Whole of(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Created(long version) ->
+          HttpResponse.empty(Status.CREATED_201, Etag.header(version), CacheControl.NO_CACHE);
+      case Outcome.Replaced(long version) ->
+          HttpResponse.empty(Status.OK_200, Etag.header(version), CacheControl.NO_CACHE);
+      case Outcome.Deleted(long version) ->
+          HttpResponse.empty(Status.NO_CONTENT_204, Etag.header(version), CacheControl.NO_CACHE);
+      case Outcome.NothingToDelete() -> NOTHING_TO_DELETE;
+      case Outcome.PreconditionFailed(OptionalLong current) ->
+          preconditionFailed(current, Preconditions.NONE);
+      case Outcome.IdempotencyKeyReused() -> IDEMPOTENCY_KEY_REUSED;
+      case Outcome.Unknown() -> UNKNOWN;
+      case Outcome.Found found -> withAge(value(found), found.staleness());
+      case Outcome.Missing(OptionalLong staleness) -> withAge(MISSING, staleness);
+      case Outcome.Busy() -> BUSY;
+      case Outcome.NoLeader() -> NO_LEADER;
+      case Outcome.NotAMember() -> NOT_A_MEMBER;
+      case Outcome.FeatureNotEnabled() -> FEATURE_NOT_ENABLED;
+      case Outcome.NoSuchKeyspace() -> NO_SUCH_KEYSPACE;
+      case Outcome.KeyspaceNotReady() -> KEYSPACE_NOT_READY;
+      case Outcome.QuotaExceeded() -> QUOTA_EXCEEDED;
+      case Outcome.NeedsRaft(String keyspace) ->
+          problem(
+              ProblemType.NEEDS_RAFT,
+              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, a TTL, atomic batches, watches and locks need. Leave these out, or use a keyspace with mode raft."
+                  .formatted(keyspace));
+      case Outcome.NoQuorum(int answering, int replicas) ->
+          problem(
+              ProblemType.NO_QUORUM,
+              replicas == 0
+                  ? "Nothing was done: too few replicas answer."
+                  : "Nothing was done. %d of %d replicas answer and %d are needed; w=one and r=one need 1."
+                      .formatted(answering, replicas, replicas / 2 + 1));
+      case Outcome.MemoryFull() -> MEMORY_FULL;
+      case Outcome.DiskFull() -> DISK_FULL;
+      case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
+      case Outcome.OfTransaction _, Outcome.GroupWritten _ ->
+          throw new IllegalArgumentException("a batch is answered line by line");
+      case Outcome.ConditionHeld(OptionalLong current) ->
+          current.isPresent()
+              ? HttpResponse.empty(Status.OK_200, Etag.header(current.getAsLong()))
+              : HttpResponse.empty(Status.OK_200);
+      case Outcome.NotDone() -> NOT_DONE;
+      case Outcome.ValuesTooLarge() -> VALUES_TOO_LARGE;
+    };
+  }
+
+  public static HttpResponse.Whole ofRead(Outcome.OfRead outcome, Preconditions preconditions) {
+    return outcome instanceof Outcome.Found found && preconditions.areGiven()
+        ? of(found, preconditions)
+        : of(outcome);
+  }
+
+  public static HttpResponse.Whole ofWrite(
+      Outcome outcome, Command command, Preconditions preconditions) {
+    return outcome instanceof Outcome.PreconditionFailed(OptionalLong found)
+        ? command instanceof Command.Touch && found.isEmpty()
+            ? NOTHING_TO_TOUCH
+            : preconditionFailed(found, preconditions)
+        : of(outcome);
+  }
+
+  /** Evaluates the preconditions of a read in the order of RFC 9110 §13.2.2. */
+  private static HttpResponse.Whole of(Outcome.Found found, Preconditions preconditions) {
+    OptionalLong version = OptionalLong.of(found.version());
+    if (!preconditions.matches(version)) {
+      return withAge(preconditionFailed(version, preconditions), found.staleness());
+    }
+    return preconditions.isRuledOut(version)
+        ? withAge(
+            HttpResponse.empty(
+                Status.NOT_MODIFIED_304, Etag.header(found.version()), CacheControl.NO_CACHE),
+            found.staleness())
+        : of(found);
+  }
+
+  /** Has another detail if no version could have met the condition. */
+  public static HttpResponse.Whole preconditionFailed(
+      OptionalLong current, Preconditions preconditions) {
+    HttpResponse.Whole httpResponse =
+        preconditions.neverMatch() ? TAG_NEVER_MATCHES : PRECONDITION_FAILED;
+    return current.isPresent() ? httpResponse.with(Etag.header(current.getAsLong())) : httpResponse;
+  }
+
+  private static HttpResponse.Whole value(Outcome.Found found) {
+    var whole =
+        new HttpResponse.Whole(
+            Status.OK_200,
+            List.of(
+                Etag.header(found.version()),
+                HeaderValues.CONTENT_TYPE_OCTET_STREAM,
+                CacheControl.NO_CACHE),
+            found.value());
+    return found.ttlMillis().isPresent()
+        ? whole.with(TimeToLive.header(found.ttlMillis().getAsLong()))
+        : whole;
+  }
+
+  /** Rounds up, so that a read is never reported fresher than it is. */
+  private static HttpResponse.Whole withAge(
+      HttpResponse.Whole httpResponse, OptionalLong stalenessNanos) {
+    if (stalenessNanos.isEmpty()) {
+      return httpResponse;
+    }
+    long millis = Math.ceilDiv(stalenessNanos.getAsLong(), NANOS_PER_MILLI);
+    return httpResponse.with(HeaderValues.create(STALENESS, Long.toString(millis)));
+  }
+
+  private static HttpResponse.Whole problem(ProblemType type, String detail) {
+    return Problems.answer(type, detail);
+  }
+}

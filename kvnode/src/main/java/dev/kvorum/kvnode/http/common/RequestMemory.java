@@ -1,0 +1,53 @@
+package dev.kvorum.kvnode.http.common;
+
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.watch.MemoryQueue;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Divides the heap's share for requests among the stages of requests. A request passes its stages
+ * in one order, and a stage that is empty may use the overdraft: so no two requests wait for each
+ * other.
+ */
+public final class RequestMemory {
+  /**
+   * With it the largest batch fits on the smallest node, unless other shares have borrowed much.
+   */
+  private static final int CLIENT_OVERDRAFT_BYTES = 10 << 20;
+
+  private static final int ADMIN_OVERDRAFT_BYTES = 2 << 20;
+
+  private final HeapAccount account;
+  private final Semaphore overdraft;
+
+  /** For admin requests. */
+  public RequestMemory(HeapBudget heap) {
+    this(heap, ADMIN_OVERDRAFT_BYTES);
+  }
+
+  private RequestMemory(HeapBudget heap, int overdraftBytes) {
+    account = heap.account(HeapShare.REQUESTS);
+    overdraft = new Semaphore(overdraftBytes);
+  }
+
+  /** A node has one, for all client ports. */
+  public static RequestMemory ofClients(HeapBudget heap) {
+    return new RequestMemory(heap, CLIENT_OVERDRAFT_BYTES);
+  }
+
+  /**
+   * @param bytesMax of the values in this stage together
+   * @param copies how often the heap holds each of them
+   */
+  public ValueMemory stage(long bytesMax, int copies) {
+    return new ValueMemory(
+        new MemoryQueue(account, bytesMax * copies, overdraft, Clock.SYSTEM), copies);
+  }
+
+  public HeapAccount account() {
+    return account;
+  }
+}

@@ -1,0 +1,98 @@
+package dev.kvorum.kvnode.http.connection;
+
+import io.helidon.webserver.CloseConnectionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Times how long a connection's thread waits for its client to send or to take bytes. The watcher
+ * thread may give the client up during such a wait; an atomic decides between the two threads, so
+ * that a request which has reached the store is never interrupted there.
+ *
+ * <p>The time limit covers all waits of a request together until {@link #ENOUGH_BYTES} have passed.
+ * Otherwise a few clients that send large values byte by byte hold all the memory for them and keep
+ * the others out.
+ */
+final class ClientStallTimer {
+
+  /** After so many bytes the limit starts anew; small compared to the memory for large values. */
+  static final int ENOUGH_BYTES = 256 << 10;
+
+  private static final long NONE = -1;
+  private static final long GIVEN_UP = -2;
+
+  private final LongSupplier clock;
+  private final WaitLimits waitLimits;
+
+  /** When the current wait expires, or one of the above. */
+  private final AtomicLong deadline = new AtomicLong(NONE);
+
+  /** Whether the last wait was for a request; written before {@link #deadline}. */
+  private boolean idle;
+
+  /** The remainder of the limit, and the bytes since it started; for the connection's thread. */
+  private long left;
+
+  private long passedBytes;
+
+  /**
+   * How long a wait may last, above zero, in the clock's unit.
+   *
+   * @param idle for the first byte of a request
+   * @param stalled for the rest of a request, or for the client to take the response
+   */
+  record WaitLimits(long idle, long stalled) {}
+
+  /**
+   * @param clock never negative; in any unit
+   */
+  ClientStallTimer(LongSupplier clock, WaitLimits waitLimits) {
+    this.clock = clock;
+    this.waitLimits = waitLimits;
+    reset();
+  }
+
+  /** A new request begins: its waits get the full limit. */
+  void reset() {
+    left = waitLimits.stalled();
+    passedBytes = 0;
+  }
+
+  /** The connection is idle until the client sends something. */
+  void beginIdle() {
+    idle = true;
+    deadline.set(clock.getAsLong() + waitLimits.idle());
+  }
+
+  void begin() {
+    idle = false;
+    deadline.set(clock.getAsLong() + left);
+  }
+
+  /**
+   * The wait is over and so many bytes have passed; throws if the client was given up meanwhile.
+   */
+  void end(int bytes) {
+    long until = deadline.getAndSet(NONE);
+    if (until == GIVEN_UP) {
+      throw new CloseConnectionException("the client stalled for too long");
+    }
+    passedBytes += bytes;
+    if (idle || passedBytes >= ENOUGH_BYTES) {
+      reset();
+    } else {
+      left = until - clock.getAsLong();
+    }
+  }
+
+  /** Returns true once, for a wait that has expired; the connection is then to be closed. */
+  boolean giveUp() {
+    long until = deadline.get();
+    return until >= 0 && clock.getAsLong() >= until && deadline.compareAndSet(until, GIVEN_UP);
+  }
+
+  /** Whether the wait that expired was for a new request. */
+  boolean wasIdle() {
+    return idle;
+  }
+}

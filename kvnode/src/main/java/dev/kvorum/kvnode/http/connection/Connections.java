@@ -1,0 +1,179 @@
+package dev.kvorum.kvnode.http.connection;
+
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import io.helidon.common.buffers.BufferData;
+import io.helidon.common.socket.HelidonSocket;
+import io.helidon.webserver.ConnectionContext;
+import io.helidon.webserver.http1.Http1Config;
+import io.helidon.webserver.http1.Http1ConnectionSelector;
+import io.helidon.webserver.spi.ServerConnection;
+import io.helidon.webserver.spi.ServerConnectionSelector;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** All connections of one listener, and the number of requests in flight. */
+public final class Connections implements ServerConnectionSelector {
+
+  /** A client is given up after it was found stalled in so many checks. */
+  private static final int STALL_CHECKS_MAX = 8;
+
+  /** A connection in a spare place must send its request soon. */
+  private static final ClientStallTimer.WaitLimits SPARE_LIMITS =
+      new ClientStallTimer.WaitLimits(2, STALL_CHECKS_MAX);
+
+  private final ConnectionMemory memory;
+  private final ServerConnectionSelector http1 = http1();
+  private final HttpLimits.Timeouts timeouts;
+  private final Function<HelidonSocket, ClientSocket> sockets;
+  private final ClientStallTimer.WaitLimits waitLimits;
+  private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger watches = new AtomicInteger();
+  private volatile boolean draining;
+  private volatile boolean closed;
+
+  /**
+   * The number of checks so far: the clock for {@link ClientStallTimer}, which stops while the
+   * whole process is paused. Otherwise all clients are given up after a long pause, although their
+   * bytes have arrived.
+   */
+  private volatile long stallChecks;
+
+  /**
+   * @param sockets adds TLS to a socket, or nothing
+   */
+  public Connections(
+      HttpLimits.Timeouts timeouts,
+      Function<HelidonSocket, ClientSocket> sockets,
+      ConnectionMemory memory) {
+    this.memory = memory;
+    this.sockets = sockets;
+    this.timeouts = timeouts;
+    waitLimits =
+        new ClientStallTimer.WaitLimits(
+            timeouts.idleConnection().dividedBy(stallCheckInterval()), STALL_CHECKS_MAX);
+  }
+
+  @Override
+  public ServerConnection connection(ConnectionContext context) {
+    ConnectionMemory.Place place = memory.take();
+    var wait =
+        new ClientStallTimer(
+            () -> stallChecks,
+            place.kind() == ConnectionMemory.Kind.LASTING ? waitLimits : SPARE_LIMITS);
+    ClientSocket socket = sockets.apply(context.serverSocket());
+    var watched = TrackedContext.of(context, socket, wait, place);
+    return new TrackedConnection(
+        this, http1.connection(watched), watched.requests(), wait, socket, place);
+  }
+
+  /** From now on each response closes its connection, with {@code Connection: close}. */
+  public void drain() {
+    draining = true;
+  }
+
+  /** From now on new connections are refused. Helidon's stop closes the idle ones. */
+  public void close() {
+    drain();
+    closed = true;
+  }
+
+  /** The time between two calls of {@link #closeStalled}. */
+  public Duration stallCheckInterval() {
+    return timeouts.stalledClient().dividedBy(STALL_CHECKS_MAX);
+  }
+
+  /**
+   * Closes connections whose clients have sent or taken too little for too long, and returns how
+   * many requests that ended; for one thread. Otherwise clients that send half a request, or don't
+   * read the response, use up all requests in flight, and the port refuses everybody else for good.
+   */
+  public long closeStalled() {
+    stallChecks = stallChecks + 1;
+    return open.stream().filter(TrackedConnection::closeIfStalled).count();
+  }
+
+  /** Interrupts the requests in flight. */
+  public void cutOff() {
+    open.forEach(connection -> connection.close(true));
+  }
+
+  boolean draining() {
+    return draining;
+  }
+
+  public int inFlight() {
+    return inFlight.get();
+  }
+
+  /** Those in flight that are no watches. */
+  public int requests() {
+    return inFlight.get() - watches.get();
+  }
+
+  void watchBegan() {
+    watches.incrementAndGet();
+  }
+
+  void watchEnded() {
+    watches.decrementAndGet();
+  }
+
+  public int open() {
+    return open.size();
+  }
+
+  /** Returns false if the listener is closed; nothing has been read from the connection then. */
+  boolean opened(TrackedConnection connection) {
+    open.add(connection);
+    if (closed) {
+      open.remove(connection);
+      return false;
+    }
+    return true;
+  }
+
+  void closed(TrackedConnection connection) {
+    open.remove(connection);
+  }
+
+  void requestBegan() {
+    inFlight.incrementAndGet();
+  }
+
+  void requestEnded() {
+    inFlight.decrementAndGet();
+  }
+
+  private static ServerConnectionSelector http1() {
+    var config =
+        Http1Config.builder()
+            .maxPrologueLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
+            .maxHeadersSize(HttpLimits.HEADER_BYTES_MAX)
+            .sendKeepAliveHeader(false) // HTTP/1.1 keeps alive unless told otherwise
+            .validatePath(false) // Percent is stricter than URI.create and explains the error;
+            .validatePrologue(false) // so is QueryParameters
+            .addReceiveListener(new RequestListener())
+            .addSendListener(new ContentLengthFilter())
+            .build();
+    return Http1ConnectionSelector.builder().config(config).build();
+  }
+
+  @Override
+  public int bytesToIdentifyConnection() {
+    return http1.bytesToIdentifyConnection();
+  }
+
+  @Override
+  public Support supports(BufferData data) {
+    return http1.supports(data);
+  }
+
+  @Override
+  public Set<String> supportedApplicationProtocols() {
+    return http1.supportedApplicationProtocols();
+  }
+}

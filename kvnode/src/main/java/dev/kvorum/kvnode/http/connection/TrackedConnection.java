@@ -1,0 +1,205 @@
+package dev.kvorum.kvnode.http.connection;
+
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.watch.ChangeStream;
+import io.helidon.common.concurrency.limits.Limit;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.spi.ServerConnection;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that can be closed without losing a request. Helidon interrupts any thread that
+ * seems to wait for a request line, even if it has just read one:
+ *
+ * <ol>
+ *   <li>the thread has read the line of a PUT, and Helidon still counts it as idle;
+ *   <li>stop interrupts it;
+ *   <li>the PUT is carried out, but its response fails on the interrupted socket: the client
+ *       doesn't know the outcome.
+ * </ol>
+ *
+ * <p>Here one atomic state decides: a request that has begun is answered, and a closed connection
+ * begins none.
+ */
+public final class TrackedConnection implements ServerConnection {
+
+  private enum State {
+    /** No request is in flight: the connection may be closed at any moment. */
+    IDLE,
+    /** A request line has been read, and its response has not been sent. */
+    BUSY,
+    /** As {@link #BUSY}, but the connection closes after the response. */
+    LAST,
+    CLOSED
+  }
+
+  private static final ScopedValue<TrackedConnection> CURRENT = ScopedValue.newInstance();
+
+  private final Connections owner;
+  private final ServerConnection http;
+  private final RequestStream requests;
+  private final ClientStallTimer wait;
+  private final ClientSocket socket;
+  private final ClientSession session;
+  private final ConnectionMemory.Place place;
+  private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
+
+  /** That of the current request; for the connection's thread. */
+  private @Nullable ChangeStream watch;
+
+  /**
+   * @param requests the bytes that {@code http} reads
+   * @param wait times its reads and writes
+   */
+  TrackedConnection(
+      Connections owner,
+      ServerConnection http,
+      RequestStream requests,
+      ClientStallTimer wait,
+      ClientSocket socket,
+      ConnectionMemory.Place place) {
+    this.place = place;
+    this.socket = socket;
+    session = new ClientSession(socket::certificates);
+    this.owner = owner;
+    this.http = http;
+    this.requests = requests;
+    this.wait = wait;
+  }
+
+  /** The connection of the current thread. */
+  public static TrackedConnection current() {
+    return CURRENT.get();
+  }
+
+  @Override
+  public void handle(Limit limit) throws InterruptedException {
+    try {
+      if (!owner.opened(this)) {
+        return;
+      }
+      if (place.kind() == ConnectionMemory.Kind.REFUSED) {
+        socket.refuse(HeapProblems.CONNECTIONS);
+        return;
+      }
+      ScopedValue.where(CURRENT, this)
+          .call(
+              () -> {
+                http.handle(limit);
+                return this;
+              });
+      wait.begin();
+      socket.finish();
+    } finally {
+      leave(state.getAndSet(State.CLOSED));
+      owner.closed(this);
+      place.release();
+    }
+  }
+
+  public ClientSession session() {
+    return session;
+  }
+
+  /** A request line has been read. */
+  void begin() {
+    if (!state.compareAndSet(State.IDLE, State.BUSY)) {
+      throw new CloseConnectionException("the connection was closed before this request");
+    }
+    owner.requestBegan();
+  }
+
+  public boolean hasRoomForWatch() {
+    return place.hasRoomForWatch();
+  }
+
+  /**
+   * The request gives its place among those in flight to others. The watch is closed however the
+   * request ends.
+   */
+  public void beginWatch(ChangeStream stream) {
+    watch = stream;
+    owner.watchBegan();
+  }
+
+  /** Whether no request has begun since the last response: an error is then in the request line. */
+  public boolean idle() {
+    return state.get() == State.IDLE;
+  }
+
+  /** Whether the current response is to carry {@code Connection: close}. */
+  public boolean closesNext() {
+    return owner.draining()
+        || place.kind() == ConnectionMemory.Kind.SPARE
+        || state.get() == State.LAST;
+  }
+
+  /** Whether the current request is HTTP/1.0. */
+  public boolean http10() {
+    return requests.http10();
+  }
+
+  /** The complete response has been sent. */
+  public void responseSent() {
+    wait.reset();
+    if (state.compareAndSet(State.BUSY, State.IDLE)) {
+      endRequest();
+    } else {
+      lastResponseSent();
+    }
+  }
+
+  /**
+   * The complete response has been sent with {@code Connection: close}: any further bytes are not a
+   * request.
+   */
+  public void lastResponseSent() {
+    leave(state.getAndSet(State.CLOSED));
+    http.close(false);
+  }
+
+  /**
+   * Closes the connection if its client has sent or taken too little for too long. Returns whether
+   * a request was in flight.
+   */
+  boolean closeIfStalled() {
+    if (!wait.giveUp()) {
+      return false;
+    }
+    boolean stalled = !wait.wasIdle();
+    http.close(true);
+    return stalled;
+  }
+
+  /** Helidon calls this when it stops. */
+  @Override
+  public void close(boolean interrupt) {
+    if (interrupt || state.compareAndSet(State.IDLE, State.CLOSED)) {
+      http.close(interrupt);
+    } else {
+      state.compareAndSet(State.BUSY, State.LAST);
+    }
+  }
+
+  @Override
+  public Duration idleTime() {
+    return http.idleTime();
+  }
+
+  private void leave(State left) {
+    if (left == State.BUSY || left == State.LAST) {
+      endRequest();
+    }
+  }
+
+  private void endRequest() {
+    owner.requestEnded();
+    if (watch != null) {
+      watch.close();
+      watch = null;
+      owner.watchEnded();
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package dev.kvorum.kvnode.http.connection;
+
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import io.helidon.common.buffers.BufferData;
+import io.helidon.common.buffers.DataReader;
+import io.helidon.common.buffers.DataWriter;
+import io.helidon.common.socket.HelidonSocket;
+import io.helidon.common.socket.PeerInfo;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.ConnectionContext;
+import io.helidon.webserver.ListenerContext;
+import io.helidon.webserver.ProxyProtocolData;
+import io.helidon.webserver.Router;
+import io.helidon.webserver.ServerConnectionException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Helidon's connection context with two replaced parts: the reader takes the client's bytes from a
+ * {@link RequestStream}, and reader and writer report their waits to a {@link ClientStallTimer}, as
+ * Helidon's sockets have no timeout.
+ */
+record TrackedContext(ConnectionContext context, RequestStream requests, DataWriter dataWriter)
+    implements ConnectionContext {
+
+  static TrackedContext of(
+      ConnectionContext context,
+      ClientSocket socket,
+      ClientStallTimer client,
+      ConnectionMemory.Place place) {
+    IntConsumer holdHead =
+        bytes -> {
+          if (!place.tryHoldHead(bytes)) {
+            client.begin();
+            socket.refuse(HeapProblems.CONNECTIONS);
+            throw new CloseConnectionException("the heap has no room for the headers of a request");
+          }
+        };
+    return new TrackedContext(
+        context,
+        new RequestStream(new Reader(socket, client), holdHead),
+        new Writer(socket, client));
+  }
+
+  @Override
+  public DataReader dataReader() {
+    return requests.reader();
+  }
+
+  private static final class Reader implements RequestStream.Client {
+
+    private final ClientSocket socket;
+    private final ClientStallTimer client;
+    private boolean isEstablished;
+
+    Reader(ClientSocket socket, ClientStallTimer client) {
+      this.socket = socket;
+      this.client = client;
+    }
+
+    @Override
+    public byte @Nullable [] awaitRequest() {
+      if (!isEstablished) {
+        client.begin();
+        isEstablished = socket.handshake();
+        client.end(0);
+        if (!isEstablished) {
+          return null;
+        }
+      }
+      client.beginIdle();
+      return read();
+    }
+
+    @Override
+    public byte @Nullable [] awaitMore() {
+      client.begin();
+      return read();
+    }
+
+    private byte @Nullable [] read() {
+      try {
+        byte[] bytes = socket.read();
+        client.end(bytes == null ? 0 : bytes.length); // null: end of stream
+        return bytes;
+      } catch (UncheckedIOException e) {
+        throw new ServerConnectionException("reading from the client failed", e);
+      }
+    }
+  }
+
+  private record Writer(ClientSocket socket, ClientStallTimer client) implements DataWriter {
+
+    /** The size of one write to the socket: a client that takes so many bytes is alive. */
+    private static final int PIECE_BYTES = 8 << 10;
+
+    @Override
+    public void writeNow(BufferData buffer) {
+      if (buffer.available() <= PIECE_BYTES) {
+        writePiece(buffer);
+        return;
+      }
+      byte[] piece = new byte[PIECE_BYTES];
+      while (!buffer.consumed()) {
+        writePiece(BufferData.create(piece, 0, buffer.read(piece)));
+      }
+    }
+
+    private void writePiece(BufferData piece) {
+      int bytes = piece.available();
+      client.begin();
+      socket.write(piece);
+      client.end(bytes);
+    }
+
+    @Override
+    public void writeNow(BufferData... buffers) {
+      writeNow(BufferData.create(buffers));
+    }
+
+    @Override
+    public void write(BufferData buffer) {
+      writeNow(buffer);
+    }
+
+    @Override
+    public void write(BufferData... buffers) {
+      writeNow(buffers);
+    }
+  }
+
+  @Override
+  public ListenerContext listenerContext() {
+    return context.listenerContext();
+  }
+
+  @Override
+  public ExecutorService executor() {
+    return context.executor();
+  }
+
+  @Override
+  public Router router() {
+    return context.router();
+  }
+
+  @Override
+  public Optional<ProxyProtocolData> proxyProtocolData() {
+    return context.proxyProtocolData();
+  }
+
+  @Override
+  public HelidonSocket serverSocket() {
+    return context.serverSocket();
+  }
+
+  @Override
+  public PeerInfo remotePeer() {
+    return context.remotePeer();
+  }
+
+  @Override
+  public PeerInfo localPeer() {
+    return context.localPeer();
+  }
+
+  @Override
+  public boolean isSecure() {
+    return context.isSecure();
+  }
+
+  @Override
+  public String socketId() {
+    return context.socketId();
+  }
+
+  @Override
+  public String childSocketId() {
+    return context.childSocketId();
+  }
+}

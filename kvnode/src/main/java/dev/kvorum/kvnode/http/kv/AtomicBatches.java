@@ -1,0 +1,175 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.common.BodyReader;
+import dev.kvorum.kvnode.http.common.CacheControl;
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.IdempotencyHeader;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.common.RequestMemory;
+import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Transaction;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries out all lines of a batch together, or none of them. Their keys are in one partition.
+ *
+ * <pre>{@code
+ * printf '%s\n' '{"key":"{u7}/name","value":"Ada"}' '{"op":"check","key":"{u7}/lock","ifMatch":"*"}' |
+ *   curl --data-binary @- 'http://127.0.0.1:8081/kv/default?atomic=true'
+ * {"status":201,"etag":"\"9\""}
+ * {"status":200,"etag":"\"7\""}
+ * {"lines":2,"failed":0}
+ * }</pre>
+ */
+final class AtomicBatches {
+
+  /** The size of the answer to a line, without a value. */
+  private static final int ANSWER_BYTES = 300;
+
+  private final KeyValueStore store;
+  private final HttpLimits limits;
+  private final BatchBody batchBody;
+
+  /** For bodies, until they have their outcome. */
+  private final ValueMemory bodies;
+
+  /** For answers. Reserved before the write: afterwards it is too late to refuse it. */
+  private final ValueMemory answers;
+
+  AtomicBatches(KeyValueStore store, HttpLimits limits, BatchBody batchBody, RequestMemory memory) {
+    this.store = store;
+    this.limits = limits;
+    this.batchBody = batchBody;
+    // The body, its lines, the command and the message.
+    bodies = memory.stage(limits.requests().largeBytesMax(), 4);
+    answers = memory.stage(limits.requests().largeBytesMax(), 1);
+  }
+
+  HttpResponse answer(
+      String keyspace, QueryParameters queryParameters, ServerRequest request, Caller caller) {
+    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    long readUntil = System.nanoTime() + timeout.toNanos();
+    try (var body =
+        BodyReader.readValue(request, HttpLimits.ATOMIC_BATCH_BYTES_MAX, bodies, readUntil)) {
+      List<BatchLine> lines = batchBody.parse(body.value(), Transaction.OPERATIONS_MAX);
+      if (lines.isEmpty()) {
+        return lines(new Outcome.Committed(List.of()), () -> {});
+      }
+      for (int i = 0; i < lines.size(); i++) {
+        if (caller.isRefused(lines.get(i).neededRight(), keyspace, lines.get(i).key())) {
+          throw BatchBody.bad(
+              ProblemType.FORBIDDEN, body.value(), i, caller.forbidden("").detail());
+        }
+      }
+      Transaction transaction = transaction(lines, idempotencyKey, body.value());
+      // As for a single request, the time starts when the body has arrived.
+      return write(keyspace, transaction, System.nanoTime() + timeout.toNanos());
+    }
+  }
+
+  private HttpResponse write(String keyspace, Transaction transaction, long deadlineNanos) {
+    int bytes = answerBytes(transaction);
+    if (!answers.reserve(bytes, deadlineNanos)) {
+      return Problems.answer(HeapProblems.REQUESTS);
+    }
+    Outcome outcome;
+    try {
+      outcome = store.write(keyspace, transaction, deadlineNanos);
+    } catch (RuntimeException | Error e) {
+      answers.release(bytes);
+      throw new UnknownOutcomeException(e);
+    }
+    if (outcome instanceof Outcome.OfTransaction judged) {
+      return lines(judged, () -> answers.release(bytes));
+    }
+    answers.release(bytes);
+    return OutcomeResponses.of(outcome);
+  }
+
+  /** The shard refuses transactions whose keys have larger values together. */
+  private static int answerBytes(Transaction transaction) {
+    return transaction.operations().size() * ANSWER_BYTES
+        + (transaction.hasReads() ? HttpLimits.ATOMIC_BATCH_BYTES_MAX : 0);
+  }
+
+  private static HttpResponse lines(Outcome.OfTransaction judged, Runnable written) {
+    Status status =
+        judged instanceof Outcome.Committed ? Status.OK_200 : Status.PRECONDITION_FAILED_412;
+    return new HttpResponse.Streamed(
+        status,
+        List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
+        out -> {
+          try {
+            var lines = new BatchResponses(out);
+            for (Outcome operation : judged.operations()) {
+              lines.write(OutcomeResponses.of(operation));
+            }
+            lines.end();
+          } finally {
+            written.run();
+          }
+        });
+  }
+
+  private static Transaction transaction(
+      List<BatchLine> lines, Optional<IdempotencyKey> idempotencyKey, byte[] body) {
+    List<Transaction.Op> operations = new ArrayList<>();
+    for (BatchLine line : lines) {
+      operations.add(operation(line, operations.size(), body));
+    }
+    try {
+      return new Transaction(operations, idempotencyKey);
+    } catch (Transaction.ConflictException e) {
+      throw switch (e.conflict()) {
+        case OTHER_PARTITION ->
+            BatchBody.bad(
+                ProblemType.SEVERAL_PARTITIONS,
+                body,
+                e.operation(),
+                "Its key is in another partition than the first one. Keys with the same text in"
+                    + " braces share one, such as {u7}/name and {u7}/mail.");
+        case WRITTEN_TWICE ->
+            bad(body, e.operation(), "An earlier line writes the same key: write it once.");
+      };
+    }
+  }
+
+  private static Transaction.Op operation(BatchLine line, int index, byte[] body) {
+    if (line.preconditions().needsSeveralTries()) {
+      throw bad(
+          body, index, "With atomic=true, ifMatch takes one ETag or *, and ifNoneMatch takes *.");
+    }
+    return switch (line) {
+      case BatchLine.Write write -> write.command();
+      case BatchLine.Get get when get.preconditions().areGiven() ->
+          throw bad(
+              body, index, "With atomic=true a get takes no condition: write a check beside it.");
+      case BatchLine.Get(byte[] key, var _) -> new Transaction.Get(key);
+      case BatchLine.Check(byte[] key, var preconditions) ->
+          new Transaction.Check(key, preconditions.shardCondition());
+      case BatchLine.Refused _ -> throw new IllegalArgumentException("a refused line");
+    };
+  }
+
+  private static Problem.ProblemException bad(byte[] body, int index, String what) {
+    return BatchBody.bad(ProblemType.BAD_BODY, body, index, what);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.kvorum.kvnode.http.kv;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/**
+ * Decides which line of a batch may be carried out next (safety rule A12). A line waits for the
+ * earlier lines of its key. If one of them ended and it is unknown whether it was applied, the
+ * later ones are never carried out. Otherwise:
+ *
+ * <ol>
+ *   <li>line 10 puts a key, and its answer is lost;
+ *   <li>line 5000 puts the same key, and is acknowledged;
+ *   <li>line 10 is applied, and the old value stays.
+ * </ol>
+ *
+ * <p>It has no thread or clock; lines are numbered from 0.
+ */
+final class BatchOrder {
+
+  private static final int NONE = -1;
+
+  /** For each line the next one of the same key. */
+  private final int[] successors;
+
+  private final BitSet ready = new BitSet();
+
+  /** Invariant: no ready line is below it. */
+  private int lowest;
+
+  /**
+   * @param keys of the lines
+   */
+  BatchOrder(List<byte[]> keys) {
+    successors = new int[keys.size()];
+    Arrays.fill(successors, NONE);
+    Map<ByteBuffer, Integer> last = new HashMap<>();
+    for (int line = 0; line < successors.length; line++) {
+      Integer earlier = last.put(ByteBuffer.wrap(keys.get(line)), line);
+      if (earlier == null) {
+        ready.set(line);
+      } else {
+        successors[earlier] = line;
+      }
+    }
+  }
+
+  /** The first line that may be carried out now; it stays so until {@link #begin}. */
+  OptionalInt next() {
+    int line = ready.nextSetBit(lowest);
+    lowest = line < 0 ? successors.length : line;
+    return line < 0 ? OptionalInt.empty() : OptionalInt.of(line);
+  }
+
+  void begin(int line) {
+    ready.clear(line);
+  }
+
+  /** The line has ended, and it is known whether it was applied. */
+  void endCertain(int line) {
+    int successor = successors[line];
+    if (successor != NONE) {
+      ready.set(successor);
+      lowest = Math.min(lowest, successor);
+    }
+  }
+
+  /**
+   * The line may still be applied later. Returns the later lines of its key, which must not be
+   * carried out.
+   */
+  List<Integer> endUnknown(int line) {
+    List<Integer> withheld = new ArrayList<>();
+    for (int later = successors[line]; later != NONE; later = successors[later]) {
+      withheld.add(later);
+    }
+    return withheld;
+  }
+}

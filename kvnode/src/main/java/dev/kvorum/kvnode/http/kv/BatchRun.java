@@ -1,0 +1,258 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import io.helidon.webserver.CloseConnectionException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Carries out the lines of one batch, up to {@link #UNDER_WAY_MAX} at a time, and writes their
+ * answers in order. Each line or group of lines has a virtual thread; everything else happens on
+ * the thread of the request. While the client doesn't take the answer, no further line begins.
+ */
+public final class BatchRun implements HttpResponse.Body {
+
+  /** Lines of one request that are carried out at the same time. */
+  public static final int UNDER_WAY_MAX = 256;
+
+  /**
+   * Lines that go in groups wait until so few are under way. If each was replaced at once, groups
+   * would become ever smaller.
+   */
+  private static final int GROUPED_REFILL = UNDER_WAY_MAX / 4;
+
+  /** Answers are sent at least this often while there are any. */
+  private static final long FLUSH_NANOS = Duration.ofMillis(100).toNanos();
+
+  private static final ThreadFactory THREADS =
+      Thread.ofVirtual().name("kvorum-batch-line").factory();
+
+  private static final HttpResponse.Whole TIMED_OUT =
+      Problems.answer(
+          ProblemType.BUSY,
+          "Nothing was done: the time of the batch was over before this line. Send it again.");
+  private static final HttpResponse.Whole WITHHELD =
+      Problems.answer(
+          ProblemType.BUSY,
+          "Nothing was done: an earlier line of this key may still be applied. Send the lines of"
+              + " this key again, from that one on.");
+
+  /**
+   * @param batchNanos the {@link System#nanoTime} after which no line begins
+   * @param line how long a single line may take
+   * @param reading how long after {@code batchNanos} the client may still read the answer
+   */
+  record Deadlines(long batchNanos, Duration line, Duration reading) {}
+
+  /** Memory of the batch, which is given back when it has ended. */
+  interface Memory {
+    void release();
+  }
+
+  private record Ended(int line, HttpResponse.Whole response, Runnable written) {}
+
+  private final List<BatchLine> lines;
+  private final BatchOperations operations;
+  private final BatchCapacity capacity;
+  private final Deadlines deadlines;
+  private final Memory memory;
+  private final BatchOrder order;
+  private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
+
+  /** The answers of lines that have ended, until they are written. */
+  private final Ended[] answers;
+
+  private final BitSet begun = new BitSet();
+  private int underWay;
+  private boolean isGrouping;
+
+  /** The line whose answer is to be written next. */
+  private int due;
+
+  private long flushedNanos = System.nanoTime();
+
+  BatchRun(
+      List<BatchLine> lines,
+      BatchOperations operations,
+      BatchCapacity capacity,
+      Deadlines deadlines,
+      Memory memory) {
+    this.lines = lines;
+    this.operations = operations;
+    this.capacity = capacity;
+    this.deadlines = deadlines;
+    this.memory = memory;
+    order = new BatchOrder(lines.stream().map(BatchLine::key).toList());
+    answers = new Ended[lines.size()];
+  }
+
+  /** Ends when no line is under way any more, also if the client has left. */
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    try {
+      // Closing it waits for its threads, and interrupts them if this one is interrupted.
+      try (var threads = Executors.newThreadPerTaskExecutor(THREADS)) {
+        var responses = new BatchResponses(out);
+        while (due < answers.length) {
+          beginLines(threads);
+          awaitDue(responses);
+          writeAnswers(responses);
+        }
+        responses.end();
+      }
+    } finally {
+      releaseUnwritten();
+    }
+  }
+
+  private void beginLines(Executor threads) {
+    if (isGrouping && underWay > GROUPED_REFILL) {
+      return;
+    }
+    var groups = new BatchGroups(operations);
+    while (underWay < UNDER_WAY_MAX && !isOver()) {
+      OptionalInt next = order.next();
+      if (next.isEmpty()) {
+        break;
+      }
+      int line = next.getAsInt();
+      boolean hasRoom = capacity.tryBegin(lines.get(line));
+      if (!hasRoom && line != due) {
+        break;
+      }
+      order.begin(line);
+      begun.set(line);
+      underWay++;
+      if (!hasRoom) {
+        threads.execute(() -> ended.add(carryOutDue(line)));
+      } else if (!groups.add(line, lines.get(line))) {
+        threads.execute(() -> ended.add(carryOut(line)));
+      }
+    }
+    isGrouping = !groups.all().isEmpty();
+    groups.all().forEach(group -> threads.execute(() -> carryOut(group)));
+  }
+
+  private void carryOut(BatchGroups.Group group) {
+    List<HttpResponse.Whole> responses = operations.answers(group.writes(), lineDeadlineNanos());
+    for (int i = 0; i < responses.size(); i++) {
+      ended.add(carriedOut(group.lines().get(i), responses.get(i)));
+    }
+  }
+
+  private Ended carryOut(int line) {
+    return carriedOut(line, operations.answer(lines.get(line), lineDeadlineNanos()));
+  }
+
+  private Ended carriedOut(int line, HttpResponse.Whole response) {
+    BatchLine operation = lines.get(line);
+    capacity.end(operation, response);
+    return new Ended(line, response, () -> capacity.written(operation, response));
+  }
+
+  /** Without a share of the capacity, so that each batch gets on. */
+  private Ended carryOutDue(int line) {
+    BatchLine operation = lines.get(line);
+    HttpResponse.Whole response =
+        capacity.answerDue(
+            operation,
+            () -> operations.answer(operation, lineDeadlineNanos()),
+            deadlines.batchNanos());
+    return new Ended(line, response, () -> capacity.dueWritten(operation, response));
+  }
+
+  private long lineDeadlineNanos() {
+    long own = System.nanoTime() + deadlines.line().toNanos();
+    return own - deadlines.batchNanos() < 0 ? own : deadlines.batchNanos();
+  }
+
+  private void end(Ended line) {
+    answers[line.line()] = line;
+    if (!line.response().headers().contains(OutcomeResponses.OUTCOME_UNKNOWN)) {
+      order.endCertain(line.line());
+      return;
+    }
+    for (int later : order.endUnknown(line.line())) {
+      begun.set(later);
+      answers[later] = answered(later, WITHHELD);
+    }
+  }
+
+  /** Waits until some line has ended, unless the due one has its answer or gets none. */
+  private void awaitDue(BatchResponses responses) throws IOException {
+    try {
+      while (answers[due] == null && underWay > 0 && !isTooLate(due)) {
+        Ended first = ended.poll(FLUSH_NANOS, TimeUnit.NANOSECONDS);
+        if (first == null) {
+          flush(responses);
+          continue;
+        }
+        for (Ended each = first; each != null; each = ended.poll()) {
+          underWay--;
+          end(each);
+        }
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CloseConnectionException("the server stops during a batch", e);
+    }
+  }
+
+  private void writeAnswers(BatchResponses responses) throws IOException {
+    while (due < answers.length && (answers[due] != null || isTooLate(due))) {
+      Ended answer = answers[due] == null ? answered(due, TIMED_OUT) : answers[due];
+      responses.write(answer.response());
+      answer.written().run();
+      answers[due] = null;
+      due++;
+    }
+    long now = System.nanoTime();
+    if (now - deadlines.batchNanos() > deadlines.reading().toNanos()) {
+      throw new CloseConnectionException("the client takes too long to read the answer to a batch");
+    }
+    if (now - flushedNanos >= FLUSH_NANOS) {
+      flush(responses);
+    }
+  }
+
+  private void flush(BatchResponses responses) throws IOException {
+    responses.flush();
+    flushedNanos = System.nanoTime();
+  }
+
+  private boolean isTooLate(int line) {
+    return !begun.get(line) && isOver();
+  }
+
+  private boolean isOver() {
+    return System.nanoTime() - deadlines.batchNanos() >= 0;
+  }
+
+  private static Ended answered(int line, HttpResponse.Whole response) {
+    return new Ended(line, response, () -> {});
+  }
+
+  private void releaseUnwritten() {
+    ended.forEach(each -> each.written().run());
+    for (Ended answer : answers) {
+      if (answer != null) {
+        answer.written().run();
+      }
+    }
+    memory.release();
+  }
+}

@@ -1,0 +1,165 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.common.BodyReader;
+import dev.kvorum.kvnode.http.common.CacheControl;
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.IdempotencyHeader;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.common.RequestMemory;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Carries out many operations in one request, each for itself; {@link AtomicBatches} has those that
+ * belong together.
+ *
+ * <pre>{@code
+ * printf '%s\n' '{"key":"a","value":"x"}' '{"op":"get","key":"a"}' |
+ *   curl --data-binary @- http://127.0.0.1:8081/kv/default
+ * {"status":201,"etag":"\"8\""}
+ * {"status":200,"etag":"\"8\"","value":"x"}
+ * {"lines":2,"failed":0}
+ * }</pre>
+ *
+ * <p>The complete body is read and checked before the first line is carried out.
+ */
+final class BatchService {
+
+  private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "timeout");
+
+  /** The memory that a parsed line takes beyond the length of its text. */
+  private static final int LINE_BYTES = 100;
+
+  private final KeyValueStore store;
+  private final HttpLimits limits;
+  private final AtomicBatches atomicBatches;
+  private final BatchBody body;
+  private final BatchCapacity capacity;
+
+  /** For bodies, until they are parsed. Batches take none from single values. */
+  private final ValueMemory bodies;
+
+  /** For parsed lines, until their batch has ended. */
+  private final ValueMemory lines;
+
+  BatchService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+    this.store = store;
+    this.limits = limits;
+    body = new BatchBody(limits);
+    capacity = new BatchCapacity(limits, memory);
+    int largeBytesMax = limits.requests().largeBytesMax();
+    bodies = memory.stage(largeBytesMax, 1);
+    atomicBatches = new AtomicBatches(store, limits, body, memory);
+    lines = memory.stage(2L * largeBytesMax, 1);
+  }
+
+  HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = QueryParameters.of(request.prologue(), PARAMETERS);
+    refuseConditions(request);
+    if (isAtomic(queryParameters)) {
+      return atomicBatches.answer(keyspace, queryParameters, request, caller);
+    }
+    refuseIdempotencyKey(request);
+    Duration max = limits.timeouts().requestMax();
+    Duration timeout = queryParameters.duration("timeout", max).orElse(max);
+    long readUntil = System.nanoTime() + timeout.toNanos();
+    try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
+      // As for a single request, the time starts when the body has arrived.
+      long deadlineNanos = System.nanoTime() + timeout.toNanos();
+      int bytes = parsedBytes(read.value());
+      if (!lines.reserve(bytes, deadlineNanos)) {
+        return Problems.answer(HeapProblems.REQUESTS);
+      }
+      try {
+        List<BatchLine> parsed =
+            permitted(body.parse(read.value(), HttpLimits.BATCH_LINES_MAX), keyspace, caller);
+        var operations = new BatchOperations(store, keyspace, request);
+        // The run orders the lines when the body is garbage: that takes as much memory for a
+        // moment.
+        return new HttpResponse.Streamed(
+            Status.OK_200,
+            List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
+            out ->
+                new BatchRun(
+                        parsed,
+                        operations,
+                        capacity,
+                        deadlines(deadlineNanos),
+                        () -> lines.release(bytes))
+                    .writeTo(out));
+      } catch (RuntimeException | Error e) {
+        lines.release(bytes);
+        throw e;
+      }
+    }
+  }
+
+  /** Replaces each line that lacks its right. */
+  private static List<BatchLine> permitted(List<BatchLine> lines, String keyspace, Caller caller) {
+    Optional<HttpResponse.Whole> refusal = Optional.empty();
+    List<BatchLine> permitted = new ArrayList<>(lines.size());
+    for (BatchLine line : lines) {
+      if (caller.isRefused(line.neededRight(), keyspace, line.key())) {
+        refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
+        permitted.add(
+            new BatchLine.Refused(line.key(), line.preconditions(), refusal.orElseThrow()));
+      } else {
+        permitted.add(line);
+      }
+    }
+    return permitted;
+  }
+
+  private static boolean isAtomic(QueryParameters queryParameters) {
+    if (queryParameters.has("explain")) {
+      throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
+          .asException();
+    }
+    return QueryParameters.isTrue("atomic", queryParameters.text("atomic").orElse("false"));
+  }
+
+  /** Ignored, they would promise what a batch doesn't keep. */
+  private static void refuseConditions(ServerRequest request) {
+    if (request.headers().contains(HeaderNames.IF_MATCH)
+        || request.headers().contains(HeaderNames.IF_NONE_MATCH)) {
+      throw bad("The conditions of a batch are ifMatch and ifNoneMatch in its lines.");
+    }
+  }
+
+  private static void refuseIdempotencyKey(ServerRequest request) {
+    if (IdempotencyHeader.isIn(request.headers())) {
+      throw bad(
+          "Only a batch with atomic=true takes an Idempotency-Key. Give the lines of others"
+              + " conditions to send them again safely.");
+    }
+  }
+
+  private BatchRun.Deadlines deadlines(long batchNanos) {
+    return new BatchRun.Deadlines(
+        batchNanos, limits.timeouts().request(), limits.timeouts().stalledClient());
+  }
+
+  private static int parsedBytes(byte[] body) {
+    return body.length
+        + Math.min(BatchBody.countLines(body), HttpLimits.BATCH_LINES_MAX) * LINE_BYTES;
+  }
+
+  private static Problem.ProblemException bad(String what) {
+    return Problem.of(ProblemType.BAD_HEADER, what).asException();
+  }
+}

@@ -1,0 +1,170 @@
+package dev.kvorum.kvnode.http.kv;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.kvnode.http.common.CacheControl;
+import dev.kvorum.kvnode.http.common.Etag;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.text.JsonLines;
+import dev.kvorum.kvnode.watch.WatchClient;
+import dev.kvorum.kvnode.watch.WatchCursor;
+import io.helidon.http.Header;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.Status;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Writes what a watch finds as server-sent events. Those that belong together leave together.
+ *
+ * <pre>{@code
+ * id: AQCAgICAEAcA3sXh1Q
+ * data: {"type":"put","key":"a","value":"x","etag":"\"9\""}
+ * }</pre>
+ */
+public final class EventWriter implements WatchClient {
+  static final String MEDIA_TYPE = "text/event-stream";
+
+  /** Without the charset, Python's requests reads any text as Latin-1. */
+  public static final Header CONTENT_TYPE =
+      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, MEDIA_TYPE + "; charset=utf-8");
+
+  /** Tells nginx to pass each event on at once. */
+  static final Header NOT_BUFFERED = HeaderValues.createCached("X-Accel-Buffering", "no");
+
+  /** Helidon gathers smaller writes into one chunk, and copies larger ones whole. */
+  private static final int PIECE_BYTES = 4 << 10;
+
+  private final OutputStream out;
+  private final boolean namesIdleEvents;
+  private final Runnable onHistoryGone;
+
+  /**
+   * @param namesIdleEvents whether an idle cursor comes in a named event with data. Firefox and
+   *     npm's eventsource drop an id without data, but plain readers take all data for changes
+   */
+  EventWriter(OutputStream out, boolean namesIdleEvents, Runnable onHistoryGone) {
+    this.out = out;
+    this.namesIdleEvents = namesIdleEvents;
+    this.onHistoryGone = onHistoryGone;
+  }
+
+  static HttpResponse.Streamed stream(HttpResponse.Body body) {
+    return new HttpResponse.Streamed(
+        Status.OK_200, List.of(CONTENT_TYPE, CacheControl.NO_CACHE, NOT_BUFFERED), body);
+  }
+
+  /** Lets a browser ask again in two seconds. */
+  static HttpResponse again() {
+    return stream(out -> out.write(bytes("retry: 2000\n\n")));
+  }
+
+  /** Lets a browser begin anew. */
+  static HttpResponse onlyGone() {
+    return stream(out -> out.write(bytes(gone(ProblemType.HISTORY_GONE))));
+  }
+
+  /** The empty id lets a browser forget its cursor. */
+  private static String gone(ProblemType why) {
+    return "event: gone\nid\ndata: {\"reason\":\"" + why.slug() + "\"}\n\n";
+  }
+
+  @Override
+  public void change(KeyChange change, Optional<WatchCursor> cursor) throws IOException {
+    if (cursor.isPresent()) {
+      id(cursor.get());
+    }
+    encode(change, out);
+  }
+
+  @Override
+  public void encodedChange(KeyChange change, byte[] encoded, Optional<WatchCursor> cursor)
+      throws IOException {
+    if (cursor.isPresent()) {
+      id(cursor.get());
+    }
+    for (int from = 0; from < encoded.length; from += PIECE_BYTES) {
+      out.write(encoded, from, Math.min(PIECE_BYTES, encoded.length - from));
+    }
+  }
+
+  /** An event without its id. */
+  static void encode(KeyChange change, OutputStream out) throws IOException {
+    var lines = new JsonLines();
+    out.write(bytes("data: "));
+    try (JsonGenerator json = lines.open(out)) {
+      json.writeStartObject();
+      json.writeStringField("type", change.type().name().toLowerCase(Locale.ROOT));
+      lines.member(json, "key", change.key());
+      if (change.type() == KeyChange.Type.PUT) {
+        lines.member(json, "value", change.value());
+        json.writeStringField("etag", Etag.text(change.version()));
+      }
+      json.writeEndObject();
+    }
+    out.write(bytes("\n\n"));
+  }
+
+  @Override
+  public void listed(WatchCursor cursor) throws IOException {
+    namedEvent("listed", cursor);
+    flush();
+  }
+
+  @Override
+  public void idle(Optional<WatchCursor> cursor) throws IOException {
+    if (cursor.isEmpty()) {
+      write(":\n\n"); // a comment
+    } else if (namesIdleEvents) {
+      namedEvent("idle", cursor.get());
+    } else {
+      id(cursor.get());
+      write("\n");
+    }
+    flush();
+  }
+
+  @Override
+  public void gone(Gone why) throws IOException {
+    if (why == Gone.HISTORY_GONE) {
+      onHistoryGone.run();
+    }
+    write(
+        gone(
+            switch (why) {
+              case HISTORY_GONE -> ProblemType.HISTORY_GONE;
+              case HISTORY_OFF -> ProblemType.HISTORY_OFF;
+              case KEYSPACE_NOT_FOUND -> ProblemType.KEYSPACE_NOT_FOUND;
+            }));
+    flush();
+  }
+
+  @Override
+  public void flush() throws IOException {
+    out.flush();
+  }
+
+  private void namedEvent(String name, WatchCursor cursor) throws IOException {
+    write("event: " + name + "\n");
+    id(cursor);
+    write("data: {}\n\n");
+  }
+
+  private void id(WatchCursor cursor) throws IOException {
+    write("id: " + cursor.text() + "\n");
+  }
+
+  private void write(String text) throws IOException {
+    out.write(bytes(text));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.common.Percent;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import io.helidon.http.HttpPrologue;
+
+/**
+ * The keyspace and key in a path under {@code /kv/}, parsed from the raw path. Helidon's decoded
+ * path is unsuitable: it drops {@code .} and {@code ..}, merges {@code //} and cuts at {@code ;},
+ * which are all legal in keys.
+ */
+public sealed interface KvPath {
+
+  String ROOT = "/kv/";
+
+  /**
+   * {@code /kv/{keyspace}}: all keys, or one named by {@code ?key64=}. A trailing slash is allowed
+   * only if the query names a range. Otherwise a client whose key is empty by mistake gets all
+   * keys.
+   */
+  record Keyspace(String keyspace) implements KvPath {}
+
+  /** {@code /kv/{keyspace}/{key}}. */
+  record Key(String keyspace, byte[] key) implements KvPath {}
+
+  /** Any other path: 404. */
+  record Unknown() implements KvPath {}
+
+  /** Whether the query holds the key. */
+  static boolean hasKey64(HttpPrologue prologue) {
+    return prologue.hasQuery() && ("&" + prologue.query().rawValue()).contains("&key64=");
+  }
+
+  /** Whether a GET or HEAD of this path below {@link #ROOT} is a scan. */
+  static boolean isRange(HttpPrologue prologue) {
+    String rawPath = prologue.uriPath().rawPath();
+    int slash = rawPath.indexOf('/', ROOT.length());
+    return (slash < 0 || slash == rawPath.length() - 1 && ScanParameters.arePresentIn(prologue))
+        && !hasKey64(prologue);
+  }
+
+  static KvPath parse(HttpPrologue prologue) {
+    String rawPath = prologue.uriPath().rawPath();
+    if (!rawPath.startsWith(ROOT)) {
+      return new Unknown();
+    }
+    int slash = rawPath.indexOf('/', ROOT.length());
+    if (slash == ROOT.length() || rawPath.length() == ROOT.length()) {
+      return new Unknown();
+    }
+    if (slash < 0) {
+      return new Keyspace(rawPath.substring(ROOT.length()));
+    }
+    if (slash == rawPath.length() - 1 && ScanParameters.arePresentIn(prologue)) {
+      return new Keyspace(rawPath.substring(ROOT.length(), slash));
+    }
+    return new Key(
+        rawPath.substring(ROOT.length(), slash),
+        Percent.decode(rawPath, slash + 1, ProblemType.BAD_KEY));
+  }
+}

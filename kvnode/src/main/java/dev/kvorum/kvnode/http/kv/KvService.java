@@ -1,0 +1,243 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.auth.Gate;
+import dev.kvorum.kvnode.http.common.AllowedMethods;
+import dev.kvorum.kvnode.http.common.BodyReader;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.IdempotencyHeader;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Preconditions;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.common.RequestMemory;
+import dev.kvorum.kvnode.http.common.TimeToLive;
+import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import io.helidon.webserver.http.ServerRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Reads and writes single keys: parses the request, calls the {@link KeyValueStore} and maps the
+ * outcome.
+ *
+ * <pre>{@code
+ * curl -X PUT -d hello http://127.0.0.1:8081/kv/default/greetings/en
+ * curl http://127.0.0.1:8081/kv/default/greetings/en
+ * curl -X DELETE http://127.0.0.1:8081/kv/default/greetings/en
+ * curl 'http://127.0.0.1:8081/kv/default?key64=Z3JlZXRpbmdzL2Vu'
+ * }</pre>
+ */
+public final class KvService implements Gate.Guarded {
+
+  private static final String KEY_METHODS = "GET, HEAD, PUT, PATCH, DELETE, OPTIONS";
+  private static final String KEYSPACE_METHODS = "GET, HEAD, POST, OPTIONS";
+
+  private static final Set<String> READ_PARAMETERS =
+      Set.of("key64", "consistency", "max-staleness", "r", "timeout", "explain");
+  private static final Set<String> PUT_PARAMETERS =
+      Set.of("key64", "ttl", "w", "timeout", "explain");
+  private static final Set<String> DELETE_PARAMETERS = Set.of("key64", "w", "timeout", "explain");
+
+  private final KeyValueStore store;
+  private final ConditionalWrites writes;
+  private final HttpLimits limits;
+  private final ValueMemory bodies;
+  private final ScanService scans;
+  private final BatchService batches;
+
+  public KvService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+    this.store = store;
+    writes = new ConditionalWrites(store::write);
+    this.limits = limits;
+    bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
+    scans = new ScanService(store, limits, memory);
+    batches = new BatchService(store, limits, memory);
+  }
+
+  @Override
+  public HttpResponse answer(ServerRequest request, Caller caller) {
+    return switch (KvPath.parse(request.prologue())) {
+      case KvPath.Key(String keyspace, byte[] key) -> ofKey(keyspace, key, request, caller);
+      case KvPath.Keyspace(String keyspace) -> ofKeyspace(keyspace, request, caller);
+      case KvPath.Unknown() ->
+          Problems.answer(
+              ProblemType.PATH_NOT_FOUND, "Keys are at /kv/{keyspace}/{key}, as in /kv/default/a.");
+    };
+  }
+
+  private HttpResponse ofKeyspace(String keyspace, ServerRequest request, Caller caller) {
+    if (KvPath.hasKey64(request.prologue())) {
+      return ofKey(keyspace, HttpResponse.NO_BODY, request, caller);
+    }
+    caller.requireSomeRight(keyspace);
+    return switch (request.prologue().method().text()) {
+      case "GET", "HEAD" -> scans.answer(keyspace, request, caller);
+      case "OPTIONS" -> AllowedMethods.options(KEYSPACE_METHODS);
+      case "POST" -> batches.answer(keyspace, request, caller);
+      case String method when KEY_METHODS.contains(method) -> throw emptyKey();
+      case String method -> Problems.methodNotAllowed(method, KEYSPACE_METHODS);
+    };
+  }
+
+  private HttpResponse ofKey(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    caller.requireSomeRight(keyspace);
+    return switch (request.prologue().method().text()) {
+      case "GET", "HEAD" -> get(keyspace, pathKey, request, caller);
+      case "PUT" -> put(keyspace, pathKey, request, caller);
+      case "PATCH" -> touch(keyspace, pathKey, request, caller);
+      case "DELETE" -> delete(keyspace, pathKey, request, caller);
+      case "OPTIONS" -> AllowedMethods.options(KEY_METHODS);
+      case String method -> Problems.methodNotAllowed(method, KEY_METHODS);
+    };
+  }
+
+  private HttpResponse get(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = query(request, READ_PARAMETERS);
+    byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.READ, keyspace, key);
+    Preconditions preconditions = Preconditions.ofRead(request.headers());
+    Outcome.OfRead outcome =
+        store.read(
+            keyspace,
+            key,
+            RequestOptions.consistency(queryParameters, store, keyspace),
+            deadlineNanos(RequestOptions.timeout(queryParameters, limits)));
+    return OutcomeResponses.ofRead(outcome, preconditions);
+  }
+
+  private HttpResponse put(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = query(request, PUT_PARAMETERS);
+    byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
+    OptionalLong ttl = TimeToLive.of(queryParameters);
+    Preconditions preconditions = Preconditions.ofWrite(request.headers());
+    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    ConditionalWrites writes = writesFor(keyspace, queryParameters);
+    // The body is read after all other checks: a client that waits for "100 Continue" then sends
+    // none in vain.
+    try (var body =
+        BodyReader.readValue(request, limits.valueBytesMax(), bodies, deadlineNanos(timeout))) {
+      var put =
+          new Command.Put(key, body.value(), ttl, preconditions.shardCondition(), idempotencyKey);
+      return write(writes, keyspace, put, preconditions, timeout);
+    }
+  }
+
+  /** Gives a key another TTL, and changes nothing else. */
+  private HttpResponse touch(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = query(request, PUT_PARAMETERS);
+    byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
+    if (!queryParameters.has("ttl")) {
+      throw QueryParameters.bad(
+          "ttl", "is missing: PATCH sets how long a key lives, and no value.");
+    }
+    long ttl = TimeToLive.of(queryParameters).orElseThrow();
+    Preconditions preconditions = Preconditions.ofWrite(request.headers());
+    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    if (BodyReader.discard(request, limits.valueBytesMax()) > 0) {
+      throw Problem.of(
+              ProblemType.BAD_BODY,
+              "PATCH takes no body: it sets how long a key lives. PUT writes a value.")
+          .asException();
+    }
+    var touch = new Command.Touch(key, ttl, preconditions.shardCondition(), idempotencyKey);
+    return write(writesFor(keyspace, queryParameters), keyspace, touch, preconditions, timeout);
+  }
+
+  private HttpResponse delete(
+      String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = query(request, DELETE_PARAMETERS);
+    byte[] key = key(pathKey, queryParameters);
+    caller.require(Right.WRITE, keyspace, key);
+    Preconditions preconditions = Preconditions.ofWrite(request.headers());
+    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    ConditionalWrites writes = writesFor(keyspace, queryParameters);
+    // A body has no meaning here (RFC 9110 §9.3.5), but a request after a malformed one must not
+    // run.
+    BodyReader.discard(request, limits.valueBytesMax());
+    var delete = new Command.Delete(key, preconditions.shardCondition(), idempotencyKey);
+    return write(writes, keyspace, delete, preconditions, timeout);
+  }
+
+  /** As many replicas have to take the write as {@code w} says. */
+  private ConditionalWrites writesFor(String keyspace, QueryParameters queryParameters) {
+    return RequestOptions.isOne("w", queryParameters, store, keyspace)
+        ? new ConditionalWrites(store::writeToOne)
+        : writes;
+  }
+
+  private HttpResponse write(
+      ConditionalWrites writes,
+      String keyspace,
+      Command.Write command,
+      Preconditions preconditions,
+      Duration timeout) {
+    try {
+      Outcome outcome = writes.write(keyspace, command, preconditions, deadlineNanos(timeout));
+      return OutcomeResponses.ofWrite(outcome, command, preconditions);
+    } catch (RuntimeException | Error e) {
+      throw new UnknownOutcomeException(e);
+    }
+  }
+
+  /** The timeout starts when the request has arrived completely: a slow upload doesn't count. */
+  private static long deadlineNanos(Duration timeout) {
+    return System.nanoTime() + timeout.toNanos();
+  }
+
+  private static QueryParameters query(ServerRequest request, Set<String> known) {
+    QueryParameters queryParameters = QueryParameters.of(request.prologue(), known);
+    if (queryParameters.has("explain")) {
+      throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
+          .asException();
+    }
+    return queryParameters;
+  }
+
+  private byte[] key(byte[] pathKey, QueryParameters queryParameters) {
+    Optional<byte[]> key64 = queryParameters.bytes64("key64");
+    if (key64.isPresent() && pathKey.length > 0) {
+      throw QueryParameters.bad("key64", "is given beside a key in the path: give one of them.");
+    }
+    byte[] key = key64.orElse(pathKey);
+    if (key.length == 0) {
+      throw emptyKey();
+    }
+    if (key.length > limits.keyBytesMax()) {
+      throw Problem.of(
+              ProblemType.KEY_TOO_LONG,
+              "The key has "
+                  + key.length
+                  + " bytes; at most "
+                  + limits.keyBytesMax()
+                  + " are allowed.")
+          .asException();
+    }
+    return key;
+  }
+
+  private static Problem.ProblemException emptyKey() {
+    return Problem.of(
+            ProblemType.BAD_KEY,
+            "The key is empty. Keys are at /kv/{keyspace}/{key}; GET /kv/{keyspace} lists them.")
+        .asException();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.common.CacheControl;
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.common.RequestMemory;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Scans ranges of keys.
+ *
+ * <pre>{@code
+ * curl 'http://127.0.0.1:8081/kv/default?prefix=greetings/&limit=2'
+ * {"key":"greetings/de","value":"hallo","etag":"\"8\""}
+ * {"key":"greetings/en","value":"hello","etag":"\"7\""}
+ * {"cursor":"AQAADWdyZWV0aW5ncy9lbgAACmdyZWV0aW5nczA…"}
+ * }</pre>
+ *
+ * <p>The response is streamed in pages, so that a node holds at most one of them. The first page is
+ * read before the status is sent. If the response reaches its size limit or deadline, or memory or
+ * a shard isn't available, it ends with a cursor and is complete up to there. A response that
+ * breaks off has no last chunk.
+ */
+final class ScanService {
+
+  /** Per page: small compared to the heap, and enough to amortise the cost of a call. */
+  private static final int PAGE_ROWS_MAX = 512;
+
+  /** Keys and values per page; a single larger row still fits. */
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
+  /** Memory for a page while the rows of several shards are merged. */
+  private static final int GATHERED_BYTES = 6 << 20;
+
+  /** Of the objects of one row. */
+  private static final int ROW_BYTES = 64;
+
+  /** Per response: then it ends with a cursor. */
+  private static final int ANSWER_BYTES_MAX = 32 << 20;
+
+  private final KeyValueStore store;
+  private final HttpLimits limits;
+  private final ValueMemory gathering;
+  private final ValueMemory pages;
+
+  ScanService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+    this.store = store;
+    this.limits = limits;
+    gathering = memory.stage(limits.requests().gatheredBytesMax(), 1);
+    pages = memory.stage(limits.requests().largeBytesMax(), 1);
+  }
+
+  HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
+    QueryParameters queryParameters = QueryParameters.of(request.prologue(), ScanParameters.KNOWN);
+    if (queryParameters.has("explain")) {
+      throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
+          .asException();
+    }
+    long deadlineNanos =
+        System.nanoTime() + RequestOptions.timeout(queryParameters, limits).toNanos();
+    var pagedScan =
+        new PagedScan(
+            keyspace,
+            ScanParameters.of(keyspace, queryParameters, limits, store, caller),
+            deadlineNanos);
+    return switch (pagedScan.read().orElseThrow(HeapProblems.REQUESTS::asException)) {
+      case ScanResult.Refused refused -> OutcomeResponses.of(refused.why());
+      case ScanResult.Page first when !pages.hasRoom(heapBytes(first)) ->
+          Problems.answer(HeapProblems.REQUESTS);
+      case ScanResult.Page _ ->
+          new HttpResponse.Streamed(
+              Status.OK_200,
+              List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
+              pagedScan::write);
+    };
+  }
+
+  private static int heapBytes(ScanResult.Page page) {
+    int bytes = page.bytes();
+    return bytes <= ValueMemory.SMALL_BYTES_MAX ? bytes : bytes + page.rows().size() * ROW_BYTES;
+  }
+
+  /** One scan, page by page. */
+  private final class PagedScan {
+    private final String keyspace;
+    private final ScanParameters parameters;
+    private final long deadlineNanos;
+    private final ScanLines lines = new ScanLines();
+    private KeyRange rest;
+    private int rowsLeft;
+    private long written;
+
+    /** The page that has been read and not yet written. */
+    private Optional<ScanResult.Page> due = Optional.empty();
+
+    PagedScan(String keyspace, ScanParameters parameters, long deadlineNanos) {
+      this.keyspace = keyspace;
+      this.parameters = parameters;
+      this.deadlineNanos = deadlineNanos;
+      rest = parameters.from().range();
+      rowsLeft = parameters.rowsMax();
+    }
+
+    /** Reads the next page; empty if there is no memory for that in time. */
+    Optional<ScanResult> read() {
+      int rows = Math.min(rowsLeft, PAGE_ROWS_MAX);
+      var request =
+          new ScanRequest(
+              rest, parameters.from().direction(), parameters.consistency(), rows, PAGE_BYTES_MAX);
+      // A small node gathers for one scan at a time, and that one may wait for an election.
+      if (!gathering.reserveUntil(GATHERED_BYTES, deadlineNanos)) {
+        return Optional.empty();
+      }
+      try {
+        ScanResult result = store.scan(keyspace, request, deadlineNanos);
+        due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
+        return Optional.of(result);
+      } finally {
+        gathering.release(GATHERED_BYTES);
+      }
+    }
+
+    void write(OutputStream out) throws IOException {
+      while (due.isPresent() && pages.tryReserve(heapBytes(due.get()))) {
+        Optional<KeyRange> more = writeDue(out);
+        if (more.isEmpty()) {
+          return;
+        }
+        rest = more.get();
+        if (!isEnough()) {
+          read();
+        }
+      }
+      var cursor = new ScanCursor(rest, parameters.from().direction());
+      out.write(ScanLines.ofCursor(cursor.text(keyspace)));
+    }
+
+    /** Returns the rest of the range. The page is released before the next one is read. */
+    private Optional<KeyRange> writeDue(OutputStream out) throws IOException {
+      ScanResult.Page page = due.orElseThrow();
+      due = Optional.empty();
+      try {
+        lines.write(page.rows(), out);
+        if (page.bytes() > ValueMemory.SMALL_BYTES_MAX) {
+          out.flush(); // Helidon buffers the first part of a response until there is a second
+        }
+      } finally {
+        pages.release(heapBytes(page));
+      }
+      rowsLeft -= page.rows().size();
+      written += page.bytes();
+      return page.more();
+    }
+
+    private boolean isEnough() {
+      return rowsLeft == 0 || written >= ANSWER_BYTES_MAX || System.nanoTime() - deadlineNanos >= 0;
+    }
+  }
+}

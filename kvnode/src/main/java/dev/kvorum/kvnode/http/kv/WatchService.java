@@ -1,0 +1,209 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.auth.Gate;
+import dev.kvorum.kvnode.http.common.AllowedMethods;
+import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
+import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.watch.ChangeStream;
+import dev.kvorum.kvnode.watch.WatchContext;
+import dev.kvorum.kvnode.watch.WatchCursor;
+import dev.kvorum.kvnode.watch.Watches;
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Streams the changes of a keyspace as server-sent events.
+ *
+ * <pre>{@code
+ * curl -N 'http://127.0.0.1:8081/watch/default?prefix=greetings/&from=start'
+ * data: {"type":"put","key":"greetings/en","value":"hello","etag":"\"7\""}
+ *
+ * event: listed
+ * id: AQCAgICAEAcA3sXh1Q
+ * data: {}
+ * }</pre>
+ */
+public final class WatchService implements Gate.Guarded {
+  static final String ROOT = "/watch/";
+
+  private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from");
+  private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
+  private static final byte[] ANY = {};
+
+  private final Watches watches;
+  private final BooleanSupplier draining;
+  private final Metrics metrics;
+
+  /**
+   * @param draining whether watches are to end, so that their clients go to other nodes
+   */
+  public WatchService(
+      KeyValueStore store, HeapBudget heap, BooleanSupplier draining, Metrics metrics) {
+    HeapAccount account = heap.account(HeapShare.WATCHES);
+    Executor threads = task -> Thread.ofVirtual().name("watch-reader").start(task);
+    watches =
+        new Watches(
+            new WatchContext(
+                store, threads, Clock.SYSTEM, EventWriter::encode, WatchContext.Limits.of(account)),
+            account);
+    this.draining = draining;
+    this.metrics = metrics;
+  }
+
+  @Override
+  public HttpResponse answer(ServerRequest request, Caller caller) {
+    String path = request.prologue().uriPath().rawPath();
+    String keyspace = path.startsWith(ROOT) ? path.substring(ROOT.length()) : "";
+    if (keyspace.isEmpty() || keyspace.indexOf('/') >= 0) {
+      return Problems.answer(
+          ProblemType.PATH_NOT_FOUND,
+          "Changes are at /watch/{keyspace}, as in /watch/default?prefix=a.");
+    }
+    return AllowedMethods.only("GET", request, () -> begin(keyspace, request, caller));
+  }
+
+  private HttpResponse begin(String keyspace, ServerRequest request, Caller caller) {
+    QueryParameters parameters = QueryParameters.of(request.prologue(), PARAMETERS);
+    byte[] prefix = parameters.bytesOr64("prefix").orElse(ANY);
+    KeyRange keys = KeyRange.prefix(prefix);
+    caller.requireRead(keyspace, keys);
+    // A browser sends the URL of the first request again, with the last cursor that it got.
+    String from =
+        request
+            .headers()
+            .first(LAST_EVENT_ID)
+            .filter(id -> !id.isEmpty())
+            .or(() -> parameters.text("from"))
+            .orElse("now");
+    if (draining.getAsBoolean()) {
+      return refusal(
+          Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one."), request);
+    }
+    TrackedConnection connection = TrackedConnection.current();
+    if (!connection.hasRoomForWatch()) {
+      return noRoom(HeapProblems.CONNECTIONS, request);
+    }
+    Optional<ChangeStream> stream =
+        watches.open(
+            keyspace,
+            prefix,
+            () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
+    if (stream.isEmpty()) {
+      return noRoom(HeapProblems.WATCHES, request);
+    }
+    connection.beginWatch(stream.get());
+    return begin(stream.get(), keyspace, from, request);
+  }
+
+  private HttpResponse begin(
+      ChangeStream stream, String keyspace, String from, ServerRequest request) {
+    ChangesResult begun =
+        switch (from) {
+          case "now", "start" -> stream.beginNow();
+          case String text -> stream.beginAfter(cursor(text));
+        };
+    return switch (begun) {
+      case ChangesResult.Page _ ->
+          EventWriter.stream(
+              out ->
+                  run(
+                      stream,
+                      from.equals("start"),
+                      new EventWriter(out, acceptsEvents(request), metrics::watchHistoryGone)));
+      case ChangesResult.Refused(Outcome.Refusal why) -> refusal(OutcomeResponses.of(why), request);
+      case ChangesResult.HistoryOff _ ->
+          Problems.answer(
+              ProblemType.HISTORY_OFF,
+              "'kv keyspaces set %s --history 1h' turns it on.".formatted(keyspace));
+      case ChangesResult.Gone _ -> {
+        metrics.watchHistoryGone();
+        yield refusal(
+            Problems.answer(
+                ProblemType.HISTORY_GONE,
+                "Begin with from=start, which sends all keys first. The cursor is older than the"
+                    + " history, or of another keyspace."),
+            request);
+      }
+    };
+  }
+
+  /**
+   * Adapts a refusal that a client can recover from (503, 410) to browsers: an {@code EventSource}
+   * gives up for good after any status but 200, so it gets a stream that ends at once. A program
+   * that also accepts other types gets the status.
+   */
+  private static HttpResponse refusal(HttpResponse.Whole problem, ServerRequest request) {
+    boolean isBrowser =
+        request
+            .headers()
+            .first(HeaderNames.ACCEPT)
+            .filter(EventWriter.MEDIA_TYPE::equals)
+            .isPresent();
+    if (isBrowser && problem.status().code() == Status.SERVICE_UNAVAILABLE_503.code()) {
+      return EventWriter.again();
+    }
+    return isBrowser && problem.status().code() == Status.GONE_410.code()
+        ? EventWriter.onlyGone()
+        : problem;
+  }
+
+  private static boolean acceptsEvents(ServerRequest request) {
+    return request.headers().values(HeaderNames.ACCEPT).stream()
+        .anyMatch(type -> type.toLowerCase(Locale.ROOT).contains(EventWriter.MEDIA_TYPE));
+  }
+
+  /** Closes the connection: otherwise refused watches keep the places that are left for others. */
+  private static HttpResponse noRoom(Problem problem, ServerRequest request) {
+    return refusal(Problems.answer(problem), request).with(HeaderValues.CONNECTION_CLOSE);
+  }
+
+  private static WatchCursor cursor(String text) {
+    return WatchCursor.parse(text)
+        .orElseThrow(
+            () ->
+                Problem.of(
+                        ProblemType.BAD_CURSOR,
+                        "from takes now, start, or the id of an event, unchanged, as the header"
+                            + " Last-Event-ID does; '%s' is none."
+                                .formatted(QueryParameters.quoted(text)))
+                    .asException());
+  }
+
+  private void run(ChangeStream stream, boolean lists, EventWriter events) throws IOException {
+    metrics.watchBegan();
+    try {
+      if (lists) {
+        stream.listAndRun(events);
+      } else {
+        stream.run(events);
+      }
+    } finally {
+      metrics.watchEnded();
+    }
+  }
+}

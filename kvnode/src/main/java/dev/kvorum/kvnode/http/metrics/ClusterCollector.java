@@ -1,0 +1,100 @@
+package dev.kvorum.kvnode.http.metrics;
+
+import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.control.NodeReport.Traffic;
+import dev.kvorum.kvnode.http.common.Labels;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Operation;
+import io.prometheus.client.Collector;
+import io.prometheus.client.CounterMetricFamily;
+import io.prometheus.client.GaugeMetricFamily;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Metrics of the cluster's operations, read from this node's view at each scrape. */
+final class ClusterCollector extends Collector {
+
+  private static final List<String> KINDS = List.of("move", "merge", "reshard");
+
+  private final ClusterControl cluster;
+
+  ClusterCollector(ClusterControl cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public List<MetricFamilySamples> collect() {
+    Traffic traffic = cluster.traffic();
+    return List.of(
+        operations(),
+        waiting(),
+        level(),
+        roundTrips(),
+        new CounterMetricFamily(
+            "kvorum_detours_total",
+            "Requests that found nobody to serve them at the first try.",
+            traffic.retried()),
+        new CounterMetricFamily(
+            "kvorum_detours_failed_total",
+            "Requests that nobody served in time, or whose answer was lost.",
+            traffic.failed()),
+        new CounterMetricFamily(
+            "kvorum_moved_bytes_total",
+            "Sent in snapshots, fetched by sweeps, and copied from one replica here to another.",
+            traffic.bytesMoved()));
+  }
+
+  private MetricFamilySamples operations() {
+    Map<String, Long> running =
+        cluster.state().map(ClusterState::operations).orElse(List.<Operation>of()).stream()
+            .map(Labels::kind)
+            .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_operations_running",
+            "Operations that change the cluster's shape.",
+            List.of("kind"));
+    KINDS.forEach(kind -> family.addMetric(List.of(kind), running.getOrDefault(kind, 0L)));
+    return family;
+  }
+
+  private MetricFamilySamples roundTrips() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_peer_round_trip_seconds",
+            "Shortest of the latest round trips to another node.",
+            List.of("node"));
+    cluster
+        .roundTrips()
+        .forEach(each -> family.addMetric(List.of(Labels.id(each.node())), each.micros() / 1e6));
+    return family;
+  }
+
+  private MetricFamilySamples level() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_feature_level",
+            "Level of the formats that the cluster uses.",
+            List.<String>of());
+    cluster.state().ifPresent(state -> family.addMetric(List.of(), state.level()));
+    return family;
+  }
+
+  /**
+   * Only the node that coordinates operations has a sample, so that a sum over all nodes is right.
+   */
+  private MetricFamilySamples waiting() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_waiting_reasons",
+            "Reasons for which something that is wanted waits.",
+            List.<String>of());
+    cluster
+        .localClusterView()
+        .ifPresent(
+            observedCluster -> family.addMetric(List.of(), observedCluster.waiting().size()));
+    return family;
+  }
+}

@@ -1,0 +1,108 @@
+package dev.kvorum.kvnode.http.metrics;
+
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Counts the operations on leaderless keyspaces. */
+public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyValueStore {
+
+  private static final String ONE = "one";
+  private static final String QUORUM = "quorum";
+
+  @Override
+  public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    Outcome.OfWrite outcome = store.write(keyspace, command, deadlineNanos);
+    count(keyspace, kind(command), QUORUM, outcome);
+    return outcome;
+  }
+
+  @Override
+  public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
+    Outcome.OfWrite outcome = store.writeToOne(keyspace, command, deadlineNanos);
+    count(keyspace, kind(command), ONE, outcome);
+    return outcome;
+  }
+
+  private static RequestKind kind(Command command) {
+    return switch (command) {
+      case Command.Put _ -> RequestKind.PUT;
+      case Command.Delete _ -> RequestKind.DELETE;
+      case Command.Touch _ -> RequestKind.TOUCH;
+      default -> RequestKind.BATCH;
+    };
+  }
+
+  @Override
+  public Outcome.OfRead read(
+      String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
+    Outcome.OfRead outcome = store.read(keyspace, key, consistency, deadlineNanos);
+    count(keyspace, RequestKind.GET, consistencyLabel(consistency), outcome);
+    return outcome;
+  }
+
+  @Override
+  public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+    ScanResult result = store.scan(keyspace, request, deadlineNanos);
+    count(
+        keyspace,
+        RequestKind.SCAN,
+        consistencyLabel(request.consistency()),
+        result instanceof ScanResult.Refused(Outcome.Refusal why) ? why : result);
+    return result;
+  }
+
+  private static String consistencyLabel(Consistency consistency) {
+    return Consistency.isOfOneReplica(consistency) ? ONE : QUORUM;
+  }
+
+  private void count(String keyspace, RequestKind kind, String consistencyLabel, Object outcome) {
+    if (store.isLeaderless(keyspace)) {
+      metrics.leaderlessOperation(
+          kind,
+          consistencyLabel,
+          switch (outcome) {
+            case Outcome.Unknown _ -> OutcomeClass.UNKNOWN;
+            case Outcome.NeedsRaft _ -> OutcomeClass.CLIENT_ERROR;
+            case Outcome.Refusal _ -> OutcomeClass.REFUSED;
+            case Outcome.Missing _ -> OutcomeClass.NOT_FOUND;
+            default -> OutcomeClass.OK;
+          });
+    }
+  }
+
+  @Override
+  public boolean isLeaderless(String keyspace) {
+    return store.isLeaderless(keyspace);
+  }
+
+  @Override
+  public OptionalLong groupOf(String keyspace, byte[] key) {
+    return store.groupOf(keyspace, key);
+  }
+
+  @Override
+  public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
+    return store.writeGroup(keyspace, group, deadlineNanos);
+  }
+
+  @Override
+  public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
+    return store.changes(keyspace, request, deadlineNanos);
+  }
+
+  @Override
+  public Optional<KeyspaceLayout> layout(String keyspace) {
+    return store.layout(keyspace);
+  }
+}

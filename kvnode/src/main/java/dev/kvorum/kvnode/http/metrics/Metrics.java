@@ -1,0 +1,252 @@
+package dev.kvorum.kvnode.http.metrics;
+
+import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.http.connection.Connections;
+import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.shard.route.NodeControl;
+import dev.kvorum.kvnode.tls.LiveTls;
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
+import io.prometheus.client.Gauge;
+import io.prometheus.client.Histogram;
+import io.prometheus.client.exporter.common.TextFormat;
+import io.prometheus.client.hotspot.DefaultExports;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongConsumer;
+
+/**
+ * A node's metrics for Prometheus. Recording is cheap: every labelled child is looked up once.
+ *
+ * <pre>{@code
+ * curl http://127.0.0.1:9081/metrics
+ * }</pre>
+ */
+public final class Metrics {
+
+  private static final double[] SECONDS = {
+    .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10
+  };
+
+  static final String CONTENT_TYPE = TextFormat.CONTENT_TYPE_004;
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final int STATUS_MAX = 599;
+
+  private final CollectorRegistry registry = new CollectorRegistry();
+  private final AtomicBoolean jvmWatched = new AtomicBoolean();
+  private final Histogram.Child[][] durations = durations();
+  private final AtomicReferenceArray<Counter.Child> responses =
+      new AtomicReferenceArray<>(STATUS_MAX + 1);
+
+  private final Counter responsesByStatus =
+      Counter.build("kvorum_http_responses_total", "Answers by HTTP status.")
+          .labelNames("status")
+          .register(registry);
+
+  private final Counter malformed =
+      Counter.build(
+              "kvorum_http_malformed_requests_total", "Requests that were not valid HTTP/1.1.")
+          .register(registry);
+
+  private final Counter stalled =
+      Counter.build(
+              "kvorum_http_stalled_requests_total",
+              "Requests given up because their client sent or took too little for long.")
+          .register(registry);
+
+  private final Gauge watches =
+      Gauge.build("kvorum_watches", "Clients that watch a keyspace through this node.")
+          .register(registry);
+
+  private final Counter watchesGone =
+      Counter.build(
+              "kvorum_watch_history_gone_total",
+              "Watches that had to begin anew, as the history no longer had what follows.")
+          .register(registry);
+
+  private final Counter leaderless =
+      Counter.build(
+              "kvorum_leaderless_operations_total",
+              "Operations on leaderless keyspaces, by how many replicas had to answer.")
+          .labelNames("operation", "need", "outcome")
+          .register(registry);
+
+  private final Counter refused =
+      Counter.build("kvorum_access_refused_total", "Requests refused for a credential or a right.")
+          .labelNames("reason")
+          .register(registry);
+  private final Counter wouldRefuse =
+      Counter.build(
+              "kvorum_access_would_refuse_total",
+              "Requests served with access=observe that access=enforced would refuse.")
+          .labelNames("reason")
+          .register(registry);
+  private final Gauge inFlight =
+      Gauge.build("kvorum_http_requests_in_flight", "Requests under way.")
+          .labelNames("listener")
+          .register(registry);
+
+  private final Gauge open =
+      Gauge.build("kvorum_http_connections", "Open connections.")
+          .labelNames("listener")
+          .register(registry);
+
+  private final Histogram fsyncs =
+      Histogram.build(
+              "kvorum_wal_fsync_duration_seconds",
+              "Time of one write and sync of the write-ahead log.")
+          .buckets(SECONDS)
+          .withoutExemplars()
+          .register(registry);
+
+  private final Histogram cutPauses =
+      Histogram.build(
+              "kvorum_cut_pause_seconds", "How long writes waited for a cut that this node made.")
+          .buckets(SECONDS)
+          .withoutExemplars()
+          .register(registry);
+
+  public Metrics(NodeControl node, ClusterControl cluster) {
+    new NodeCollector(node, cluster).register(registry);
+    new ClusterCollector(cluster).register(registry);
+  }
+
+  /** Records the duration of each WAL sync; any thread. */
+  public LongConsumer walSyncNanos() {
+    return nanos -> fsyncs.observe(nanos / NANOS_PER_SECOND);
+  }
+
+  public void answered(RequestKind requestKind, int status, long nanos) {
+    durations[requestKind.ordinal()][OutcomeClass.of(status).ordinal()].observe(
+        nanos / NANOS_PER_SECOND);
+    response(status).inc();
+  }
+
+  /** A stream of events has ended, whose duration says nothing of the node. */
+  public void streamEnded(int status) {
+    response(status).inc();
+  }
+
+  public void cutMade(long pauseNanos) {
+    cutPauses.observe(pauseNanos / NANOS_PER_SECOND);
+  }
+
+  public void malformedRequest() {
+    malformed.inc();
+  }
+
+  public void stalledRequests(long count) {
+    stalled.inc(count);
+  }
+
+  public void accessRefused(String reason) {
+    refused.labels(reason).inc();
+  }
+
+  public void accessWouldRefuse(String reason) {
+    wouldRefuse.labels(reason).inc();
+  }
+
+  public void watch(LiveTls certificates) {
+    new CertificateCollector(certificates).register(registry);
+  }
+
+  public void watch(HeapBudget heap) {
+    new HeapCollector(heap).register(registry);
+  }
+
+  /** Adds the metrics of the disk budget. */
+  public void watch(Wal wal) {
+    new DiskCollector(wal).register(registry);
+  }
+
+  public void watchBegan() {
+    watches.inc();
+  }
+
+  public void watchEnded() {
+    watches.dec();
+  }
+
+  public void watchHistoryGone() {
+    watchesGone.inc();
+  }
+
+  /**
+   * @param consistencyLabel one replica, or a majority
+   */
+  void leaderlessOperation(RequestKind kind, String consistencyLabel, OutcomeClass outcome) {
+    leaderless.labels(kind.label(), consistencyLabel, outcome.label()).inc();
+  }
+
+  public void watch(Connections connections, String listener) {
+    inFlight.setChild(reading(connections::requests), listener);
+    open.setChild(reading(connections::open), listener);
+  }
+
+  /** All metrics as {@link #CONTENT_TYPE}. */
+  public byte[] scrape() {
+    watchJvm();
+    var text = new StringWriter();
+    try {
+      TextFormat.write004(text, registry.metricFamilySamples());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Registered at the first scrape: the JDK's management classes load slower than a node starts.
+   */
+  private void watchJvm() {
+    if (jvmWatched.compareAndSet(false, true)) {
+      DefaultExports.register(registry);
+    }
+  }
+
+  private static Gauge.Child reading(DoubleSupplier value) {
+    return new Gauge.Child() {
+      @Override
+      public double get() {
+        return value.getAsDouble();
+      }
+    };
+  }
+
+  private Counter.Child response(int status) {
+    Counter.Child known = responses.get(status);
+    if (known != null) {
+      return known;
+    }
+    Counter.Child child = responsesByStatus.labels(String.valueOf(status));
+    responses.set(status, child);
+    return child;
+  }
+
+  private Histogram.Child[][] durations() {
+    Histogram histogram =
+        Histogram.build(
+                "kvorum_http_request_duration_seconds",
+                "From the request line read to the answer sent.")
+            .labelNames("operation", "outcome")
+            .buckets(SECONDS)
+            .withoutExemplars()
+            .register(registry);
+    var children = new Histogram.Child[RequestKind.values().length][OutcomeClass.values().length];
+    for (RequestKind requestKind : RequestKind.values()) {
+      for (OutcomeClass outcome : OutcomeClass.values()) {
+        children[requestKind.ordinal()][outcome.ordinal()] =
+            histogram.labels(requestKind.label(), outcome.label());
+      }
+    }
+    return children;
+  }
+}

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineStore;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
 import dev.kvorum.kvnode.engine.disk.Directories;
@@ -23,6 +24,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The node's engine stores; each is opened with the first replica that uses it. */
 final class Engines implements AutoCloseable {
@@ -56,6 +59,9 @@ final class Engines implements AutoCloseable {
   private final long writeBufferBytes;
   private final NodeThreads nodeThreads;
   private final Map<EngineKind, EngineStore> stores = new ConcurrentSkipListMap<>();
+
+  /** Each takes its part of the heap once, however often a full disk makes it fail. */
+  private final Map<EngineKind, Supplier<EngineStore>> openers = new EnumMap<>(EngineKind.class);
 
   Engines(NodeConfig config, HeapBudget heap, NodeThreads nodeThreads) throws IOException {
     this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), heap, nodeThreads);
@@ -173,12 +179,17 @@ final class Engines implements AutoCloseable {
   }
 
   private EngineStore store(EngineKind kind) {
+    return openers.computeIfAbsent(kind, this::opener).get();
+  }
+
+  private Supplier<EngineStore> opener(EngineKind kind) {
     return switch (kind) {
-      case MEMORY -> new MemoryStore();
+      case MEMORY -> MemoryStore::new;
       case ROCKSDB ->
-          RocksDbStore.open(
-              directoryOf(kind),
-              RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes));
+          () ->
+              RocksDbStore.open(
+                  directoryOf(kind),
+                  RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes));
       case LMDB -> buffered(kind, new LmdbTables(this::dirtyPageBytes));
       case LEVELDB -> buffered(kind, new LevelDbTables(memory.levelDb()));
     };
@@ -196,12 +207,13 @@ final class Engines implements AutoCloseable {
     return bytes / replicasExpected();
   }
 
-  private EngineStore buffered(EngineKind kind, TableLibrary tableLibrary) {
-
-    return BufferedStore.open(
-        directoryOf(kind),
-        tableLibrary,
-        memory.addBufferedStore(),
-        nodeThreads.factory(kind.name().toLowerCase(Locale.ROOT) + "-flush"));
+  private Supplier<EngineStore> buffered(EngineKind kind, TableLibrary tableLibrary) {
+    MemoryShare writeBuffers = memory.addBufferedStore();
+    return () ->
+        BufferedStore.open(
+            directoryOf(kind),
+            tableLibrary,
+            writeBuffers,
+            nodeThreads.factory(kind.name().toLowerCase(Locale.ROOT) + "-flush"));
   }
 }

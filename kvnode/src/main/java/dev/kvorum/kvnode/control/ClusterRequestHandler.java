@@ -64,7 +64,7 @@ public final class ClusterRequestHandler implements RequestHandler {
       case ClusterRequest.Ping _ -> reply.send(pressure.report());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->
-          levels.prepare(level, () -> reply.send(NOTHING));
+          levels.prepare(level, () -> reply.send(NOTHING), () -> {});
       case ClusterRequest.Join join -> joinQueue.add(join, reply);
       case ClusterRequest.ForwardedJoin forwardedJoin -> joinQueue.add(forwardedJoin, reply);
       case ClusterRequest.GetBootstrapStatus _ -> joinQueue.answerBootstrap(node, reply);

@@ -62,7 +62,10 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   /** Makes this node ready for a feature level, and then runs a task. */
   @FunctionalInterface
   public interface Preparation {
-    void prepare(int level, Runnable then);
+    /**
+     * @param ifNoRoom runs if the disk is full; {@code then} may still run later, or never
+     */
+    void prepare(int level, Runnable then, Runnable ifNoRoom);
   }
 
   /**
@@ -161,7 +164,9 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
                 alive(state)
                     .filter(member -> !isPrepared(member.id(), level))
                     .findFirst()
-                    .map(silent -> conflict(silent, "didn't answer: try again")));
+                    .map(
+                        silent ->
+                            conflict(silent, "didn't answer, or its disk is full: try again")));
   }
 
   @Override
@@ -238,7 +243,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private boolean isPrepared(long id, int level) {
     if (id == node.self()) {
       var prepared = new ResultWaiter<Boolean>();
-      tools.here().prepare(level, () -> prepared.accept(true));
+      tools.here().prepare(level, () -> prepared.accept(true), () -> prepared.accept(false));
       return prepared.await();
     }
     byte[] request = new ClusterRequest.PrepareLevel(level).encode();

@@ -34,12 +34,15 @@ final class DeferredWrites {
    * Called in the background. No write overtakes appends that wait for room in the log.
    *
    * @param what names the content; a later write of it replaces one that still waits
+   * @return false if it waits for room
    */
-  void write(String what, Write write) {
+  boolean write(String what, Write write) {
     try {
       if (wal.waitsForRoom() || !findsRoom(write)) {
         deferred.put(what, write);
+        return false;
       }
+      return true;
     } catch (IOException e) {
       throw new UncheckedIOException(what + " can't be written", e);
     }

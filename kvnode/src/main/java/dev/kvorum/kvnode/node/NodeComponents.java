@@ -260,24 +260,27 @@ public final class NodeComponents {
   /** The cluster has raised its feature level while this node was away. */
   private void followLevel(ClusterState state) {
     if (state.level() > membership.level()) {
-      prepareLevel(state.level(), () -> {});
+      prepareLevel(state.level(), () -> {}, () -> {});
     }
     wakeReplicasAtNewLevel();
   }
 
   /** The disk comes first: an older version must not open it once new formats may arrive. */
-  private void prepareLevel(int level, Runnable then) {
+  private void prepareLevel(int level, Runnable then, Runnable ifNoRoom) {
+    DeferredWrites.Write write =
+        () -> {
+          membership.raiseLevel(level);
+          enforceLevel(membership.level()); // a late request must not lower it
+          then.run();
+        };
     platform
         .background()
         .execute(
-            () ->
-                deferredWrites.write(
-                    "feature level " + level,
-                    () -> {
-                      membership.raiseLevel(level);
-                      enforceLevel(membership.level()); // a late request must not lower it
-                      then.run();
-                    }));
+            () -> {
+              if (!deferredWrites.write("feature level " + level, write)) {
+                ifNoRoom.run();
+              }
+            });
   }
 
   private void enforceLevel(int level) {
@@ -342,7 +345,7 @@ public final class NodeComponents {
     return dispatcher;
   }
 
-  FeatureLevelUpgrade levels() {
+  public FeatureLevelUpgrade levels() {
     return levels;
   }
 

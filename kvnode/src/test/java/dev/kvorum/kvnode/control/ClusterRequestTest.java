@@ -102,7 +102,7 @@ class ClusterRequestTest {
             nodeReporter,
             NodePressure.withoutPeers(),
             new JoinQueue(),
-            (level, then) -> {
+            (level, then, _) -> {
               prepared = level;
               then.run();
             },

@@ -92,9 +92,9 @@ final class CutClient {
                 SimNode node = nodes.get(random.nextInt(nodes.size()));
                 if (node.map().isPresent() && context.now() >= busyUntil) {
                   busyUntil = context.now() + WriteHold.NANOS_MAX;
-                  node.serveBackup(
-                      control -> {
-                        cut(control);
+                  node.serveAdmin(
+                      core -> {
+                        cut(core.backups());
                         busyUntil = 0;
                       });
                 }

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +124,31 @@ class FeatureLevelTest {
       install(cluster, away, FeatureLevel.FIRST);
       assertEquals(SimNode.State.REFUSED, away.state());
     }
+  }
+
+  @Test
+  void aNodeWithoutRoomForTheLevelRefusesToFinishTheUpgradeUntilItHasSome() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
+      SimNode full = cluster.node(0);
+      for (int i = 0; i < 2; i++) { // the second time takes the reserve
+        full.disk().faults().limitCapacity(full.disk().usedBytes());
+        cluster.pass(1_500);
+      }
+      assertTrue(prepare(cluster, full).isPresent());
+
+      full.disk().faults().limitCapacity(Long.MAX_VALUE);
+      cluster.pass(1_500);
+      assertEquals(Optional.empty(), prepare(cluster, full));
+    }
+  }
+
+  private static Optional<RequestRefusal> prepare(DirectedCluster cluster, SimNode at) {
+    var refusal = new CompletableFuture<Optional<RequestRefusal>>();
+    at.serveAdmin(core -> refusal.complete(core.levels().prepare(at.map().orElseThrow())));
+    cluster.pass(6_000);
+    assertTrue(refusal.isDone(), "the request still waits");
+    return refusal.join();
   }
 
   private static void install(DirectedCluster cluster, SimNode node, int level) {

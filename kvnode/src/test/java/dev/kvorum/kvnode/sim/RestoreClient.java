@@ -238,9 +238,9 @@ final class RestoreClient {
     }
     long own = tries;
     busyUntil = context.now() + STEP_NANOS_MAX;
-    node.serveBackup(
-        control -> {
-          boolean done = isDone.test(control);
+    node.serveAdmin(
+        core -> {
+          boolean done = isDone.test(core.backups());
           if (own == tries) {
             step = done ? next : step;
             busyUntil = 0;

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.sim;
 
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -12,6 +11,7 @@ import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.log.WalFailedException;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.peer.Reply;
@@ -367,9 +367,9 @@ final class SimNode {
     arrive(life, () -> process.ifPresent(running -> running.serve(request)));
   }
 
-  /** A request of a backup or a restore, on a thread of its own. */
-  void serveBackup(Consumer<BackupControl> request) {
-    serve(_ -> request.accept(process.orElseThrow().backups()));
+  /** A request at the admin port, on a thread of its own. */
+  void serveAdmin(Consumer<NodeComponents> request) {
+    serve(_ -> request.accept(process.orElseThrow().core()));
   }
 
   /** Runs each task on a thread of its own. Only for requests that this run of the node serves. */

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim;
 import static dev.kvorum.kvnode.sim.EventQueue.MICRO;
 import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.control.JoinClient;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.NodeIdentity;
@@ -116,8 +115,8 @@ final class SimProcess implements SimPlatform.Host {
     platform.requestThreads().execute(() -> request.accept(core.store()));
   }
 
-  BackupControl backups() {
-    return core.backups();
+  NodeComponents core() {
+    return core;
   }
 
   /** Runs each task on a thread of its own. */

@@ -80,7 +80,8 @@ public record ProcessInfo(char state, int threads, String started) {
     return fromJdk(pid)
         .map(
             seen ->
-                new ProcessInfo(stateFromPs(pid).orElse(seen.state), seen.threads, seen.started));
+                new ProcessInfo(stateFromPs(pid).orElse(seen.state), seen.threads, seen.started))
+        .filter(seen -> !seen.hasEnded());
   }
 
   /** Empty also where a sandbox forbids ps: nodes must still start and stop there. */

@@ -44,6 +44,24 @@ class ProcessInfoTest {
   }
 
   @Test
+  @Timeout(60)
+  void aZombieIsGoneWithoutProc() throws Exception {
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 300 & echo $!; exec cat").start();
+    try {
+      long pid = Long.parseLong(parent.inputReader().readLine());
+      parent.outputWriter().append("cat reaps no child\n").flush();
+      assertEquals("cat reaps no child", parent.inputReader().readLine());
+      ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+      while (ProcessInfo.withoutProc(pid).filter(seen -> !seen.hasEnded()).isPresent()) {
+        assertFalse(parent.waitFor(10, TimeUnit.MILLISECONDS));
+      }
+      assertTrue(ProcessInfo.withoutProc(pid).isEmpty());
+    } finally {
+      parent.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
   void processEndsWithItsLastThreadAndNotWithItsFirst() {
     assertFalse(sight('R', 1).hasEnded());
     assertFalse(sight('Z', 2).hasEnded(), "another thread still holds its ports");

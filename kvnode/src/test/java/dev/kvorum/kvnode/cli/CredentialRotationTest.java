@@ -36,7 +36,7 @@ class CredentialRotationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "lock a -- true, 503, busy",
+    "lock a --timeout 1m --ttl 5m -- true, 503, busy",
     "watch, 503, busy",
     "import -, 503, busy",
     "export, 503, busy",

@@ -127,11 +127,13 @@ class ForeignAnswersTest {
         verb.equals("status")
             ? inTurn(foreign.answer)
             : inTurn(foreign.answer, problem(403, "forbidden"));
+    // An import waits out its timeout before it retries. Otherwise a slow answer must not time out.
+    String words = retries ? verb : verb.replace("--timeout 1s", "--timeout 1m");
     var command = new ScriptedCommand(folder);
     int code =
-        verb.startsWith("+")
-            ? command.run(verb.substring(1), ScriptedCommand.afterLookUp(answers))
-            : command.run(verb, answers);
+        words.startsWith("+")
+            ? command.run(words.substring(1), ScriptedCommand.afterLookUp(answers))
+            : command.run(words, answers);
     assertEquals(
         cell == '4' || cell == 'U' ? 4 : 3, code, () -> foreign + ": " + command.typed().err());
     command.assertReports(retries ? "forbidden (403)" : foreign.cause);

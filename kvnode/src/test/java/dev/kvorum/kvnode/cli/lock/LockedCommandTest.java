@@ -101,10 +101,12 @@ class LockedCommandTest {
 
   @Test
   void hundredsOfOrphansEndInOneStep() throws Exception {
-    lock("for i in $(seq 200); do (sleep 300 >/dev/null 2>&1 & echo $!); done; read line");
+    lock(
+        "for i in $(seq 200); do (sleep 300 >/dev/null 2>&1 & echo $!); done; echo ready; read line");
     for (int i = 0; i < 200; i++) {
       readProcess();
     }
+    assertEquals("ready", readLine()); // the last subshell has ended, too
 
     signalKv("USR1");
 

@@ -180,7 +180,7 @@ func main() {
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
 	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
 	pids := flag.String("pids", "", "processes of the servers, separated by blanks: also measure their processor time")
-	volumes := flag.String("endurance", "", "the nodes' volumes, separated by commas: run the mix of ../bin/endurance, given the client URLs and then the admin URLs")
+	volumes := flag.String("endurance", "", "the nodes' volumes, separated by commas: run the mix of ../scripts/endurance, given the client URLs and then the admin URLs")
 	flag.Parse()
 	servers := strings.Fields(*pids)
 	if *volumes != "" {

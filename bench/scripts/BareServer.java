@@ -11,7 +11,8 @@ import java.io.IOException;
  * A server that answers puts and gets as a node does, and stores nothing: what a node could reach at most. {@code single} and
  * {@code beside-etcd} compare with it.
  *
- * <p>{@code java -cp 'target/lib/*' bin/BareServer.java PORT BYTES} listens on loopback and answers gets with so many bytes.
+ * <p>{@code java -cp 'kvnode/target/lib/*' bench/scripts/BareServer.java PORT BYTES} listens on loopback
+ * and answers gets with so many bytes.
  */
 final class BareServer {
 

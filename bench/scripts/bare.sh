@@ -16,7 +16,7 @@ jvm_options() {
 
 # start_bare VALUE_BYTES PORT...
 start_bare() {
-  local jdk options each libraries="$here/../target/lib/*"
+  local jdk options each libraries="$kvnode/target/lib/*"
   jdk=$(dirname "$(readlink "/proc/$(pid_of 1)/exe")")
   mapfile -d '' options < <(jvm_options)
   run "$jdk/javac" -d "$dir/classes" -cp "$libraries" "$here/BareServer.java"

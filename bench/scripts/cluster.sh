@@ -5,6 +5,8 @@
 
 unset CDPATH # else cd prints where it went
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+kvnode=${here%/*/*}/kvnode
+launcher=$kvnode/bin/kv
 self=$(basename "$0")
 port=${KV_BENCH_PORT:-18000}
 limit_seconds=600 # of one command; a script may set another
@@ -34,7 +36,7 @@ finish() {
 }
 run() { begin "$@"; finish; }
 
-kv() { run "$here/kv" "$@"; }
+kv() { run "$launcher" "$@"; }
 quietly() { kv "$@" >"$dir/kv.log" 2>&1 || { cat "$dir/kv.log" >&2; fail "kv $1 $2 failed"; }; }
 
 # kv bench, with its report in a file.

@@ -20,9 +20,9 @@ fail() {
   exit "${2:-3}"
 }
 
-# The comment at a script's top is its help.
+# The comment at a script's top is its help, and bench/run lists the first line of it.
 help() { awk 'NR > 1 && !/^#/ { exit } NR > 1 { sub(/^# ?/, ""); print }' "$0"; }
-usage() { printf '%s: %s\n  Try: %s --help\n' "$self" "$1" "$self" >&2; exit 2; }
+usage() { printf '%s: %s\n  Try: bench/run %s --help\n' "$self" "$1" "$self" >&2; exit 2; }
 
 need() { command -v "$1" >/dev/null || fail "$1 is needed (Debian, Ubuntu: apt install ${2:-$1})" 2; }
 

@@ -56,7 +56,10 @@ load_failed() {
 # The end of a script that has printed its figures.
 verdict() { [ "$failed" = 0 ] || fail 'some requests failed: the figures are those of the others'; }
 
+# From here on the script cleans up when it ends. One that starts more than nodes then sets its own trap for EXIT.
 make_directory() {
+  trap 'exit 130' INT TERM HUP
+  trap clean_up EXIT
   need curl
   kv --help >/dev/null || fail 'there is no kv' # which may have to be built, and says so
   dir=$(mktemp -d -p "${KV_BENCH_DIR:-/var/tmp}" kvorum-bench.XXXXXX)
@@ -65,8 +68,6 @@ make_directory() {
 
 # Starts nodes with the options given and waits until they are ready.
 start_cluster() {
-  trap 'exit 130' INT TERM HUP
-  trap clean_up EXIT
   make_directory
   start_nodes "$@"
   nodes=$(find "$data" -maxdepth 1 -name 'node*' | wc -l)

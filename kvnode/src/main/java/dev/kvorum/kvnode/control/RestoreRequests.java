@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.control;
 
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
@@ -50,7 +52,7 @@ public final class RestoreRequests {
   private Optional<RequestRefusal> clockBehind(Source backup) {
     long now = control.nowMillis();
     return now < backup.atMillis()
-        ? conflict(
+        ? refuseAsConflict(
             "the backup is of %s, and the clock of this node says %s: correct the clock"
                 .formatted(Instant.ofEpochMilli(backup.atMillis()), Instant.ofEpochMilli(now)))
         : Optional.empty();
@@ -60,7 +62,7 @@ public final class RestoreRequests {
   private Optional<RequestRefusal> impossibleVersion(Source backup) {
     return NextIds.isPossibleVersion(backup.highestVersion(), control.nowMillis())
         ? Optional.empty()
-        : conflict(
+        : refuseAsConflict(
             "the backup's highest version, %d, is too high for the current time"
                 .formatted(backup.highestVersion()));
   }
@@ -83,7 +85,7 @@ public final class RestoreRequests {
       return control.keyspaces().configured(keyspace.id()); // the request is a repeat
     }
     if (!keyspace.settings().loading()) {
-      return new AdminRequestOutcome.Refused(conflict("it is dropped").orElseThrow());
+      return new AdminRequestOutcome.Refused(RequestRefusal.conflict("it is dropped"));
     }
     return keyspace.hasPlainName()
         ? open(
@@ -140,9 +142,5 @@ public final class RestoreRequests {
                     RequestRefusal.Kind.UNAVAILABLE,
                     "nothing was replaced, as no leader of shard %d of keyspace %s is known: try again, or start its nodes"
                         .formatted(shard.id(), shard.keyspace())));
-  }
-
-  private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Commands by which operators make, change and drop keyspaces; {@link KeyspaceStep}s follow. */
@@ -170,24 +169,18 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
   record Drop(long keyspace, long keepHours, long atMillis) implements KeyspaceCommand {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      Optional<Keyspace> found = before.keyspace(keyspace).filter(this::isPossible);
-      if (found.isEmpty()) {
+      if (keepHours < 0 || KeyspaceValidation.drop(before, keyspace).isPresent()) {
         return before;
       }
-      return before.hasNeverServed(found.get().name())
-          ? KeyspaceStep.remove(before, found.get(), atMillis)
-          : close(before, found.get(), hours(found.get()), atMillis);
+      Keyspace found = before.keyspace(keyspace).orElseThrow();
+      return before.hasNeverServed(found.name())
+          ? KeyspaceStep.remove(before, found, atMillis)
+          : close(before, found, hours(found), atMillis);
     }
 
     /** Of an hour that has begun, nobody knows how much is left. */
     private long hours(Keyspace found) {
       return found.isDropped() && keepHours > 0 ? keepHours + 1 : keepHours;
-    }
-
-    private boolean isPossible(Keyspace found) {
-      return !found.name().equals(ClusterState.DEFAULT_KEYSPACE)
-          && !found.awaitsName()
-          && keepHours >= 0;
     }
   }
 

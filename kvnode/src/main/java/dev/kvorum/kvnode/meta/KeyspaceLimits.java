@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.Map;
 import java.util.Optional;
@@ -47,12 +49,12 @@ final class KeyspaceLimits {
             .filter(keyspace -> !isKept(keyspace) && !keyspace.plainName().equals(name))
             .collect(Collectors.toMap(Keyspace::plainName, Keyspace::shardsWanted, Math::max));
     if (others.size() >= KEYSPACES_MAX) {
-      return conflict(
+      return refuseAsConflict(
           "there are %d keyspaces, and no more are possible: drop one".formatted(KEYSPACES_MAX));
     }
     int theirs = others.values().stream().mapToInt(Integer::intValue).sum();
     return theirs + shards > SHARDS_MAX
-        ? conflict(
+        ? refuseAsConflict(
             "all keyspaces together may have %d shards, and the others have %d"
                 .formatted(SHARDS_MAX, theirs))
         : Optional.empty();
@@ -67,7 +69,7 @@ final class KeyspaceLimits {
     int shards = state.keyspaces().stream().mapToInt(Keyspace::shardsWanted).sum() + addedShards;
     return keyspaces <= keyspacesMax && shards <= shardsMax
         ? Optional.empty()
-        : conflict(
+        : refuseAsConflict(
             "with dropped ones, that makes %d keyspaces and %d shards, and a cluster may have %d and %d: %s"
                 .formatted(
                     keyspaces,
@@ -84,9 +86,5 @@ final class KeyspaceLimits {
 
   private static boolean countsDroppedApart(ClusterState state) {
     return state.level() >= FeatureLevel.BUDGETS;
-  }
-
-  private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(RequestRefusal.conflict(why));
   }
 }

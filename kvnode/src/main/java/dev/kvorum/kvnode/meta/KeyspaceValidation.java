@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
 import dev.kvorum.kvnode.meta.RequestRefusal.Kind;
 import java.util.Comparator;
 import java.util.Optional;
@@ -28,7 +30,7 @@ public final class KeyspaceValidation {
         .or(
             () ->
                 usableNodes < replicationFactor
-                    ? conflict(
+                    ? refuseAsConflict(
                         "%d replicas need as many nodes, and %d can take replicas now: start more nodes, or ask for fewer replicas"
                             .formatted(replicationFactor, usableNodes))
                     : Optional.empty());
@@ -62,7 +64,7 @@ public final class KeyspaceValidation {
   public static Optional<RequestRefusal> nameTaken(ClusterState state, String name) {
     return state.isFree(name)
         ? Optional.empty()
-        : conflict("there is a keyspace %s already".formatted(name));
+        : refuseAsConflict("there is a keyspace %s already".formatted(name));
   }
 
   /** Settings can be changed while a keyspace is open. */
@@ -72,20 +74,21 @@ public final class KeyspaceValidation {
 
   private static Optional<RequestRefusal> notOpen(Keyspace keyspace) {
     if (keyspace.settings().loading()) {
-      return conflict("it is being restored from a backup: wait until that has ended");
+      return refuseAsConflict("it is being restored from a backup: wait until that has ended");
     }
     return keyspace.settings().closed()
-        ? conflict(keyspace.isDropped() ? "it is dropped: undrop it first" : CLOSING)
+        ? refuseAsConflict(keyspace.isDropped() ? "it is dropped: undrop it first" : CLOSING)
         : Optional.empty();
   }
 
+  /** Replicas of meta also check this when they apply the command, so all versions must agree. */
   public static Optional<RequestRefusal> drop(ClusterState state, long keyspace) {
     Optional<Keyspace> found = state.keyspace(keyspace);
     if (found.isEmpty()) {
       return unknown(state, keyspace);
     }
     if (found.get().name().equals(ClusterState.DEFAULT_KEYSPACE)) {
-      return conflict("the keyspace that a cluster is formed with can't be dropped");
+      return refuseAsConflict("the keyspace that a cluster is formed with can't be dropped");
     }
     return found.get().awaitsName() ? awaited(found.get().plainName()) : Optional.empty();
   }
@@ -95,7 +98,8 @@ public final class KeyspaceValidation {
     return state
         .keyspace(keyspace)
         .filter(found -> !found.takesRows())
-        .flatMap(found -> conflict("keyspace %s is not being restored".formatted(found.name())));
+        .flatMap(
+            found -> refuseAsConflict("keyspace %s is not being restored".formatted(found.name())));
   }
 
   /** Whether a restored or dropped keyspace may take its name from the one that has it. */
@@ -106,10 +110,11 @@ public final class KeyspaceValidation {
     }
     String name = found.get().plainName();
     if (found.get().hasPlainName()) {
-      return conflict(found.get().settings().closed() ? CLOSING : "it has its name already");
+      return refuseAsConflict(
+          found.get().settings().closed() ? CLOSING : "it has its name already");
     }
     if (state.isFounding(found.get().name()) || state.hasNeverServed(name)) {
-      return conflict(
+      return refuseAsConflict(
           "a keyspace %s is being made or restored: wait for that, or drop it".formatted(name));
     }
     if (found.get().isLeaderless()) {
@@ -129,13 +134,13 @@ public final class KeyspaceValidation {
   }
 
   private static Optional<RequestRefusal> leaderlessNotReplaced(String name) {
-    return conflict(
+    return refuseAsConflict(
         "a leaderless keyspace neither replaces another nor is replaced: drop %s first"
             .formatted(name));
   }
 
   private static Optional<RequestRefusal> awaited(String name) {
-    return conflict("keyspace %s is being replaced: try again in a moment".formatted(name));
+    return refuseAsConflict("keyspace %s is being replaced: try again in a moment".formatted(name));
   }
 
   public static Optional<RequestRefusal> undrop(ClusterState state, long keyspace) {
@@ -150,7 +155,8 @@ public final class KeyspaceValidation {
                     .filter(found -> !found.isDropped())
                     .flatMap(
                         found ->
-                            conflict(found.settings().closed() ? CLOSING : "it isn't dropped")))
+                            refuseAsConflict(
+                                found.settings().closed() ? CLOSING : "it isn't dropped")))
         .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().plainName()))
         .or(() -> KeyspaceLimits.undrop(state, state.keyspace(keyspace).orElseThrow()));
   }
@@ -175,9 +181,5 @@ public final class KeyspaceValidation {
 
   private static Optional<RequestRefusal> invalid(String why) {
     return Optional.of(new RequestRefusal(Kind.INVALID, why));
-  }
-
-  private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import java.util.Optional;
+
 /**
  * The reason why an operator's request is refused.
  *
@@ -21,5 +23,10 @@ public record RequestRefusal(Kind kind, String why) {
 
   public static RequestRefusal conflict(String why) {
     return new RequestRefusal(Kind.CONFLICT, why);
+  }
+
+  /** A conflict as the result of a check, which is empty if the request may proceed. */
+  public static Optional<RequestRefusal> refuseAsConflict(String why) {
+    return Optional.of(conflict(why));
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
@@ -29,7 +31,7 @@ public final class RequestValidation {
         .or(
             () ->
                 last
-                    ? conflict(
+                    ? refuseAsConflict(
                         "it is the last node that takes replicas: start another one first, or end"
                             + " the drain of one")
                     : Optional.empty());
@@ -49,7 +51,7 @@ public final class RequestValidation {
                     .filter(other -> other.node() != node && nowMillis < other.untilMillis())
                     .flatMap(
                         other ->
-                            conflict(
+                            refuseAsConflict(
                                 ("%s may be stopped for %d s more, and one node at a time may: wait"
                                         + " until it is back and caught up, or end its permit")
                                     .formatted(
@@ -67,16 +69,16 @@ public final class RequestValidation {
       return unknownNode(state, node);
     }
     if (state.node(node).get().state().isUsable()) {
-      return conflict("it takes replicas: drain it first");
+      return refuseAsConflict("it takes replicas: drain it first");
     }
     if (!state.isEmpty(node) && removeLost(state, node).isEmpty()) {
-      return conflict(
+      return refuseAsConflict(
           "it may have writes to leaderless keyspaces that nobody else has: start it again, or give them up with --lost (?lost=true)");
     }
     long held = state.shards().stream().filter(shard -> shard.placeOn(node).isPresent()).count();
     return state.isEmpty(node)
         ? Optional.empty()
-        : conflict("it still has %d replicas: wait until it is empty".formatted(held));
+        : refuseAsConflict("it still has %d replicas: wait until it is empty".formatted(held));
   }
 
   /** Only replicas that others have replaced are given up. */
@@ -85,12 +87,12 @@ public final class RequestValidation {
       return unknownNode(state, node);
     }
     if (!state.node(node).get().state().isDead()) {
-      return conflict("it answers, or did a moment ago: to empty it, drain it");
+      return refuseAsConflict("it answers, or did a moment ago: to empty it, drain it");
     }
     long held = state.shards().stream().filter(shard -> shard.memberOn(node).isPresent()).count();
     return held == 0
         ? Optional.empty()
-        : conflict(
+        : refuseAsConflict(
             "%d of its replicas are not replaced yet: wait, or add a node that takes them"
                 .formatted(held));
   }
@@ -106,7 +108,7 @@ public final class RequestValidation {
         .or(
             () ->
                 known.get().isLeaderless()
-                    ? conflict(
+                    ? refuseAsConflict(
                         "it is leaderless: its shards are moved between nodes, never split or"
                             + " merged. Make another keyspace, and copy by 'kv export' and 'kv"
                             + " import'")
@@ -114,7 +116,7 @@ public final class RequestValidation {
         .or(
             () ->
                 state.isFounding(keyspace)
-                    ? conflict("it is being made: try again in a moment")
+                    ? refuseAsConflict("it is being made: try again in a moment")
                     : Optional.empty());
   }
 
@@ -152,18 +154,18 @@ public final class RequestValidation {
       ClusterState state, ShardDescriptor shard, long from, long to) {
     String there = joined(shard.nodes().stream().map(node -> label(state, node)));
     if (shard.memberOn(from).isEmpty()) {
-      return conflict(
+      return refuseAsConflict(
           "shard %d has no replica on %s; it has on %s"
               .formatted(shard.id(), label(state, from), there));
     }
     if (shard.placeOn(to).isPresent()) {
-      return conflict(
+      return refuseAsConflict(
           "shard %d has a replica on %s already; it has on %s"
               .formatted(shard.id(), label(state, to), there));
     }
     return state.takesReplicas(to)
         ? Optional.empty()
-        : conflict(
+        : refuseAsConflict(
             "%s is dead or to be emptied, and takes no replicas".formatted(label(state, to)));
   }
 
@@ -175,20 +177,20 @@ public final class RequestValidation {
             .or(() -> state.mergeOf(shard.id()))
             .or(() -> state.reshardOf(shard.keyspace()));
     if (running.isPresent()) {
-      return conflict(
+      return refuseAsConflict(
           "operation %d has to do with shard %d: wait until it has ended, or abort it"
               .formatted(running.get().id(), shard.id()));
     }
     return shard.isSettled() && shard.hasOnlyVoters()
         ? Optional.empty()
-        : conflict("a step of shard %d is under way: try again".formatted(shard.id()));
+        : refuseAsConflict("a step of shard %d is under way: try again".formatted(shard.id()));
   }
 
   public static Optional<RequestRefusal> abort(ClusterState state, long operation) {
     Optional<Operation> running = state.operation(operation);
     if (running.isEmpty()) {
       return state.finished(operation).isPresent()
-          ? conflict("operation %d has ended".formatted(operation))
+          ? refuseAsConflict("operation %d has ended".formatted(operation))
           : unknownOperation(state, operation);
     }
     boolean committed =
@@ -198,7 +200,7 @@ public final class RequestValidation {
           case Reshard _ -> false;
         };
     return committed
-        ? conflict(
+        ? refuseAsConflict(
             "operation %d is past its commit (%s) and goes on to its end"
                 .formatted(operation, running.get().phase()))
         : Optional.empty();
@@ -255,9 +257,5 @@ public final class RequestValidation {
 
   private static Optional<RequestRefusal> invalid(String why) {
     return Optional.of(new RequestRefusal(Kind.INVALID, why));
-  }
-
-  private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(RequestRefusal.conflict(why));
   }
 }

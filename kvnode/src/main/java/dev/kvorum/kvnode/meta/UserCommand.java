@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
 import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
@@ -52,7 +54,7 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
     public Optional<RequestRefusal> refusal(AccessState access) {
       AccessState after = change(access);
       return after.users().size() > AccessState.USERS_MAX
-          ? conflict("the cluster has %d users already".formatted(AccessState.USERS_MAX))
+          ? refuseAsConflict("the cluster has %d users already".formatted(AccessState.USERS_MAX))
           : tooLarge(after);
     }
 
@@ -96,11 +98,12 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
         return Optional.of(unknownUser(user));
       }
       if (access.ownerOf(token.id()).isPresent()) {
-        return conflict("another token has this id: try again");
+        return refuseAsConflict("another token has this id: try again");
       }
       AccessState after = change(access);
       return after.user(user).orElseThrow().tokens().size() > User.TOKENS_MAX
-          ? conflict("user %s has %d tokens: revoke one first".formatted(user, User.TOKENS_MAX))
+          ? refuseAsConflict(
+              "user %s has %d tokens: revoke one first".formatted(user, User.TOKENS_MAX))
           : tooLarge(after);
     }
 
@@ -152,13 +155,9 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
 
   private static Optional<RequestRefusal> tooLarge(AccessState after) {
     return MetaJson.encode(after.users()).length > AccessState.BYTES_MAX
-        ? conflict(
+        ? refuseAsConflict(
             "all users with their grants and tokens may take %d KiB: remove some first"
                 .formatted(AccessState.BYTES_MAX >> 10))
         : Optional.empty();
-  }
-
-  private static Optional<RequestRefusal> conflict(String why) {
-    return Optional.of(RequestRefusal.conflict(why));
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -98,16 +99,11 @@ public final class BackupCoordinator implements BackupControl {
         || state.isFounding(keyspace.name())) {
       return Optional.of(new Outcome.KeyspaceNotReady());
     }
-    var shardByFirstHash = new TreeMap<Long, Long>();
-    state
-        .shardsOf(keyspace.name())
-        .forEach(shard -> shardByFirstHash.put(shard.range().from(), shard.id()));
+    ShardTiles tiles = ShardTiles.of(state.shardsOf(keyspace.name()));
     Map<Long, List<BackupRow>> byShard = new TreeMap<>();
     for (BackupRow row : rows) {
-      long hash = Integer.toUnsignedLong(PartitionKey.hash(row.key()));
-      byShard
-          .computeIfAbsent(shardByFirstHash.floorEntry(hash).getValue(), _ -> new ArrayList<>())
-          .add(row);
+      long shard = tiles.at(PartitionKey.hash(row.key())).id();
+      byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(row);
     }
     long deadline = node.clock().nanos() + ROWS_NANOS;
     List<CompletableFuture<Outcome.OfWrite>> loads = new ArrayList<>();

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta;
 
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,7 @@ final class ShardIndex {
   static final ShardIndex EMPTY = new ShardIndex(Map.of(), Set.of(), Set.of(), Map.of(), Map.of());
 
   /** Those that serve. */
-  private final Map<String, Tiles> keyspaces;
+  private final Map<String, ShardTiles> keyspaces;
 
   private final Set<String> full;
   private final Set<String> leaderless;
@@ -23,7 +22,7 @@ final class ShardIndex {
   private final Map<Long, Long> nodeOfReplica;
 
   private ShardIndex(
-      Map<String, Tiles> keyspaces,
+      Map<String, ShardTiles> keyspaces,
       Set<String> full,
       Set<String> leaderless,
       Map<Long, ShardDescriptor> byId,
@@ -35,27 +34,11 @@ final class ShardIndex {
     this.nodeOfReplica = nodeOfReplica;
   }
 
-  /**
-   * The shards of one keyspace in their order.
-   *
-   * @param begins where each range begins
-   */
-  private record Tiles(List<ShardDescriptor> shards, long[] begins) {
-    static Tiles of(List<ShardDescriptor> shards) {
-      return new Tiles(shards, shards.stream().mapToLong(shard -> shard.range().from()).toArray());
-    }
-
-    ShardDescriptor at(int hash) {
-      int found = Arrays.binarySearch(begins, Integer.toUnsignedLong(hash));
-      return shards.get(found >= 0 ? found : -found - 2);
-    }
-  }
-
   static ShardIndex of(ClusterState state) {
-    Map<String, Tiles> keyspaces = new HashMap<>();
+    Map<String, ShardTiles> keyspaces = new HashMap<>();
     for (Keyspace keyspace : state.keyspaces()) {
       if (!keyspace.isDropped() && !state.hasNeverServed(keyspace.name())) {
-        keyspaces.put(keyspace.name(), Tiles.of(state.shardsOf(keyspace.name())));
+        keyspaces.put(keyspace.name(), ShardTiles.of(state.shardsOf(keyspace.name())));
       }
     }
     return new ShardIndex(
@@ -88,7 +71,7 @@ final class ShardIndex {
   }
 
   List<ShardDescriptor> shardsOf(String keyspace) {
-    return Optional.ofNullable(keyspaces.get(keyspace)).map(Tiles::shards).orElse(List.of());
+    return Optional.ofNullable(keyspaces.get(keyspace)).map(ShardTiles::shards).orElse(List.of());
   }
 
   /** Whether a keyspace is above its quota. */

@@ -64,9 +64,6 @@ final class Nemesis {
   void begin() {
     nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
     context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
-    if (!context.scenario().hasReshardsDuringHolds()) {
-      network.onLateHold(this::disturbCut);
-    }
     keepRunning();
   }
 
@@ -128,7 +125,7 @@ final class Nemesis {
   }
 
   /** Other faults seldom strike in the short time between a leader's view and its confirmation. */
-  private void disturbCut() {
+  void disturbCut() {
     if (random.nextBoolean()) {
       context
           .events()

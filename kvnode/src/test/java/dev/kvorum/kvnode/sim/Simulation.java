@@ -80,9 +80,8 @@ final class Simulation {
     if (scenario.hasAdministrator()) {
       var administrator = new SimAdministrator(context, nodes, formed, random.split());
       administrator.begin();
-      if (scenario.hasReshardsDuringHolds()) {
-        network.onLateHold(administrator::reshard);
-      }
+      network.onLateHold(
+          scenario.hasReshardsDuringHolds() ? administrator::reshard : nemesis::disturbCut);
     }
     if (scenario.hasKeyspaces()) {
       keyspaceClient = Optional.of(new KeyspaceClient(context, nodes, random.split()));

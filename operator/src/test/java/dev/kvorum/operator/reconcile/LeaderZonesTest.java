@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.sun.net.httpserver.HttpServer;
-import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
@@ -15,8 +13,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,28 +26,23 @@ class LeaderZonesTest {
 
   KubernetesClient client;
   KubernetesMockServer server;
-  private HttpServer node;
+  private FakeAdminPort node;
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
 
   @BeforeEach
   void startNode() throws IOException {
-    node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    node.createContext(
-        "/admin/leader-zones",
-        exchange -> {
-          try (exchange) {
-            sent.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            byte[] body =
-                (nodeAnswers == 200
-                        ? sent.getLast()
-                        : "{\"type\":\"urn:kvorum:problem:fake\",\"detail\":\"Finish the upgrade.\"}")
-                    .getBytes(UTF_8);
-            exchange.sendResponseHeaders(nodeAnswers, body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
-    node.start();
+    node =
+        new FakeAdminPort(
+            "/admin/leader-zones",
+            exchange -> {
+              sent.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+              return new FakeAdminPort.Answer(
+                  nodeAnswers,
+                  nodeAnswers == 200
+                      ? sent.getLast()
+                      : "{\"type\":\"urn:kvorum:problem:fake\",\"detail\":\"Finish the upgrade.\"}");
+            });
     Map.of("m1", "east", "m2", "west", "m3", "east")
         .forEach(
             (name, zone) ->
@@ -68,7 +59,7 @@ class LeaderZonesTest {
 
   @AfterEach
   void stopNode() {
-    node.stop(0);
+    node.stop();
   }
 
   @Test
@@ -122,6 +113,6 @@ class LeaderZonesTest {
         .reconcile(
             List.of(zones),
             new JsonMapper().readTree(observed.replace('\'', '"')),
-            AdminEndpoint.plain("127.0.0.1:" + node.getAddress().getPort()));
+            node.endpoint());
   }
 }

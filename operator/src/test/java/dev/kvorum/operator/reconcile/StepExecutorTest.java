@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.NodeStatefulSet;
-import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.ExpansionRefusals;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
@@ -30,9 +28,6 @@ import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,36 +57,31 @@ class StepExecutorTest {
 
   KubernetesMockServer api;
   KubernetesClient client;
-  private HttpServer node;
+  private FakeAdminPort node;
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
   private final ExpansionRefusals refusals = new ExpansionRefusals(System::nanoTime);
 
   @BeforeEach
   void startNode() throws IOException {
-    node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    node.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
-            byte[] body =
-                (nodeAnswers == 200
-                        ? "{\"safe\":true,\"ordinal\":2}"
-                        : "{\"type\":\"urn:kvorum:problem:fake\",\"reasons\":[\"shard 1 lacks entries\"]}")
-                    .getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(nodeAnswers, body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
-    node.start();
+    node =
+        new FakeAdminPort(
+            "/",
+            exchange -> {
+              asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+              return new FakeAdminPort.Answer(
+                  nodeAnswers,
+                  nodeAnswers == 200
+                      ? "{\"safe\":true,\"ordinal\":2}"
+                      : "{\"type\":\"urn:kvorum:problem:fake\",\"reasons\":[\"shard 1 lacks entries\"]}");
+            });
     // The client reads an object before it patches it.
     api.expect().get().withPath(RECORD).andReturn(200, record()).always();
   }
 
   @AfterEach
   void stopNode() {
-    node.stop(0);
+    node.stop();
   }
 
   @Test
@@ -205,7 +195,7 @@ class StepExecutorTest {
 
   @Test
   void nodeThatIsNotThereIsAFailureWithItsReason() throws Exception {
-    node.stop(0);
+    node.stop();
     StepOutcome stepOutcome = execute(new Step.Reshard(8, "four"));
     assertEquals(StepOutcome.Phase.FAILED, stepOutcome.phase());
     assertEquals("ReshardFailed", stepOutcome.reason());
@@ -281,7 +271,7 @@ class StepExecutorTest {
             new TreeMap<>(Map.of(0, claim(0), 1, claim(1))),
             new TreeMap<>(),
             Optional.empty(),
-            Optional.of(AdminEndpoint.plain("127.0.0.1:" + node.getAddress().getPort())),
+            Optional.of(node.endpoint()),
             new TreeMap<>());
     return new StepExecutor(client, new NodeAdminClient(), new ServerSideApply(client), refusals)
         .execute(step, cluster(), observation);

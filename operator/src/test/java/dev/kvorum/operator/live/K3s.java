@@ -1,5 +1,6 @@
 package dev.kvorum.operator.live;
 
+import dev.kvorum.operator.K3sContainers;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -19,7 +20,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.k3s.K3sContainer;
-import org.testcontainers.utility.DockerImageName;
 
 /**
  * One API server for all tests of a run, with the CRD and the operator's roles as {@code kubectl
@@ -44,7 +43,6 @@ import org.testcontainers.utility.DockerImageName;
  */
 final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResolver {
 
-  private static final String DEFAULT_IMAGE = "rancher/k3s:v1.34.1-k3s1";
   private static final List<String> CRDS =
       List.of(
           "../manifests/00-crd.yaml",
@@ -88,7 +86,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
     private final AtomicInteger namespaces = new AtomicInteger();
 
     private Server() {
-      container = GIVEN.isPresent() ? Optional.empty() : Optional.of(startContainer());
+      container = GIVEN.isPresent() ? Optional.empty() : Optional.of(K3sContainers.start());
       kubeconfig = container.map(K3sContainer::getKubeConfigYaml).orElseGet(K3s::given);
       access =
           new ConfigBuilder(Config.fromKubeconfig(kubeconfig))
@@ -221,12 +219,6 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
     }
   }
 
-  private static K3sContainer startContainer() {
-    var container = new K3sContainer(image()).withStartupTimeout(Duration.ofMinutes(10));
-    container.start();
-    return container;
-  }
-
   private static String given() {
     try {
       return Files.readString(GIVEN.orElseThrow());
@@ -295,14 +287,6 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
     return context
         .getStore(STORE)
         .getOrComputeIfAbsent("stage", _ -> new LiveCluster(server(context)), LiveCluster.class);
-  }
-
-  private static DockerImageName image() {
-    String image =
-        Optional.ofNullable(System.getProperty("k3s.image"))
-            .or(() -> Optional.ofNullable(System.getenv("K3S_IMAGE")))
-            .orElse(DEFAULT_IMAGE);
-    return DockerImageName.parse(image).asCompatibleSubstituteFor("rancher/k3s");
   }
 
   private static boolean isEstablished(HasMetadata object) {

@@ -91,6 +91,17 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- These need a Kubernetes or a container engine, and run only when -Dtest names them: .ci/k3s. The last line is the default. -->
+          <excludes>
+            <exclude>**/*LiveTest</exclude>
+            <exclude>**/K3sClusterTest</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>

@@ -23,6 +23,10 @@ public final class Helm {
     return new Helm(Program.orSkip("helm", "what the chart renders", scratch));
   }
 
+  public static boolean isThere() {
+    return Program.isThere("helm");
+  }
+
   /**
    * Renders the chart as if the CRD were installed, with default values except for these: {@code
    * name=value}. It doesn't connect to Kubernetes.

@@ -33,12 +33,14 @@ public final class Program {
    * @param scratch a directory for its output
    */
   static Program orSkip(String name, String purpose, Path scratch) {
-    boolean there =
-        Pattern.compile(File.pathSeparator)
-            .splitAsStream(System.getenv().getOrDefault("PATH", ""))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
-    assumeTrue(there, name + " is not on the PATH, and only it can tell " + purpose);
+    assumeTrue(isThere(name), name + " is not on the PATH, and only it can tell " + purpose);
     return new Program(name, scratch);
+  }
+
+  static boolean isThere(String name) {
+    return Pattern.compile(File.pathSeparator)
+        .splitAsStream(System.getenv().getOrDefault("PATH", ""))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
   }
 
   Answer run(List<String> arguments) throws IOException, InterruptedException {

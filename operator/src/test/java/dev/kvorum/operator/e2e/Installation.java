@@ -46,6 +46,11 @@ final class Installation implements AutoCloseable {
     return installation;
   }
 
+  /** The operator that is installed already on the Kubernetes of this client. */
+  static Installation found(KubernetesClient client) {
+    return new Installation(client, RunSettings.given(), false);
+  }
+
   KubernetesClient client() {
     return client;
   }

@@ -9,6 +9,7 @@ import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.chaos.run.Client;
 import dev.kvorum.chaos.run.ClientErrors;
 import dev.kvorum.chaos.run.Load;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,14 +21,25 @@ final class Keys {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Different for each instance, since a cluster may have these keys from an earlier test. */
-  private final String value = "of " + System.nanoTime();
+  private final String value;
 
+  private final TestCluster cluster;
   private final Client client;
 
   Keys(TestCluster cluster) {
+    this(cluster, cluster.settings().ingress());
+  }
+
+  Keys(TestCluster cluster, URI address) {
+    this(cluster, address, "of " + System.nanoTime());
+  }
+
+  private Keys(TestCluster cluster, URI address, String value) {
+    this.cluster = cluster;
+    this.value = value;
     var load =
         new Load(
-            List.of(cluster.settings().ingress()),
+            List.of(address),
             1,
             1,
             1,
@@ -38,6 +50,11 @@ final class Keys {
             Load.DEFAULT_KEYSPACE,
             ClusterCredentials.NONE);
     this.client = new Client(1, load, 0, new Recorder(), new ClientErrors(), new CountDownLatch(1));
+  }
+
+  /** The same keys and values, through another address. */
+  Keys at(URI address) {
+    return new Keys(cluster, address, value);
   }
 
   /** Retries each write until it succeeds, since the ingress may not know the cluster yet. */

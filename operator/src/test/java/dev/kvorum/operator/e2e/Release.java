@@ -13,14 +13,23 @@ final class Release {
   private static final String NAME = "kvorum";
   private static final String NAMESPACE = "kvorum-system";
   private static final List<String> TIMEOUT = List.of("--timeout", "10m");
+  private static final List<String> INSTALL =
+      List.of("install", NAME, CHART.toString(), "--create-namespace", "--wait");
 
   private Release() {}
 
   static void install(String operatorImage) throws IOException, InterruptedException {
+    helm(INSTALL, values(operatorImage, List.of()), TIMEOUT);
+  }
+
+  /** Installs it on another Kubernetes than that of {@code KUBECONFIG}. */
+  static void install(String operatorImage, Path kubeconfig)
+      throws IOException, InterruptedException {
     helm(
-        List.of("install", NAME, CHART.toString(), "--create-namespace", "--wait"),
+        INSTALL,
         values(operatorImage, List.of()),
-        TIMEOUT);
+        TIMEOUT,
+        List.of("--kubeconfig", kubeconfig.toString()));
   }
 
   /**

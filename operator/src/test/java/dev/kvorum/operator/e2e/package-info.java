@@ -1,6 +1,6 @@
 /**
  * Tests whole clusters on a real Kubernetes, which {@code KUBECONFIG} names; {@code .ci/e2e} runs
- * them.
+ * them. Only {@link dev.kvorum.operator.e2e.K3sClusterTest} starts a Kubernetes of its own.
  *
  * <p>A suite is a class with the tags {@code e2e} and its own name. Each of its tests gets a {@link
  * dev.kvorum.operator.e2e.TestCluster}, a resource in a namespace of its own, which {@link

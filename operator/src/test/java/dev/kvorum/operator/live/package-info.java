@@ -1,6 +1,6 @@
 /**
  * The CRD and the operator against a real API server, with its admission, defaults, controllers and
- * garbage collector.
+ * garbage collector. They run only when {@code -Dtest=} names them, as {@code .ci/k3s} does.
  *
  * <p>The server is that of {@code -Dlive.kubeconfig=}, or k3s in a container ({@link
  * dev.kvorum.operator.live.K3s}); {@code -Dk3s.image=…} or {@code K3S_IMAGE} names another

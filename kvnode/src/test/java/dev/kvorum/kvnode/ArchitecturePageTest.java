@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The classes that docs/architecture.md names exist. */
+/** The classes that docs/internals/architecture.md names exist. */
 class ArchitecturePageTest {
 
-  private static final Path PAGE = Path.of("../docs/architecture.md");
+  private static final Path PAGE = Path.of("../docs/internals/architecture.md");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w+)(\\.\\w+)?`");
 
   @Test

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.log;
 /**
  * Which formats a cluster may use, on disk and between nodes. A release that brings new ones has a
  * higher level than the one before. A cluster uses them only once all its nodes know them: {@code
- * docs/formats.md} lists what each level has.
+ * docs/internals/formats.md} lists what each level has.
  */
 public final class FeatureLevel {
 

@@ -79,7 +79,7 @@ class PinnedViewsTest {
     }
   }
 
-  /** The value is from Python's hashlib, by the rule in docs/formats.md. */
+  /** The value is from Python's hashlib, by the rule in docs/internals/formats.md. */
   @Test
   void theSumOfRowsIsThisNumber() {
     var rows =

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Rule 2 of {@code docs/safety.md}: a replica id is never used again. */
+/** Rule 2 of {@code docs/internals/safety.md}: a replica id is never used again. */
 class ReplacedReplicaTest {
 
   /**

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Followers that lag catch up: tests for rule 14 of {@code docs/safety.md}. */
+/** Followers that lag catch up: tests for rule 14 of {@code docs/internals/safety.md}. */
 class CatchUpRulesTest {
 
   private static final String FILLING = "-".repeat(100);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which nodes may take part in a cluster: tests for rules 1 and 3 of {@code docs/safety.md}. */
+/**
+ * Which nodes may take part in a cluster: tests for rules 1 and 3 of {@code
+ * docs/internals/safety.md}.
+ */
 class IdentityRulesTest {
 
   /** Otherwise two empty nodes elect a leader as a majority, and every write is lost. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Keyspaces that come and go, one rule of {@code docs/safety.md} after another. */
+/** Keyspaces that come and go, one rule of {@code docs/internals/safety.md} after another. */
 class KeyspaceRulesTest {
   private static final String NAME = "orders";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Leaderless keyspaces, one rule of {@code docs/safety.md} after another. */
+/** Leaderless keyspaces, one rule of {@code docs/internals/safety.md} after another. */
 class LeaderlessRulesTest {
   private static final String CARTS = "carts";
   private static final long HOUR_MILLIS = 3_600_000;

@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Faults of disks in whole clusters: tests for rules 8 to 13 of {@code docs/safety.md}. */
+/**
+ * Faults of disks in whole clusters: tests for rules 8 to 13 of {@code docs/internals/safety.md}.
+ */
 class LogAndDiskRulesTest {
 
   private static final String FILLING = "-".repeat(100);

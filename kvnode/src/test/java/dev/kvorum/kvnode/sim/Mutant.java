@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Faults that are put into the production code on purpose, to prove that the simulation finds them.
- * Most break a rule of {@code docs/safety.md}.
+ * Most break a rule of {@code docs/internals/safety.md}.
  */
 enum Mutant {
   /** The log is written and never forced (safety rule 8). */

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>{@code -Dsim.seed=7} runs one seed and writes a trace, {@code -Dsim.seeds=1000} runs more,
  * from {@code -Dsim.from=5000} on, and {@code -Dsim.seconds=30} sets the simulated time of each.
- * {@code docs/testing.md} has the details.
+ * {@code docs/internals/testing.md} has the details.
  */
 class SimulationTest {
 

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The tests and mutants that docs/testing.md and docs/safety.md name exist. */
+/** The tests and mutants that docs/internals/testing.md and docs/internals/safety.md name exist. */
 class TestingPageTest {
 
-  private static final Path DOCS = Path.of("../docs");
+  private static final Path DOCS = Path.of("../docs/internals");
   private static final Path TESTS = Path.of("src/test/java/dev/kvorum/kvnode");
   private static final Path TESTS_OF_OPERATOR =
       Path.of("../operator/src/test/java/dev/kvorum/operator");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Versions, time stamps and repeated writes: tests for rules 22, 24 and 25 of {@code
- * docs/safety.md}.
+ * docs/internals/safety.md}.
  */
 class TimeAndRetryRulesTest {
 

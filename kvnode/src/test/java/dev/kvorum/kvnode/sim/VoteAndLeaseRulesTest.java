@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Votes, leases and stale reads: tests for rules 4, 5 and 7 of {@code docs/safety.md}. A test that
- * depends on a certain moment tries many.
+ * Votes, leases and stale reads: tests for rules 4, 5 and 7 of {@code docs/internals/safety.md}. A
+ * test that depends on a certain moment tries many.
  */
 class VoteAndLeaseRulesTest {
 

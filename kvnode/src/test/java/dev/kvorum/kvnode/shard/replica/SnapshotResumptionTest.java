@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rule 14 of {@code docs/safety.md}: a received snapshot never consists of parts of two. A transfer
- * only continues with the same sender, snapshot, index and term.
+ * Rule 14 of {@code docs/internals/safety.md}: a received snapshot never consists of parts of two.
+ * A transfer only continues with the same sender, snapshot, index and term.
  */
 class SnapshotResumptionTest {
 

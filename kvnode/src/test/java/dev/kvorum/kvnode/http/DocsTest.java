@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/http.md agrees with the code. */
+/** docs/http.md and docs/metrics.md agree with the code. */
 class DocsTest {
 
   private static String docs;
@@ -38,7 +38,7 @@ class DocsTest {
 
   @Test
   void everyProblemIsDocumentedWithItsStatusAndNoOther() {
-    Set<String> documented = rows("^\\| `([a-z-]+)` \\| (\\d{3}) \\|");
+    Set<String> documented = rows(docs, "^\\| `([a-z-]+)` \\| (\\d{3}) \\|");
     Set<String> real =
         Stream.of(ProblemType.values())
             .map(type -> type.slug() + " " + type.status().code())
@@ -48,7 +48,8 @@ class DocsTest {
 
   @Test
   void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) throws IOException {
-    Set<String> documented = rows("^\\| `(kvorum_[a-z_]+)` \\|()");
+    String page = Files.readString(Path.of("../docs/metrics.md"));
+    Set<String> documented = rows(page, "^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
     metrics.watch(HeapBudget.ofThisJvm());
     metrics.watch(
@@ -102,9 +103,9 @@ class DocsTest {
   }
 
   /** The two groups of each matching row, joined by a space. */
-  private static Set<String> rows(String pattern) {
+  private static Set<String> rows(String page, String pattern) {
     return Pattern.compile(pattern, Pattern.MULTILINE)
-        .matcher(docs)
+        .matcher(page)
         .results()
         .map(row -> (row.group(1) + " " + row.group(2)).strip())
         .collect(Collectors.toCollection(TreeSet::new));

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The node against {@link RightsTable}: every request of docs/http.md, and random ones. */
+/**
+ * The node against {@link RightsTable}: every request of docs/http.md, docs/admin-api.md and
+ * docs/metrics.md, and random ones.
+ */
 @Timeout(600)
 class RightsTableTest {
 
@@ -220,8 +223,12 @@ class RightsTableTest {
 
   /** Without the preflight of a browser, which has no credential. */
   private static List<Call> documented() throws IOException {
+    String pages =
+        Files.readString(Path.of("../docs/http.md"))
+            + Files.readString(Path.of("../docs/admin-api.md"))
+            + Files.readString(Path.of("../docs/metrics.md"));
     List<Call> calls =
-        CURL.matcher(Files.readString(Path.of("../docs/http.md")))
+        CURL.matcher(pages)
             .results()
             .filter(found -> !found.group().contains("Origin:"))
             .map(found -> parse(found.group(1)))

@@ -59,10 +59,10 @@ class MonitoringTest {
     assertEquals("Stores", map.at("/metadata/annotations/grafana_folder").asText());
   }
 
-  /** The nodes' own tests compare docs/http.md with their real metrics. */
+  /** The nodes' own tests compare docs/metrics.md with their real metrics. */
   @Test
   void everyMetricThatIsQueriedIsDocumented() throws IOException {
-    String documented = Yaml.text("docs/http.md") + Yaml.text("docs/operator.md");
+    String documented = Yaml.text("docs/metrics.md") + Yaml.text("docs/operator.md");
     List<String> queries = new ArrayList<>(dashboardQueries());
     alerts().forEach(alert -> queries.add(alert.path("expr").asText()));
     TreeSet<String> unknown =

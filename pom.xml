@@ -14,14 +14,22 @@
   </licenses>
 
   <modules>
+    <module>client</module>
     <module>chaos</module>
+    <module>kvnode/raft</module>
+    <module>kvnode/engine</module>
+    <module>kvnode/core</module>
+    <module>kvnode/http</module>
+    <module>kvnode/cli</module>
+    <module>kvnode/s3</module>
     <module>kvnode</module>
     <module>operator</module>
   </modules>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.proc>full</maven.compiler.proc>
+    <!-- The names of local variables are a megabyte in the image and in each node's memory. -->
+    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <helidon.version>4.5.0</helidon.version>
@@ -45,6 +53,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <!-- All warnings are errors. A JDK newer than 25 may have new ones: with this false it compiles all the same. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+    <lint.skip>${maven.test.skip}</lint.skip>
     <lint>-Xlint:all,-serial,-processing,-requires-automatic,-classfile</lint>
     <!-- Rules of Error Prone that don't fit this code:
          keys, values and log entries are byte arrays, also in records and constants;
@@ -73,6 +82,8 @@
     <!-- Options of the tests' JVM, after those that all of them need. -->
     <test.argLine/>
     <test.process.seconds>3600</test.process.seconds>
+    <!-- Where tests find RocksDB's native library. -->
+    <test.libraries>${project.basedir}/../engine/target/lib</test.libraries>
   </properties>
 
   <dependencyManagement>
@@ -156,6 +167,11 @@
         <version>${testcontainers.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>1.82</version>
+      </dependency>
+      <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
@@ -193,9 +209,10 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- In a process of its own, since Error Prone needs these packages of the compiler, whichever JDK Maven runs on. The second
-                 compiler and a collector with threads would double the processor time. -->
-            <fork>true</fork>
+            <proc>none</proc>
+            <!-- The -J options count if Maven runs on an older JDK and starts javac as a process; .mvn/jvm.config has the same for Maven's own
+                 JVM. Error Prone needs these packages of the compiler. The second JIT compiler and a collector with threads would double
+                 the processor time. -->
             <compilerArgs>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -230,6 +247,28 @@
             <execution>
               <id>default-compile</id>
               <configuration>
+                <failOnWarning>false</failOnWarning>
+              </configuration>
+            </execution>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <failOnWarning>false</failOnWarning>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- The linters take three times as long as the compiler. So they get a compilation of their own in "mvn verify", and
+                   "mvn test" and "mvn package" are quick. Unlike "compile", this goal leaves the module's artifact alone. -->
+              <id>lint-main</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>testCompile</goal>
+              </goals>
+              <configuration>
+                <skip>${lint.skip}</skip>
+                <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+                <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
+                <proc>full</proc>
                 <compilerArgs combine.children="append">
                   <arg>${lint}</arg>
                   <arg>-Xplugin:ErrorProne ${error-prone.off} ${error-prone.options} ${nullaway}</arg>
@@ -237,8 +276,16 @@
               </configuration>
             </execution>
             <execution>
-              <id>default-testCompile</id>
+              <id>lint-test</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>testCompile</goal>
+              </goals>
               <configuration>
+                <skip>${lint.skip}</skip>
+                <compileSourceRoots>${project.build.testSourceDirectory}</compileSourceRoots>
+                <outputDirectory>${project.build.directory}/lint/test</outputDirectory>
+                <proc>full</proc>
                 <compilerArgs combine.children="append">
                   <!-- Tests hold resources for their scope alone, and may use what is deprecated or restricted. -->
                   <arg>${lint},-try,-deprecation,-restricted</arg>
@@ -253,7 +300,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- One collector thread for each JVM, and less inlining: short test runs spend less time in the compilers. -->
-            <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -Djava.library.path=${project.build.directory}/lib --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
+            <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -Djava.library.path=${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
@@ -265,10 +312,43 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <executions>
+            <execution>
+              <!-- Fixtures for the tests of higher modules. Those ask for them in a profile, as -Dmaven.test.skip builds none. -->
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
+                <includes>
+                  <include>dev/**</include>
+                </includes>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+          <executions>
+            <execution>
+              <!-- RocksDB's native libraries, for a module that gives this a phase. -->
+              <id>native</id>
+              <phase>none</phase>
+              <goals>
+                <goal>unpack</goal>
+              </goals>
+              <configuration>
+                <artifactItems>
+                  <artifactItem>
+                    <groupId>org.rocksdb</groupId>
+                    <artifactId>rocksdbjni</artifactId>
+                  </artifactItem>
+                </artifactItems>
+                <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*.jnilib</includes>
+                <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -278,6 +358,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- It isn't marked as thread-safe, but it looks for JDKs in this module, before any other begins. .mvn/jvm.config silences the warning. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>

@@ -11,6 +11,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>kvorum-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.javaoperatorsdk</groupId>
       <artifactId>operator-framework</artifactId>
       <exclusions>
@@ -79,16 +84,22 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <!-- Lists the reconcilers for the framework. -->
-              <groupId>io.javaoperatorsdk</groupId>
-              <artifactId>operator-framework</artifactId>
-              <version>${operator-framework.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <proc>full</proc>
+              <annotationProcessorPaths combine.self="override">
+                <path>
+                  <!-- Lists the reconcilers for the framework. -->
+                  <groupId>io.javaoperatorsdk</groupId>
+                  <artifactId>operator-framework</artifactId>
+                  <version>${operator-framework.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -2,12 +2,12 @@
 
 stamp=$home/target/.kv-built
 
-# A few stat calls: anything that goes into the jar and is newer than the last build.
+# A few stat calls: anything that goes into the jars and is newer than the last build.
 is_stale() {
-  local built=$jar
+  local built=$jar root=${home%/*}
   [ -f "$jar" ] && [ -d "$program/lib" ] || return 0
   if [ "$stamp" -nt "$built" ]; then built=$stamp; fi
-  [ -n "$(find "$home/src/main" "$home/pom.xml" "$(dirname "$home")/pom.xml" -newer "$built" -print -quit)" ]
+  [ -n "$(find {"$home","$home"/*,"$root/client"}/{src/main,pom.xml} "$root/pom.xml" -newer "$built" -print -quit 2>/dev/null)" ]
 }
 
 # Without the right to change the sources one has changed nothing, and runs what others have built.
@@ -46,5 +46,7 @@ build() {
 
 compile() (
   case ${JAVA_HOME:-} in '' | /*) ;; *) export JAVA_HOME=$PWD/$JAVA_HOME ;; esac
+  if [ -x "$java/bin/javac" ]; then export JAVA_HOME=$java; fi # then Maven compiles all modules in its own JVM
+  rm -rf "$program/lib/s3" # kv backup loads every jar there, those of an earlier build too
   cd "$home/.." && mvn -q -B -ntp -pl kvnode -am -Dmaven.test.skip=true -Dassembly.skipAssembly=true package
 )

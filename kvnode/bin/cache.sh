@@ -39,7 +39,7 @@ may_take_time() {
 # Made again for each build, other options, and a runtime that was replaced in its place; tried once for each, as it is only for
 # speed. It is ctime that counts: a file from an archive or a package keeps its old mtime.
 is_due() {
-  [ ! -f "$tried" ] || [ -n "$(find "$jar" "$jvm_options" "$java/lib/modules" -cnewer "$tried" 2>/dev/null)" ]
+  [ ! -f "$tried" ] || [ -n "$(find "$jar" "$program"/lib/kvorum-*.jar "$jvm_options" "$java/lib/modules" -cnewer "$tried" 2>/dev/null)" ]
 }
 
 # Lets the JVM look on while a node starts and works, and keep what it learned for later starts.

@@ -32,10 +32,6 @@ public final class Main {
   /** This build's node. */
   public static NodeProgram program() {
     return new NodeProgram(
-        NodeProcess::run,
-        DataDirectory::format,
-        SalvagedDisk::open,
-        Main.class.getName(),
-        BuildVersion.TEXT);
+        NodeProcess::run, DataDirectory::format, SalvagedDisk::open, Main.class, BuildVersion.TEXT);
   }
 }

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The classes that docs/internals/architecture.md names exist. */
@@ -34,13 +33,9 @@ class ArchitecturePageTest {
   }
 
   private static Set<String> sources() throws IOException {
-    try (Stream<Path> node = Files.walk(Path.of("src"));
-        Stream<Path> operator = Files.walk(Path.of("../operator/src"))) {
-      return Stream.concat(node, operator)
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".java"))
-          .map(name -> name.substring(0, name.length() - ".java".length()))
-          .collect(Collectors.toSet());
-    }
+    return Checkout.sources().stream()
+        .map(file -> file.getFileName().toString())
+        .map(name -> name.substring(0, name.length() - ".java".length()))
+        .collect(Collectors.toSet());
   }
 }

@@ -71,6 +71,7 @@ class LauncherTest {
           StandardCopyOption.COPY_ATTRIBUTES);
     }
     Files.createFile(installed.resolve("kvnode.jar"));
+    Files.createFile(installed.resolve("lib/kvorum-cli-1.jar"));
     Files.createFile(installed.resolve("jvm.options"));
     return installed;
   }
@@ -166,7 +167,11 @@ class LauncherTest {
   void aCacheIsMadeAgainForAnotherProgramAndForARuntimeThatWasReplacedInItsPlace()
       throws Exception {
     kv("local");
-    for (Path part : List.of(home.resolve("kvnode.jar"), java.resolve("lib/modules"))) {
+    for (Path part :
+        List.of(
+            home.resolve("kvnode.jar"),
+            home.resolve("lib/kvorum-cli-1.jar"),
+            java.resolve("lib/modules"))) {
       long before = trainingRuns();
       var time = Files.getLastModifiedTime(part);
       await(() -> Files.writeString(part, "new"));

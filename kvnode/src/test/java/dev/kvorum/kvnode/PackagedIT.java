@@ -96,11 +96,8 @@ class PackagedIT {
     int seen = 0;
     for (String line : tar("-tzf").lines().filter(line -> line.endsWith(".jar")).toList()) {
       Path jar = Path.of("target", line.substring(line.indexOf('/') + 1));
-      if (!Files.exists(jar)
-          || jar.getFileName()
-              .toString()
-              .startsWith(
-                  "kvnode")) { // our own, and repacked parts of others, which the notice names
+      // Our own, and repacked parts of others, which the notice names.
+      if (!Files.exists(jar) || jar.getFileName().toString().matches("(kvnode|kvorum).*")) {
         continue;
       }
       seen++;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,16 +11,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the layout of the sources: dependencies between packages, length and names of files. */
 class TidyTest {
 
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final String MAIN = "kvnode/src/main/java/dev/kvorum/kvnode/";
+  private static final String MAIN = "src/main/java/dev/kvorum/kvnode/";
+  private static final List<Source> SOURCES = readAll();
 
   /** From the top: a package may use those after it, never one before. */
   private static final List<String> PACKAGES =
@@ -49,6 +51,7 @@ class TidyTest {
           "engine",
           "heap",
           "leaderless",
+          "text",
           "raft");
 
   /** A library and the only packages that may use it. */
@@ -82,8 +85,11 @@ class TidyTest {
   private record Source(Path file, String text) {
     /** The package below {@code dev.kvorum.kvnode}, empty for the top. */
     String packageName() {
-      String directory = ROOT.resolve(MAIN).relativize(file.getParent()).toString();
-      return directory.replace('/', '.');
+      return fullPackageName().replaceFirst("^dev\\.kvorum\\.kvnode\\.?", "");
+    }
+
+    String fullPackageName() {
+      return file.getParent().toString().replaceFirst(".*/java/", "").replace('/', '.');
     }
   }
 
@@ -107,6 +113,40 @@ class TidyTest {
               });
     }
     assertEquals(List.of(), wrong);
+  }
+
+  @Test
+  void noPackageOfTheNodeOrTheClientIsInACycle() {
+    Map<String, Set<String>> uses = new TreeMap<>();
+    for (String below : List.of(MAIN, "src/main/java/dev/kvorum/client/")) {
+      for (Source source : sources(below)) {
+        IMPORT
+            .matcher(source.text())
+            .results()
+            .map(match -> packageOf(match.group(1)))
+            .filter(other -> !other.equals(source.fullPackageName()))
+            .forEach(uses.computeIfAbsent(source.fullPackageName(), _ -> new TreeSet<>())::add);
+      }
+    }
+    // Takes away the packages that use none of those that are left.
+    boolean removed = true;
+    while (removed) {
+      removed = uses.values().removeIf(used -> used.stream().noneMatch(uses::containsKey));
+    }
+    assertEquals(Set.of(), uses.keySet(), "these are in a cycle, or use one");
+  }
+
+  @Test
+  void onlyTheClientAndTheBenchmarkConnectToNodes() {
+    Pattern connects =
+        Pattern.compile("new Socket\\(|SocketChannel\\.open|java\\.net\\.http|URLConnection");
+    assertEquals(
+        List.of(),
+        sources(MAIN + "cli/").stream()
+            .filter(source -> !Set.of("cli.bench", "cli.backup.s3").contains(source.packageName()))
+            .filter(source -> connects.matcher(source.text()).find())
+            .map(Source::file)
+            .toList());
   }
 
   @Test
@@ -163,7 +203,8 @@ class TidyTest {
 
   @Test
   void noFileIsTooLongAndNoNameSaysNothing() {
-    for (String module : List.of("kvnode/src", "chaos/src", "operator/src")) {
+    for (String module :
+        List.of("kvorum/client/", "kvorum/kvnode/", "kvorum/chaos/", "kvorum/operator/")) {
       for (Source source : sources(module)) {
         long lines = source.text().lines().count();
         assertTrue(lines <= LINES_MAX, () -> source.file() + " has " + lines + " lines");
@@ -176,7 +217,8 @@ class TidyTest {
 
   @Test
   void noTwoTopLevelClassesOfAModuleShareAName() {
-    for (String module : List.of("kvnode/src", "chaos/src", "operator/src")) {
+    for (String module :
+        List.of("kvorum/client/", "kvorum/kvnode/", "kvorum/chaos/", "kvorum/operator/")) {
       Map<String, List<Path>> filesByName = new TreeMap<>();
       for (Source source : sources(module)) {
         String name = source.file().getFileName().toString();
@@ -191,26 +233,25 @@ class TidyTest {
 
   @Test
   void everyPackageHasAPackageInfo() {
-    for (String module :
-        List.of("kvnode/src/main/java", "chaos/src/main/java", "operator/src/main/java")) {
-      for (Source source : sources(module)) {
-        Path page = source.file().resolveSibling("package-info.java");
-        assertTrue(Files.exists(page), () -> page + " is missing");
-      }
+    for (Source source : sources("src/main/java")) {
+      Path page = source.file().resolveSibling("package-info.java");
+      assertTrue(Files.exists(page), () -> page + " is missing");
     }
   }
 
-  private static List<Source> sources(String below) {
-    Path directory = ROOT.resolve(below);
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files
-          .filter(file -> file.toString().endsWith(".java"))
-          .sorted()
-          .map(TidyTest::read)
-          .toList();
+  /** The files with these folders in their path. */
+  private static List<Source> sources(String folders) {
+    List<Source> found =
+        SOURCES.stream()
+            .filter(source -> source.file().toString().contains("/" + folders))
+            .toList();
+    assertFalse(found.isEmpty(), folders);
+    return found;
+  }
+
+  private static List<Source> readAll() {
+    try {
+      return Checkout.sources().stream().map(TidyTest::read).toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

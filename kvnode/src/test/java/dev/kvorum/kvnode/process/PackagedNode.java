@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.process;
 
+import dev.kvorum.kvnode.JarClassPath;
 import dev.kvorum.kvnode.Main;
 import dev.kvorum.kvnode.engine.disk.Directories;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -11,16 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs nodes as they are installed: from one jar with an AOT cache, which reduces the processor
- * time of a start to a third. Both are made once per build.
+ * Runs nodes as they are installed: from jars with an AOT cache, which reduces the processor time
+ * of a start to a third. Both are made once per build.
  */
 final class PackagedNode {
 
@@ -41,21 +38,10 @@ final class PackagedNode {
     command.addAll(List.of(JAVA.toString(), "@" + TARGET.resolve("jvm.options"), "-Xmx192m"));
     command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
     command.addAll(List.of("-XX:TieredStopAtLevel=1", cache)); // these nodes run for seconds only
-    command.addAll(List.of("-cp", folder.resolve("node.jar") + File.pathSeparator + libraries()));
+    command.addAll(List.of("-cp", JarClassPath.in(folder)));
     command.add(Main.class.getName());
     command.addAll(arguments);
     return new ProcessBuilder(command);
-  }
-
-  /** Jars only: the JVM ignores the cache if the class path has directories. */
-  private static String libraries() {
-    return classPath()
-        .filter(each -> each.endsWith(".jar"))
-        .collect(Collectors.joining(File.pathSeparator));
-  }
-
-  private static Stream<String> classPath() {
-    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator));
   }
 
   /** Takes a file lock, as other test JVMs may prepare it at the same time. */
@@ -66,11 +52,9 @@ final class PackagedNode {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
       lock.lock();
-      Path classes =
-          Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      Path folder = TARGET.resolve(PREFIX + Integer.toHexString(state(classes)));
+      Path folder = TARGET.resolve(PREFIX + Integer.toHexString(state()));
       if (!Files.exists(folder.resolve("node.aot"))) {
-        make(classes, folder);
+        make(folder);
       }
       return folder;
     } catch (Exception e) {
@@ -79,11 +63,14 @@ final class PackagedNode {
   }
 
   /** A hash that differs for each build. */
-  private static int state(Path classes) throws IOException {
-    try (Stream<Path> files = Files.walk(classes)) {
-      List<String> all = files.filter(Files::isRegularFile).sorted().map(PackagedNode::of).toList();
-      return Objects.hash(all, JAVA, libraries());
+  private static int state() throws IOException {
+    List<String> all = new ArrayList<>();
+    for (Path entry : JarClassPath.entries()) {
+      try (Stream<Path> files = Files.walk(entry)) {
+        files.filter(Files::isRegularFile).sorted().map(PackagedNode::of).forEach(all::add);
+      }
     }
+    return Objects.hash(all, JAVA);
   }
 
   private static String of(Path file) {
@@ -95,21 +82,13 @@ final class PackagedNode {
   }
 
   /** Replaces the files of the previous build. */
-  private static void make(Path classes, Path folder) throws Exception {
+  private static void make(Path folder) throws Exception {
     try (DirectoryStream<Path> former = Files.newDirectoryStream(TARGET, PREFIX + "*")) {
       for (Path each : former) {
         Directories.delete(each);
       }
     }
     Path scratch = Files.createDirectories(folder.resolve("learning"));
-    String jar = folder.resolve("node.jar").toString();
-    int packed =
-        ToolProvider.findFirst("jar")
-            .orElseThrow()
-            .run(System.out, System.err, "-c", "-f", jar, "-C", classes.toString(), ".");
-    if (packed != 0) {
-      throw new IllegalStateException("no jar was made of " + classes);
-    }
     Path cache = folder.resolve("new.aot");
     try (var cluster =
         ProcessCluster.of(

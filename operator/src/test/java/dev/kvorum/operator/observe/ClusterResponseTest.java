@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Parses the nodes' responses from the golden files of their own tests. */
 class ClusterResponseTest {
 
-  private static final Path GOLDEN = Path.of("../kvnode/src/test/resources/http");
+  private static final Path GOLDEN = Path.of("../kvnode/http/src/test/resources/http");
   private static final JsonMapper JSON = new JsonMapper();
 
   @Test

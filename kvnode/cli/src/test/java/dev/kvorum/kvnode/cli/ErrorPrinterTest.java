@@ -60,7 +60,11 @@ class ErrorPrinterTest {
     Typed typed = new Typed();
     typed.program(
         new dev.kvorum.kvnode.cli.shell.NodeProgram(
-            flags -> Integer.parseInt("x"), d -> 1, SalvagedDisk::open, "M", "1"));
+            flags -> Integer.parseInt("x"),
+            d -> 1,
+            SalvagedDisk::open,
+            ErrorPrinterTest.class,
+            "1"));
     assertEquals(3, typed.run("serve"));
     assertEquals(2, typed.err().lines().count(), typed.err());
   }

@@ -4,6 +4,7 @@ import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.kvnode.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +17,8 @@ record ScriptedCommand(Typed typed, Path folder) {
 
   static final String LINES = "Content-Type: application/x-ndjson";
   static final String RESTORE =
-      "backup restore latest --keyspace default --in src/test/resources/backup/format-1";
+      "backup restore latest --keyspace default --in "
+          + Checkout.file("kvnode/cli/src/test/resources/backup/format-1");
 
   ScriptedCommand(Path folder) {
     this(new Typed(), folder);
@@ -24,8 +26,10 @@ record ScriptedCommand(Typed typed, Path folder) {
 
   /** Answers the requests with which admin verbs look up the cluster, and passes the others on. */
   static UnaryOperator<String> afterLookUp(UnaryOperator<String> others) throws IOException {
-    String cluster = Files.readString(Path.of("src/test/resources/http/cluster.json"));
-    String status = Files.readString(Path.of("src/test/resources/http/status.json"));
+    String cluster =
+        Files.readString(Checkout.file("kvnode/http/src/test/resources/http/cluster.json"));
+    String status =
+        Files.readString(Checkout.file("kvnode/http/src/test/resources/http/status.json"));
     return head -> {
       if (head.startsWith("GET /admin/cluster ")) {
         return response(200, cluster);

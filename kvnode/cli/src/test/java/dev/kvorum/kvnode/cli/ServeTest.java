@@ -22,7 +22,7 @@ class ServeTest {
           },
           directory -> 1,
           SalvagedDisk::open,
-          "no.such.Main",
+          ServeTest.class,
           "1.2.3");
 
   @Test

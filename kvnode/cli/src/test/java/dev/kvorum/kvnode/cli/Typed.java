@@ -14,7 +14,7 @@ import java.util.Map;
 public final class Typed {
 
   static final NodeProgram NO_PROGRAM =
-      new NodeProgram(flags -> 0, directory -> 1, SalvagedDisk::open, "no.such.Main", "1.2.3");
+      new NodeProgram(flags -> 0, directory -> 1, SalvagedDisk::open, Typed.class, "1.2.3");
 
   private final Map<String, String> environment =
       new HashMap<>(Map.of("PATH", System.getenv("PATH")));

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.powerloss;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 /** Builds the native library for the power cuts. */
 final class Preload {
 
-  private static final Path SOURCE = Path.of("src", "test", "c", "powerloss.c");
+  private static final Path SOURCE = Checkout.file("kvnode/core/src/test/c/powerloss.c");
   private static final Path TARGET = Path.of("target", "powerloss").toAbsolutePath();
 
   private Preload() {}

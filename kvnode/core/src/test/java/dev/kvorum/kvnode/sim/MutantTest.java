@@ -71,7 +71,7 @@ class MutantTest {
 
   /** The command that finds new seeds for mutants. */
   static String hunting(List<Mutant> mutants) {
-    return "mvn -pl kvnode -am test -Pslow -Dtest=MutantTest"
+    return "mvn -pl kvnode/core -am test -Pslow -Dtest=MutantTest"
         + " -Dsurefire.failIfNoSpecifiedTests=false -Dsim.mutant="
         + mutants.stream().map(Mutant::name).collect(Collectors.joining(","));
   }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +23,9 @@ import org.junit.jupiter.api.Test;
 /** The tests and mutants that docs/internals/testing.md and docs/internals/safety.md name exist. */
 class TestingPageTest {
 
-  private static final Path DOCS = Path.of("../docs/internals");
-  private static final Path TESTS = Path.of("src/test/java/dev/kvorum/kvnode");
-  private static final Path TESTS_OF_OPERATOR =
-      Path.of("../operator/src/test/java/dev/kvorum/operator");
+  private static final Path DOCS = Checkout.file("docs/internals");
+  private static final Pattern TEST_FILE =
+      Pattern.compile(".*/src/test/java/dev/kvorum/\\w+/(.*Test)\\.java");
   private static final Pattern NAME = Pattern.compile("`([^`]+)`");
   private static final Pattern TEST = Pattern.compile("([a-z/]+/)?[A-Z]\\w*Test(\\.\\w+)?");
   private static final Pattern METHOD = Pattern.compile("(rule\\d+_|[a-z]+[A-Z])\\w+");
@@ -41,12 +41,10 @@ class TestingPageTest {
   static void read() throws IOException {
     testing = Files.readAllLines(DOCS.resolve("testing.md"));
     safety = Files.readAllLines(DOCS.resolve("safety.md"));
-    for (Path tests : List.of(TESTS, TESTS_OF_OPERATOR)) {
-      try (Stream<Path> files = Files.walk(tests)) {
-        for (Path file : files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
-          String path = tests.relativize(file).toString();
-          SOURCES.put(path.substring(0, path.length() - ".java".length()), Files.readString(file));
-        }
+    for (Path file : Checkout.sources()) {
+      var test = TEST_FILE.matcher(file.toString());
+      if (test.matches()) {
+        SOURCES.merge(test.group(1), Files.readString(file), String::concat);
       }
     }
   }

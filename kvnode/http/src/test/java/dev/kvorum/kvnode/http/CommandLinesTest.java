@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,7 @@ class CommandLinesTest {
   void theDocumentedWayToWriteAKeyIsGoodForTheLongest() throws Exception {
     var command =
         Pattern.compile("key64=\\$\\(printf %s 'a/../b' (.*)\\)\"")
-            .matcher(Files.readString(Path.of("../docs/http.md")));
+            .matcher(Files.readString(Checkout.file("docs/http.md")));
     assertTrue(command.find());
     String key = "a/../?>" + "k".repeat(1017);
     String encoded = "$(printf %s '" + key + "' " + command.group(1) + ")";

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.ProblemType;
@@ -33,7 +34,7 @@ class DocsTest {
 
   @BeforeAll
   static void read() throws IOException {
-    docs = Files.readString(Path.of("../docs/http.md"));
+    docs = Files.readString(Checkout.file("docs/http.md"));
   }
 
   @Test
@@ -48,7 +49,7 @@ class DocsTest {
 
   @Test
   void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) throws IOException {
-    String page = Files.readString(Path.of("../docs/metrics.md"));
+    String page = Files.readString(Checkout.file("docs/metrics.md"));
     Set<String> documented = rows(page, "^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
     metrics.watch(HeapBudget.ofThisJvm());

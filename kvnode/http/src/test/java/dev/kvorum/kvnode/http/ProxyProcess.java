@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -199,7 +200,7 @@ final class ProxyProcess implements AutoCloseable {
   private static List<String> blocks(Kind kind) throws IOException {
     Matcher fences =
         Pattern.compile("^```" + kind.language + "\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL)
-            .matcher(Files.readString(Path.of("../docs/proxies.md")));
+            .matcher(Files.readString(Checkout.file("docs/proxies.md")));
     return fences
         .results()
         .map(block -> block.group(1))

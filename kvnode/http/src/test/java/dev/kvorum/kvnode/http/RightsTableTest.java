@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
@@ -224,9 +225,9 @@ class RightsTableTest {
   /** Without the preflight of a browser, which has no credential. */
   private static List<Call> documented() throws IOException {
     String pages =
-        Files.readString(Path.of("../docs/http.md"))
-            + Files.readString(Path.of("../docs/admin-api.md"))
-            + Files.readString(Path.of("../docs/metrics.md"));
+        Files.readString(Checkout.file("docs/http.md"))
+            + Files.readString(Checkout.file("docs/admin-api.md"))
+            + Files.readString(Checkout.file("docs/metrics.md"));
     List<Call> calls =
         CURL.matcher(pages)
             .results()

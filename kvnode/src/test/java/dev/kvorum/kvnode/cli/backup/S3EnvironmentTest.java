@@ -36,6 +36,12 @@ class S3EnvironmentTest {
       new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"));
 
   @Test
+  void missingCredentialsAreNamed() throws Exception {
+    environment.clear();
+    assertContains(list(2), "needs AWS_ACCESS_KEY_ID");
+  }
+
+  @Test
   void aPrivateCaIsTrustedOnlyFromTheBundle() throws Exception {
     start("https");
     assertContains(list(0), EMPTY);

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
+import dev.kvorum.kvnode.JarClassPath;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,11 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.spi.ToolProvider;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StartCacheTest {
 
   private static final String MAIN = "dev.kvorum.kvnode.Main";
-  private static final Path CLASSES = Installation.ofClasses();
 
   @TempDir static Path made;
 
@@ -43,10 +37,7 @@ class StartCacheTest {
   /** A jar with the name and place for which the cache is made, and the cache of one run. */
   @BeforeAll
   static void install() throws Exception {
-    Files.copy(CLASSES.resolveSibling("jvm.options"), made.resolve("jvm.options"));
-    var said = new PrintStream(OutputStream.nullOutputStream());
-    String[] words = {"-c", "-f", jar().toString(), "-C", CLASSES.toString(), "."};
-    assertEquals(0, ToolProvider.findFirst("jar").orElseThrow().run(said, System.err, words));
+    Files.copy(Path.of("src/main/jvm/jvm.options"), made.resolve("jvm.options"));
     Run run = run("-XX:AOTCacheOutput=" + cache());
     assertEquals(0, run.code(), run.err());
     assertTrue(Files.exists(cache()), run.out() + run.err());
@@ -131,7 +122,7 @@ class StartCacheTest {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(new Installation(jar(), Optional.of(cache())).javaOptions());
-    command.addAll(List.of("-Xmx128m", option, "-cp", classPath(), MAIN, "--help"));
+    command.addAll(List.of("-Xmx128m", option, "-cp", JarClassPath.in(made), MAIN, "--help"));
     Path out = Files.createTempFile(made, "run", ".out");
     Path err = Files.createTempFile(made, "run", ".err");
     int code =
@@ -143,20 +134,8 @@ class StartCacheTest {
     return new Run(code, Files.readString(out), Files.readString(err));
   }
 
-  /**
-   * The jar with the libraries that the tests have; no directories, as a cache can't contain their
-   * classes.
-   */
-  private static String classPath() {
-    return jar()
-        + Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar"))
-            .map(entry -> File.pathSeparator + entry)
-            .collect(Collectors.joining());
-  }
-
   private static Path jar() {
-    return made.resolve("kvnode.jar");
+    return made.resolve("0.jar");
   }
 
   private static Path cache() {

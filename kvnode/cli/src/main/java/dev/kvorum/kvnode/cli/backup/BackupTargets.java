@@ -79,9 +79,9 @@ final class BackupTargets {
 
   private static URL[] jars(String scheme) {
     try {
-      Path program =
+      Path jarInLib =
           Path.of(BackupTargets.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      Path folder = program.resolveSibling("lib").resolve(scheme);
+      Path folder = jarInLib.resolveSibling(scheme);
       List<URL> jars = new ArrayList<>();
       if (Files.isDirectory(folder)) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.jar")) {

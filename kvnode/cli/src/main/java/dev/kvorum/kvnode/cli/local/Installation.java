@@ -20,15 +20,12 @@ record Installation(Path program, Optional<Path> cache) {
   /** The launcher makes the cache and puts its path here. */
   private static final String CACHE = "KV_AOT_CACHE";
 
-  static Installation ofThisProgram(CommandEnvironment commandEnvironment) {
+  static Installation of(Class<?> mainClass, CommandEnvironment commandEnvironment) {
     String cache = commandEnvironment.environment().getOrDefault(CACHE, "");
     return new Installation(
-        ofClasses(), Optional.of(cache).filter(at -> !at.isEmpty()).map(Path::of));
-  }
-
-  static Path ofClasses() {
-    var source = Installation.class.getProtectionDomain().getCodeSource();
-    return Path.of(URI.create(source.getLocation().toString()));
+        Path.of(
+            URI.create(mainClass.getProtectionDomain().getCodeSource().getLocation().toString())),
+        Optional.of(cache).filter(at -> !at.isEmpty()).map(Path::of));
   }
 
   /** JVM options of every node; those of its sizes follow them. */

@@ -31,9 +31,9 @@ final class NodeStarter {
    * Nodes ignore the signals that a terminal sends. Only {@code kv local} acts on them, so that it
    * can mark the nodes as stopping first. Nodes share the session of the process that starts them:
    * Linux may give each session an equal share of busy processors (sched_autogroup), and nodes with
-   * a session each then do work one by one instead of in batches (docs/benchmarks.md). So they are
-   * in its process group, too, and get other signals that are sent to the whole group: a shell that
-   * continues {@code kv local} after Ctrl-Z also continues a paused node.
+   * a session each then do work one by one instead of in batches (docs/internals/performance.md).
+   * So they are in its process group, too, and get other signals that are sent to the whole group:
+   * a shell that continues {@code kv local} after Ctrl-Z also continues a paused node.
    */
   private static final List<String> IGNORE_TERMINAL_SIGNALS =
       List.of("/bin/sh", "-c", "trap '' HUP INT QUIT TSTP; exec \"$@\"", "sh");
@@ -47,11 +47,11 @@ final class NodeStarter {
   private final LocalCluster cluster;
   private final ClusterFolder clusterFolder;
   private final LocalSettingsFile local;
-  private final String mainClass;
+  private final Class<?> mainClass;
   private final CommandEnvironment commandEnvironment;
   private final SavedEnvironment environment;
 
-  NodeStarter(LocalCluster cluster, String mainClass, CommandEnvironment commandEnvironment)
+  NodeStarter(LocalCluster cluster, Class<?> mainClass, CommandEnvironment commandEnvironment)
       throws IOException {
     this.cluster = cluster;
     clusterFolder = cluster.folder();
@@ -83,10 +83,11 @@ final class NodeStarter {
     List<String> command = new ArrayList<>(IGNORE_TERMINAL_SIGNALS);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(picked(OPTIONS_FIRST));
-    command.addAll(Installation.ofThisProgram(commandEnvironment).javaOptions());
+    command.addAll(Installation.of(mainClass, commandEnvironment).javaOptions());
     command.addAll(javaOptions());
     command.addAll(picked(OPTIONS_LAST));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass, "serve"));
+    command.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), mainClass.getName(), "serve"));
     command.addAll(flags(number));
     command.addAll(local.tls() ? tlsFlags(number) : plainFlags(number));
     return command;

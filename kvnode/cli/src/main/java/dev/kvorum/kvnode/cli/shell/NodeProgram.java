@@ -5,12 +5,13 @@ package dev.kvorum.kvnode.cli.shell;
  * doesn't depend upward.
  *
  * @param mainClass whose {@code main} hands its arguments to {@code Kv.run}: {@code kv local}
- *     starts {@code java … mainClass serve …} for each node
+ *     starts {@code java … mainClass serve …} for each node. The files of the installation lie
+ *     beside its jar.
  * @param version of the build
  */
 public record NodeProgram(
     NodeRunner runner,
     DiskFormatter formatter,
     DiskSalvager salvager,
-    String mainClass,
+    Class<?> mainClass,
     String version) {}

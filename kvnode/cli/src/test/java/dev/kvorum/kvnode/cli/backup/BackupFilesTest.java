@@ -208,7 +208,6 @@ class BackupFilesTest {
     assertSays(1, "--keyspace takes default", "cat", id, in, key, "--keyspace=orders");
     assertSays(1, "has no backup 17", "verify", "17", in, key);
     assertSays(2, "is no place for backups", "list", "--in=ftp://host/x");
-    assertSays(2, "needs AWS_ACCESS_KEY_ID", "list", "--in=s3://bucket");
     Files.delete(backups.resolve(FixedCut.CLUSTER + "/" + id + "/default/000001.ndjson.gz"));
     assertSays(3, "Keep the older backups", "verify", id, in, key);
     assertSays(0, "damaged", "list", in, key);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.http.common.HttpLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -275,11 +274,5 @@ class InputFileTest {
             """));
     String cut = "{\"key\":\"a\",\"value\":\"x\"}\n{\"key\":\"b\",\"val";
     assertTrue(refusal(cut).startsWith("line 2: it is no JSON"), refusal(cut));
-  }
-
-  @Test
-  void limitsAreThoseOfNodes() {
-    assertEquals(HttpLimits.DEFAULT.keyBytesMax(), Content.KEY_BYTES_MAX);
-    assertEquals(HttpLimits.DEFAULT.valueBytesMax(), Content.VALUE_BYTES_MAX);
   }
 }

@@ -53,11 +53,7 @@ class LocalTest {
     return Typed.with("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xshare:auto")
         .program(
             new NodeProgram(
-                flags -> 0,
-                this::format,
-                SalvagedDisk::open,
-                FakeNodeProgram.class.getName(),
-                "1.2.3"));
+                flags -> 0, this::format, SalvagedDisk::open, FakeNodeProgram.class, "1.2.3"));
   }
 
   /** As for a real disk: the id that is there, or a new one. */

@@ -43,7 +43,8 @@ class NodeStarterTest {
                 "KV_JAVA_OPTIONS_FIRST", "-Da=b c\n-Dd=e",
                 "KV_JAVA_OPTIONS_LAST", "-Xmx1g",
                 "KVORUM_JAVA_OPTS", "-Xmx2g"));
-    List<String> command = new NodeStarter(cluster, "Main", commandEnvironment).command(1);
+    List<String> command =
+        new NodeStarter(cluster, FakeNodeProgram.class, commandEnvironment).command(1);
     int own = command.indexOf("-Xmx256m");
     assertTrue(command.indexOf("-Da=b c") > 0 && command.indexOf("-Da=b c") < own);
     assertTrue(command.indexOf("-Dd=e") < own);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.CapturedLog;
+import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.raft.LeadershipReason;
@@ -272,7 +273,7 @@ class EventLogTest {
 
   @Test
   void theManualExplainsEachLine() throws IOException {
-    String manual = Files.readString(Path.of("../docs/operations.md"));
+    String manual = Files.readString(Checkout.file("docs/operations.md"));
     for (LogEvent event : LogEvent.values()) {
       assertTrue(manual.contains("`" + event.text() + "`"), event::text);
     }

@@ -1,18 +1,24 @@
 package dev.kvorum.kvnode.sim;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
@@ -24,16 +30,45 @@ import java.util.function.LongPredicate;
 final class SeedRunner {
 
   private static final Path TRACES = Path.of("target", "sim");
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  /** For one seed, which usually takes seconds. Not by the clock: the machine may be busy. */
+  private static final Duration CPU_MAX = Duration.ofMinutes(10);
+
+  private record RunningSeed(Scenario scenario, long beganCpuNanos) {}
 
   private final AtomicLong next;
   private final LongPredicate isWanted;
   private final LongFunction<Scenario> scenarios;
-  private final SeedProgress seedProgress = new SeedProgress(System.out);
+  private final Function<Scenario, RunTotals> simulation;
+  private final Duration cpuMax;
+  private final SeedProgress seedProgress;
+  private final Map<Thread, RunningSeed> running = new ConcurrentHashMap<>();
+  private volatile boolean hasEnded;
 
   private SeedRunner(long from, LongPredicate isWanted, LongFunction<Scenario> scenarios) {
+    this(
+        from,
+        isWanted,
+        scenarios,
+        scenario -> Simulation.run(scenario, Trace.SILENT).totals(),
+        CPU_MAX,
+        System.out);
+  }
+
+  SeedRunner(
+      long from,
+      LongPredicate isWanted,
+      LongFunction<Scenario> scenarios,
+      Function<Scenario, RunTotals> simulation,
+      Duration cpuMax,
+      PrintStream out) {
     next = new AtomicLong(from);
     this.isWanted = isWanted;
     this.scenarios = scenarios;
+    this.simulation = simulation;
+    this.cpuMax = cpuMax;
+    seedProgress = new SeedProgress(out);
   }
 
   /**
@@ -50,35 +85,67 @@ final class SeedRunner {
     return new SeedRunner(from, _ -> System.nanoTime() < end, scenarios).runAll();
   }
 
-  private RunTotals runAll() {
-    int cores = Runtime.getRuntime().availableProcessors();
-    try (ExecutorService threads = Executors.newFixedThreadPool(cores)) {
-      List<Future<?>> workers = new ArrayList<>();
-      for (int i = 0; i < cores; i++) {
-        workers.add(threads.submit(this::work));
-      }
-      for (Future<?> worker : workers) {
-        worker.get();
+  RunTotals runAll() {
+    SimFailure.check(
+        "false".equals(System.getProperty("jdk.trackAllThreads")),
+        "the JVM needs -Djdk.trackAllThreads=false, or the threads of dead nodes keep every finished seed in the heap");
+    List<FutureTask<Void>> workers = new ArrayList<>();
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+      workers.add(new FutureTask<>(this::work, null));
+      Thread.ofPlatform().daemon().name("seeds-" + i).start(workers.getLast());
+    }
+    try {
+      for (FutureTask<Void> worker : workers) {
+        await(worker);
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("a failure of a seed is caught where it is run", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
+    } finally {
+      hasEnded = true;
     }
     return seedProgress.conclude();
   }
 
+  private void await(FutureTask<Void> worker) throws ExecutionException, InterruptedException {
+    while (true) {
+      try {
+        running.forEach(this::checkCpuTime);
+        worker.get(1, TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException | OutOfMemoryError _) {
+        // A seed that fills the heap fails on its own thread.
+      }
+    }
+  }
+
+  /** An endless seed can't be stopped, so it ends the whole run. */
+  private void checkCpuTime(Thread thread, RunningSeed seed) {
+    if (THREADS.getThreadCpuTime(thread.threadId()) - seed.beganCpuNanos() > cpuMax.toNanos()) {
+      var endless =
+          new IllegalStateException("no end after " + cpuMax.toSeconds() + " s of CPU time");
+      endless.setStackTrace(thread.getStackTrace());
+      seedProgress.failed(words(seed.scenario(), endless));
+      seedProgress.conclude();
+    }
+  }
+
   private void work() {
     for (long seed = next.getAndIncrement(); isWanted.test(seed); seed = next.getAndIncrement()) {
-      if (seedProgress.hasTooManyFailures()) {
+      if (hasEnded || seedProgress.hasTooManyFailures()) {
         return;
       }
       Scenario scenario = scenarios.apply(seed);
+      running.put(
+          Thread.currentThread(), new RunningSeed(scenario, THREADS.getCurrentThreadCpuTime()));
       try {
-        seedProgress.passed(Simulation.run(scenario, Trace.SILENT).totals());
-      } catch (RuntimeException | AssertionError | PowerCut e) {
+        seedProgress.passed(simulation.apply(scenario));
+      } catch (RuntimeException | Error e) {
         seedProgress.failed(words(scenario, e));
+      } finally {
+        running.remove(Thread.currentThread());
       }
     }
   }

@@ -110,8 +110,9 @@ class S3EnvironmentTest {
     assertContains(list(2), "must be path or virtual");
   }
 
-  @Test
-  void podIdentitySignsWithTheCredentialsOfItsAgent() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"projected", "projected\n"})
+  void podIdentitySignsWithTheCredentialsOfItsAgent(String token) throws Exception {
     environment.clear();
     start("http");
     try (var agent = MockS3Server.plain()) {
@@ -122,7 +123,7 @@ class S3EnvironmentTest {
           """
               .formatted(Instant.now().plusSeconds(3600)));
       environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", agent.url() + "/v1/credentials");
-      setFile("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "projected");
+      setFile("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", token);
       listInNewJvm(0);
       assertEquals("projected", agent.header("Authorization"));
       assertContains(store.header("Authorization"), "Credential=POD/");

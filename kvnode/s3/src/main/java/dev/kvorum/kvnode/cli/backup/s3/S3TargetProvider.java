@@ -1,7 +1,10 @@
 package dev.kvorum.kvnode.cli.backup.s3;
 
 import dev.kvorum.kvnode.cli.backup.BackupTarget;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -19,6 +22,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
@@ -148,7 +152,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     AwsCredentialsProvider agent = ContainerCredentialsProvider.builder().build();
     return () -> {
       try {
-        return agent.resolveCredentials();
+        return resolveWithStrippedToken(agent);
       } catch (SdkException e) {
         String reason =
             switch (Objects.requireNonNullElse(e.getCause(), e)) {
@@ -162,6 +166,28 @@ public final class S3TargetProvider implements BackupTarget.Provider {
             "no credentials from AWS_CONTAINER_CREDENTIALS_FULL_URI, " + url + ": " + reason);
       }
     };
+  }
+
+  /**
+   * The SDK would send the line break at the end of a token file, but prefers a system property to
+   * the file. The file is read each time, because its token is rotated.
+   */
+  private static synchronized AwsCredentials resolveWithStrippedToken(
+      AwsCredentialsProvider agent) {
+    SdkSystemSetting token = SdkSystemSetting.AWS_CONTAINER_AUTHORIZATION_TOKEN;
+    Optional<String> file =
+        SdkSystemSetting.AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE.getStringValue();
+    if (file.isEmpty() || token.getStringValue().isPresent()) {
+      return agent.resolveCredentials();
+    }
+    try {
+      System.setProperty(token.property(), Files.readString(Path.of(file.get())).strip());
+      return agent.resolveCredentials();
+    } catch (IOException | InvalidPathException _) {
+      return agent.resolveCredentials(); // reports the file, unless it has credentials left
+    } finally {
+      System.clearProperty(token.property());
+    }
   }
 
   private static Optional<URI> endpoint(S3Variables variables, String ofService) {

@@ -204,6 +204,19 @@ class S3EnvironmentTest {
     }
   }
 
+  /** 0.2.0 ignores the scheme of a proxy, and setups rely on that. */
+  @ParameterizedTest
+  @CsvSource({"https, true", "http, false"})
+  void aProxyThatAsksForTlsIsUsedWithAWarning(String scheme, boolean warns) throws Exception {
+    start("https");
+    try (var proxy = new MockForwardProxy(store.port(), "")) {
+      environment.put("HTTP_PROXY", scheme + "://" + proxy.address());
+      String said = listInNewJvm(0);
+      assertEquals(warns, said.contains("of HTTP_PROXY is reached without TLS"), said);
+      assertFalse(proxy.heads.isEmpty());
+    }
+  }
+
   /** 0.2.0 ignored this variable and reached the store directly. */
   @Test
   void anUnsupportedProxyIsReportedWithTheWayAroundIt() throws Exception {

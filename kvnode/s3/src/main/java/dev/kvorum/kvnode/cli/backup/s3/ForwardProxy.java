@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * and sends a proxy's password through the tunnel to the store.
  *
  * @param user empty for a proxy without a password
+ * @param asksForTls whether its URL begins with {@code https://}; it is reached without TLS anyway
  */
-record ForwardProxy(String variable, String host, int port, String user, String password) {
+record ForwardProxy(
+    String variable, String host, int port, String user, String password, boolean asksForTls) {
 
   private static final Pattern URL =
       Pattern.compile(
-          "(?i:https?://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
+          "(?i:http(?<tls>s)?://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
               + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/?");
   private static final int PORT_MAX = 65_535;
 
@@ -68,7 +70,8 @@ record ForwardProxy(String variable, String host, int port, String user, String 
         parts.group("host"),
         port,
         decode(parts.group("user")),
-        decode(parts.group("password")));
+        decode(parts.group("password")),
+        parts.group("tls") != null);
   }
 
   /** A plus sign, and a percent sign that begins no escape, stand for themselves. */

@@ -39,7 +39,8 @@ class ForwardProxyTest {
   })
   void theUsualFormsAreRead(String url, int port, String user, String password) {
     assertEquals(
-        Optional.of(new ForwardProxy("HTTPS_PROXY", "proxy", port, user, password)), proxy(url));
+        Optional.of(new ForwardProxy("HTTPS_PROXY", "proxy", port, user, password, false)),
+        proxy(url));
   }
 
   @ParameterizedTest

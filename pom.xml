@@ -74,9 +74,8 @@
     <!-- Picocli sets its fields by reflection. Any field of the CRD may be missing, as in the classes of the Kubernetes client.
          The few users of an AtomicReference that may be empty check for null themselves. -->
     <nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvorum -XepOpt:NullAway:UnannotatedSubPackages=dev.kvorum.operator.api -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec -XepOpt:NullAway:IgnoreLibraryModelsFor=java.util.concurrent.atomic.AtomicReference.get</nullaway>
-    <!-- Tests tagged "gate", "slow", "soak" or "e2e" run in the profile of that name only. -->
-    <test.groups/>
-    <test.excluded.groups>gate,slow,soak,e2e</test.excluded.groups>
+    <!-- docs/internals/testing.md explains the tags. -->
+    <test.groups>smoke | !(process | gate | slow | soak | e2e)</test.groups>
     <!-- JVMs that share a module's test classes out among them. -->
     <test.forks>1</test.forks>
     <!-- Options of the tests' JVM, after those that all of them need. -->
@@ -302,7 +301,6 @@
             <!-- One collector thread for each JVM, and less inlining: short test runs spend less time in the compilers. -->
             <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -Djava.library.path=${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
             <groups>${test.groups}</groups>
-            <excludedGroups>${test.excluded.groups}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
             <!-- A test that hangs in native code ends no other way. -->
             <forkedProcessTimeoutInSeconds>${test.process.seconds}</forkedProcessTimeoutInSeconds>
@@ -412,7 +410,6 @@
       <id>gate</id>
       <properties>
         <test.groups>!e2e &amp; (gate | !(slow | soak | short))</test.groups>
-        <test.excluded.groups/>
         <test.forks>2</test.forks>
         <!-- Most of this code runs for a moment only: the second compiler would cost more than it gains. -->
         <test.argLine>-XX:TieredStopAtLevel=1</test.argLine>
@@ -422,7 +419,6 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
-        <test.excluded.groups/>
       </properties>
     </profile>
     <profile>
@@ -430,7 +426,6 @@
       <id>soak</id>
       <properties>
         <test.groups>soak</test.groups>
-        <test.excluded.groups/>
         <test.process.seconds>0</test.process.seconds>
       </properties>
     </profile>
@@ -442,7 +437,6 @@
         <!-- An order that doesn't depend on the file system: tests hand clusters on to each other. -->
         <surefire.runOrder>alphabetical</surefire.runOrder>
         <test.groups>e2e &amp; (${e2e.suites})</test.groups>
-        <test.excluded.groups/>
         <test.process.seconds>0</test.process.seconds>
       </properties>
     </profile>

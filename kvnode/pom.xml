@@ -218,7 +218,6 @@
         <version>3.6.1</version>
         <configuration>
           <groups>${test.groups}</groups>
-          <excludedGroups>${test.excluded.groups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <installation>${project.build.directory}/kvorum-${project.version}.tar.gz</installation>

@@ -8,11 +8,11 @@ import io.helidon.webserver.http.HttpRouting;
 import java.io.IOException;
 
 /**
- * A server that answers puts and gets as a node does, and stores nothing: what a node could reach at most. {@code single} and
- * {@code beside-etcd} compare with it.
+ * A server that answers puts and gets as a node does, and stores nothing: what a node could reach
+ * at most. {@code single} and {@code beside-etcd} compare with it.
  *
- * <p>{@code java -cp 'kvnode/target/lib/*' bench/scripts/BareServer.java PORT BYTES} listens on loopback
- * and answers gets with so many bytes.
+ * <p>{@code java -cp 'kvnode/target/lib/*' bench/scripts/BareServer.java PORT BYTES} listens on
+ * loopback and answers gets with so many bytes.
  */
 final class BareServer {
 
@@ -23,7 +23,8 @@ final class BareServer {
     Handler answer =
         (request, response) -> {
           if (request.prologue().method().equals(Method.PUT)) {
-            drain(request.content().inputStream(), (int) request.headers().contentLength().orElse(0));
+            drain(
+                request.content().inputStream(), (int) request.headers().contentLength().orElse(0));
             response.header(etag).send();
           } else {
             response.header(etag).header(type).send(value);

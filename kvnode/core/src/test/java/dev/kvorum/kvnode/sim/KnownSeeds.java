@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.sim;
 
+import java.util.List;
+import java.util.stream.LongStream;
+
 /** Seeds that are known to pass: if one fails, the change under test is the cause. */
 final class KnownSeeds {
 
@@ -11,11 +14,12 @@ final class KnownSeeds {
 
   private KnownSeeds() {}
 
-  /** Exits with 1 if a seed fails. */
+  /** Runs the {@link Share} in the argument. Exits with 1 if a seed fails. */
   public static void main(String[] args) {
+    List<Long> seeds = Share.parse(args[0]).of(LongStream.rangeClosed(1, COUNT).boxed().toList());
     try {
       for (Scenario.Kind kind : Scenario.Kind.values()) {
-        SimulationTest.runs(kind, 1, COUNT, SECONDS);
+        SimulationTest.runs(kind, seeds.getFirst(), seeds.size(), SECONDS);
       }
     } catch (RuntimeException | AssertionError e) {
       e.printStackTrace(System.out);

@@ -28,12 +28,12 @@ class MutantTest {
   /** If a mutant's known seed no longer finds it, this tries the seeds from 1 on. */
   @Test
   @Tag("gate")
+  @Tag("simulation")
   void everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne() {
     MutantSeeds known = MutantSeeds.read();
     System.out.println(HEAD);
     List<Mutant> escaped =
-        Arrays.stream(Mutant.values())
-            .parallel()
+        Share.parse(Share.CHOSEN).of(List.of(Mutant.values())).parallelStream()
             .filter(mutant -> !isCaughtBySeed(mutant, known.of(mutant)))
             .toList();
     if (!escaped.isEmpty()) {

@@ -50,9 +50,10 @@ class SimulationTest {
   /** In a JVM with both compilers, which pays off for so much work. */
   @Test
   @Tag("gate")
+  @Tag("simulation")
   void keepsItsPromisesForKnownSeeds() throws Exception {
     Process seeds =
-        JavaProcess.of(List.of("-Xmx2g"), KnownSeeds.class.getName(), List.of())
+        JavaProcess.of(List.of("-Xmx2g"), KnownSeeds.class.getName(), List.of(Share.CHOSEN))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     String said = new String(seeds.getInputStream().readAllBytes(), UTF_8);

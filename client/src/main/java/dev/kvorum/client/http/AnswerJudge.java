@@ -1,7 +1,7 @@
 package dev.kvorum.client.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -53,9 +53,9 @@ public final class AnswerJudge {
 
   private static ProblemDetail problem(ResponseHead head, byte[] body) {
     int status = head.status();
-    JsonNode document = ExpectedAnswer.json(body);
-    String type = document.path("type").asText("");
-    String title = document.path("title").asText("");
+    Map<String, String> document = JsonMembers.orNone(body);
+    String type = document.getOrDefault("type", "");
+    String title = document.getOrDefault("title", "");
     if (status < 400 || !type.startsWith(TYPE_PREFIX) || title.isEmpty()) {
       return foreign(head, shortened(new String(body, StandardCharsets.UTF_8)));
     }
@@ -63,7 +63,7 @@ public final class AnswerJudge {
         status,
         type.substring(TYPE_PREFIX.length()),
         Character.toLowerCase(title.charAt(0)) + title.substring(1) + " (" + status + ")",
-        document.path("detail").asText(""),
+        document.getOrDefault("detail", ""),
         outcomeOf(status));
   }
 

@@ -1,9 +1,5 @@
 package dev.kvorum.client.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.io.IOException;
 import java.util.List;
 
 /**
@@ -93,7 +89,7 @@ public enum ExpectedAnswer {
       case BACKUP_ROWS -> status == 200 && head.hasType(BINARY);
       case NO_CONTENT -> status == 204;
       case STATUS, CLUSTER, KEYSPACES, USERS, OPERATIONS, UPGRADE, LEADER_ZONES, RESOURCE ->
-          status / 100 == 2 && members.stream().anyMatch(json(body)::has);
+          status / 100 == 2 && members.stream().anyMatch(JsonMembers.orNone(body)::containsKey);
     };
   }
 
@@ -107,19 +103,5 @@ public enum ExpectedAnswer {
   /** A proxy may give values another type, but web pages can have numbers as ETags, too. */
   private static boolean hasTypeOfValue(ResponseHead head) {
     return head.hasType(BINARY) || (head.version().isPresent() && !head.hasType("text/html"));
-  }
-
-  /** Returns a node without members for a body that is not JSON. */
-  static JsonNode json(byte[] body) {
-    try {
-      return LazyMapper.JSON.readTree(body);
-    } catch (IOException notJson) {
-      return MissingNode.getInstance();
-    }
-  }
-
-  /** A get or put that succeeds starts faster without Jackson. */
-  private static final class LazyMapper {
-    static final ObjectMapper JSON = new ObjectMapper();
   }
 }

@@ -1,6 +1,5 @@
 package dev.kvorum.client.http;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,7 +10,6 @@ import java.util.Optional;
 public final class PageReader {
 
   private static final String CURSOR_BEGINS = "{\"cursor\":";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private PageReader() {}
 
@@ -27,7 +25,8 @@ public final class PageReader {
         new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (line.startsWith(CURSOR_BEGINS)) {
-        return Optional.of(JSON.readTree(line).path("cursor").asText());
+        return Optional.ofNullable(
+            JsonMembers.read(line.getBytes(StandardCharsets.UTF_8)).get("cursor"));
       }
       rows.add(line);
     }

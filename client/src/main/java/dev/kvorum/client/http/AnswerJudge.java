@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class AnswerJudge {
 
   private static final String TYPE_PREFIX = "urn:kvorum:problem:";
-  private static final int PROBLEM_BYTES_MAX = 64 << 10;
+  static final int PROBLEM_BYTES_MAX = 64 << 10;
   private static final int SHOWN_CHARS_MAX = 300;
 
   private AnswerJudge() {}

@@ -3,9 +3,8 @@ package dev.kvorum.client.http;
 import java.util.Optional;
 
 /**
- * A response that was read to its end.
+ * A node's success that was read to its end.
  *
- * @param problem empty only for a node's success
  * @param etag as it was sent, in quotes
  * @param version the etag without its quotes, which shells remove; {@code --if-match} takes both
  * @param stalenessMs age of a stale read
@@ -13,17 +12,15 @@ import java.util.Optional;
  */
 public record BufferedResponse(
     int status,
-    Optional<ProblemDetail> problem,
     Optional<String> etag,
     Optional<String> version,
     Optional<String> stalenessMs,
     Optional<String> ttlMs,
     byte[] body) {
 
-  public static BufferedResponse of(Response response) throws NoResponseException {
+  static BufferedResponse of(Response response) throws NoResponseException {
     return new BufferedResponse(
         response.status(),
-        response.problem(),
         response.header("ETag"),
         response.version(),
         response.header("Kvorum-Staleness-Ms"),

@@ -3,31 +3,58 @@ package dev.kvorum.client.http;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * Nodes that can answer the same request. The first that takes a connection gets the request. The
  * next is tried only if no connection could be made, since then nothing was sent.
+ *
+ * @param turn where to begin: it counts through the endpoints, and after each round through the
+ *     addresses of their hosts
  */
-public record Endpoints(List<Endpoint> all, Duration timeout) {
+public record Endpoints(List<Endpoint> all, Duration timeout, int turn) {
 
-  /** The caller closes the connection. */
-  public HttpConnection connect() throws NoneReachable {
-    List<ConnectFailedException> failures = new ArrayList<>();
-    for (Endpoint endpoint : all) {
-      try {
-        return HttpConnection.open(endpoint, timeout);
-      } catch (ConnectFailedException nothingSent) {
-        failures.add(nothingSent);
-      }
-    }
-    throw new NoneReachable(failures);
+  public Endpoints(List<Endpoint> all, Duration timeout) {
+    this(all, timeout, 0);
   }
 
-  /** The endpoints after this one. */
-  public Endpoints after(Endpoint one) {
-    return new Endpoints(all.subList(all.indexOf(one) + 1, all.size()), timeout);
+  Endpoint first() {
+    return all.get(turn % all.size());
+  }
+
+  /** How often all endpoints have had their turn. */
+  int round() {
+    return turn / all.size();
+  }
+
+  /** With the first one as the last. */
+  Endpoints rotated() {
+    return new Endpoints(all, timeout, turn + 1);
+  }
+
+  /** With this one as the last. */
+  Endpoints startingAfter(Endpoint one) {
+    return new Endpoints(all, timeout, turn + inOrder().indexOf(one) + 1);
+  }
+
+  /** Only the endpoints after this one. */
+  Endpoints after(Endpoint one) {
+    List<Endpoint> inOrder = inOrder();
+    return new Endpoints(inOrder.subList(inOrder.indexOf(one) + 1, all.size()), timeout);
+  }
+
+  /** The others, starting after this one. */
+  Endpoints without(Endpoint one) {
+    return new Endpoints(startingAfter(one).inOrder().subList(0, all.size() - 1), timeout);
+  }
+
+  List<Endpoint> inOrder() {
+    List<Endpoint> inOrder = new ArrayList<>(all);
+    Collections.rotate(inOrder, -turn);
+    return inOrder;
   }
 
   /** No endpoint took a connection, so nothing was sent. */
@@ -35,19 +62,33 @@ public record Endpoints(List<Endpoint> all, Duration timeout) {
 
     private static final long serialVersionUID = 1;
 
-    private final boolean isOfTls;
+    private final transient List<ConnectFailedException> failures;
 
     NoneReachable(List<ConnectFailedException> failures) {
       super(failures.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
-      isOfTls = failures.stream().anyMatch(ConnectFailedException::isOfTls);
+      this.failures = List.copyOf(failures);
+    }
+
+    /** The first failure at an endpoint where something listens, and TLS with it has failed. */
+    public Optional<ConnectFailedException> ofTls() {
+      return failures.stream().filter(ConnectFailedException::isOfTls).findFirst();
+    }
+
+    public String summary() {
+      return "no node can be reached (" + getMessage() + ")";
     }
 
     /** For a command that has failed by it. */
     public String advice() {
-      return isOfTls
+      return ofTls().isPresent()
           ? "Nothing was sent."
           : "Nothing was sent. Is a cluster running? 'kv local' starts one here; --endpoints or"
               + " KVORUM_ENDPOINTS say where another one is.";
+    }
+
+    @Override
+    public String getMessage() {
+      return String.valueOf(super.getMessage());
     }
   }
 }

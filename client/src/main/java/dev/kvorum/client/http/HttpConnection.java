@@ -11,7 +11,7 @@ import java.time.Duration;
  * One connection, used by one thread: it sends a request, reads its response to the end, then takes
  * the next request. It never repeats one.
  */
-public final class HttpConnection implements Closeable {
+final class HttpConnection implements Closeable {
 
   private static final int CONTINUES_BELOW = 200;
 
@@ -28,8 +28,7 @@ public final class HttpConnection implements Closeable {
   /**
    * @param timeout for the connection, and then for each wait for bytes
    */
-  public static HttpConnection open(Endpoint endpoint, Duration timeout)
-      throws ConnectFailedException {
+  static HttpConnection open(Endpoint endpoint, Duration timeout) throws ConnectFailedException {
     return open(endpoint, timeout, 0);
   }
 
@@ -37,7 +36,7 @@ public final class HttpConnection implements Closeable {
    * @param turn with which of the host's addresses to begin: a headless Service has one for each
    *     node
    */
-  public static HttpConnection open(Endpoint endpoint, Duration timeout, int turn)
+  static HttpConnection open(Endpoint endpoint, Duration timeout, int turn)
       throws ConnectFailedException {
     try {
       Socket socket = connect(endpoint, turn, System.nanoTime() + timeout.toNanos());
@@ -84,12 +83,12 @@ public final class HttpConnection implements Closeable {
     }
   }
 
-  public Endpoint endpoint() {
+  Endpoint endpoint() {
     return endpoint;
   }
 
   /** The body of the last response must have been read. */
-  public Response exchange(Request request) throws NoResponseException {
+  Response exchange(Request request) throws NoResponseException {
     try {
       socket.getOutputStream().write(request.bytesFor(endpoint));
       ResponseHead head = input.readHead();
@@ -103,7 +102,7 @@ public final class HttpConnection implements Closeable {
   }
 
   /** Whether another request may follow the answer. */
-  public boolean reusableAfter(Response response) {
+  boolean reusableAfter(Response response) {
     return response.leavesConnectionUsable();
   }
 

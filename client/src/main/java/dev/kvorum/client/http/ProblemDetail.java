@@ -30,6 +30,11 @@ public record ProblemDetail(
     return is("precondition-failed");
   }
 
+  /** Whether a node has carried out the request, and this is what it has found. */
+  public boolean isResult() {
+    return isMissingKey() || isFailedCondition();
+  }
+
   /** Whether the client lacks a credential or a right, or asks a port that doesn't serve it. */
   public boolean isOfAccess() {
     return type.matches("unauthenticated|forbidden|tls-required|path-not-found");

@@ -23,7 +23,7 @@ public final class Response {
   }
 
   /** Empty only for a node's success. Call it before the body is read. */
-  public Optional<ProblemDetail> problem() throws NoResponseException {
+  Optional<ProblemDetail> problem() throws NoResponseException {
     return AnswerJudge.judge(request, this);
   }
 

@@ -2,13 +2,15 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kvorum.client.http.ConnectFailedException;
 import dev.kvorum.client.http.Endpoint;
-import dev.kvorum.client.http.HttpConnection;
-import dev.kvorum.client.http.NoResponseException;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
+import dev.kvorum.client.http.RetryPolicy;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
@@ -19,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Sends requests to admin ports. Every node knows the cluster, but a node that is about to leave
@@ -30,10 +31,6 @@ public final class AdminClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String IF_UNKNOWN =
       "The outcome is unknown. 'kv status' and 'kv operations' show what has begun; asking for the same again does no harm.";
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(300);
-
-  /** Nodes may restart during a change, and a restarted one may not know of it yet. */
-  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
@@ -96,28 +93,32 @@ public final class AdminClient {
   }
 
   private Optional<JsonNode> cluster(Endpoint endpoint) {
-    try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
-      Response response = connection.exchange(Request.get("/admin/cluster"));
-      Optional<ProblemDetail> problem = response.problem();
-      if (problem.isEmpty()) {
-        return Optional.of(json(response.bytes()));
-      }
-      failures.add(endpoint + ": " + problem.get().summary());
-      if (problem.get().isOfAccess()) {
-        refusal = problem.map(RequestFailures::of);
-      }
-    } catch (ConnectFailedException failed) {
-      failures.add(failed.getMessage());
-      if (failed.isOfTls()) {
-        refusal =
-            Optional.of(
-                new CommandFailedException(
-                    ExitCode.FAILED, String.valueOf(failed.getMessage()), ""));
-      }
-    } catch (NoResponseException lost) {
-      failures.add(lost.getMessage());
+    try {
+      return Optional.of(
+          send(List.of(endpoint), Request.get("/admin/cluster"), RetryPolicies.once()));
+    } catch (RequestFailedException failed) {
+      note(failed.failure());
+      return Optional.empty();
     }
-    return Optional.empty();
+  }
+
+  private void note(Failure failure) {
+    switch (failure) {
+      case Failure.Answered answered -> {
+        failures.add(answered.endpoint() + ": " + answered.reason());
+        if (answered.detail().isOfAccess()) {
+          refusal = Optional.of(RequestFailures.of(answered.detail()));
+        }
+      }
+      case Failure.Unreachable nobody -> {
+        String why = nobody.cause().getMessage();
+        failures.add(why);
+        if (nobody.cause().ofTls().isPresent()) {
+          refusal = Optional.of(new CommandFailedException(ExitCode.FAILED, why, ""));
+        }
+      }
+      case Failure.Lost lost -> failures.add(lost.reason());
+    }
   }
 
   List<Endpoint> endpoints() {
@@ -134,19 +135,17 @@ public final class AdminClient {
    * @param change for the message if that fails: the outcome is then unknown
    */
   JsonNode poll(String path, String change, String advice) {
-    long deadline = System.nanoTime() + POLL_TIMEOUT.toNanos();
-    while (true) {
-      try {
-        return get(path);
-      } catch (CommandFailedException failed) {
-        if (System.nanoTime() - deadline >= 0) {
-          throw new CommandFailedException(
-              ExitCode.UNKNOWN, change + " may still be running: " + failed.getMessage(), advice);
-        }
-        newest();
-        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
-      }
+    try {
+      return send(endpoints(), Request.get(path), RetryPolicies.progress(this::newestFirst));
+    } catch (RequestFailedException failed) {
+      throw new CommandFailedException(
+          ExitCode.UNKNOWN, change + " may still be running: " + failed.getMessage(), advice);
     }
+  }
+
+  private Endpoints newestFirst() {
+    newest();
+    return new Endpoints(endpoints(), timeout);
   }
 
   JsonNode send(String method, String path) {
@@ -159,38 +158,38 @@ public final class AdminClient {
   }
 
   JsonNode send(Request request) {
-    List<String> refused = new ArrayList<>();
-    for (Endpoint endpoint : endpoints) {
-      try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
-        return understood(request, connection.exchange(request));
-      } catch (ConnectFailedException nobody) {
-        refused.add(nobody.getMessage());
-      } catch (NoResponseException lost) {
-        throw isRead(request)
-            ? new CommandFailedException(
-                ExitCode.FAILED, lost.getMessage(), "Reading changes nothing: try again.")
-            : new CommandFailedException(ExitCode.UNKNOWN, lost.getMessage(), IF_UNKNOWN);
-      }
+    try {
+      return send(endpoints(), request, RetryPolicies.once());
+    } catch (RequestFailedException failed) {
+      throw switch (failed.failure()) {
+        case Failure.Unreachable nobody ->
+            new CommandFailedException(
+                ExitCode.FAILED,
+                nobody.reason(),
+                "Nothing was sent. Is a cluster running? --admin or KVORUM_ADMIN say where its admin ports"
+                    + " are.");
+        case Failure.Lost lost ->
+            isRead(request)
+                ? new CommandFailedException(
+                    ExitCode.FAILED, lost.reason(), "Reading changes nothing: try again.")
+                : new CommandFailedException(ExitCode.UNKNOWN, lost.reason(), IF_UNKNOWN);
+        case Failure.Answered answered -> refused(request, answered);
+      };
     }
-    throw new CommandFailedException(
-        ExitCode.FAILED,
-        "no node can be reached (" + String.join("; ", refused) + ")",
-        "Nothing was sent. Is a cluster running? --admin or KVORUM_ADMIN say where its admin ports"
-            + " are.");
   }
 
-  private static JsonNode understood(Request request, Response response)
-      throws NoResponseException {
-    Optional<ProblemDetail> found = response.problem();
-    if (found.isEmpty()) {
-      return json(response.bytes());
-    }
-    ProblemDetail problem = found.get();
+  private JsonNode send(List<Endpoint> nodes, Request request, RetryPolicy policy)
+      throws RequestFailedException {
+    return json(new RetryLoop(new Endpoints(nodes, timeout)).send(request, policy).body());
+  }
+
+  private static CommandFailedException refused(Request request, Failure.Answered answered) {
+    ProblemDetail problem = answered.detail();
     if (problem.isFailedCondition() || problem.type().matches("(keyspace|user|token)-not-found")) {
-      SilentNodes.refuseIfAny(problem, json(response.bytes()));
-      throw RequestFailures.of(problem, ExitCode.NOT_FOUND);
+      SilentNodes.refuseIfAny(problem, json(answered.body()));
+      return RequestFailures.of(problem, ExitCode.NOT_FOUND);
     }
-    throw isRead(request)
+    return isRead(request)
         ? RequestFailures.of(problem)
         : RequestFailures.ofWrite(problem, IF_UNKNOWN);
   }

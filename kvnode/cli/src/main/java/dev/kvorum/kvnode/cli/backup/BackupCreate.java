@@ -90,7 +90,7 @@ final class BackupCreate implements Callable<Integer> {
     PrintStream err = commandEnvironment.err();
     repository.probe();
     Manifest manifest;
-    try (var admin = new AdminRequests(target, commandEnvironment)) {
+    try (var admin = new BackupClient(target, commandEnvironment)) {
       manifest =
           new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err)
               .make(

@@ -1,7 +1,11 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.kvnode.cli.admin.AdminClient;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,6 +19,25 @@ final class BackupFailures {
 
   static CommandFailedException failed(String what, String advice) {
     return new CommandFailedException(ExitCode.FAILED, what, advice);
+  }
+
+  /** For a request whose outcome changes nothing about that of the command. */
+  static CommandFailedException of(RequestFailedException failed) {
+    if (failed.failure() instanceof Failure.Answered answered) {
+      return failed.is("keyspace-not-found")
+          ? RequestFailures.of(answered.detail(), ExitCode.NOT_FOUND)
+          : RequestFailures.of(answered.detail());
+    }
+    return AdminClient.nobodyAnswers("no node answers (" + describe(failed.failure()) + ")");
+  }
+
+  static String describe(Failure failure) {
+    return switch (failure) {
+      case Failure.Unreachable nobody -> nobody.cause().getMessage();
+      case Failure.Answered answered when answered.detail().isFromNode() ->
+          answered.detail().detail();
+      case Failure.Answered _, Failure.Lost _ -> failure.reason();
+    };
   }
 
   /**

@@ -129,7 +129,7 @@ final class BackupRestore implements Callable<Integer> {
           "no backup has " + plan.describeGaps(),
           "Salvage more disks and name all ids, or restore the other keys with --incomplete.");
     }
-    try (var admin = new AdminRequests(target, commandEnvironment)) {
+    try (var admin = new BackupClient(target, commandEnvironment)) {
       var destination =
           new Restore.Destination(name.orElse(keyspace), replaces, settings(plan.keyspace()));
       print(new Restore(admin, commandEnvironment.err()).run(plan, destination), plan);

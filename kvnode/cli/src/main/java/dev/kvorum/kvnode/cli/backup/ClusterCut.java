@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class ClusterCut implements CutSource {
 
   private static final Duration IN_USE_PAUSE = Duration.ofSeconds(5);
 
-  private final AdminRequests admin;
+  private final BackupClient admin;
   private final Cut cut;
   private final long bytesPerSecond;
   private final PrintStream err;
@@ -36,7 +36,7 @@ final class ClusterCut implements CutSource {
   private final StopAtSignal atSignal;
   private long nextPageNanos = System.nanoTime();
 
-  private ClusterCut(AdminRequests admin, Cut cut, long bytesPerSecond, PrintStream err) {
+  private ClusterCut(BackupClient admin, Cut cut, long bytesPerSecond, PrintStream err) {
     this.admin = admin;
     this.cut = cut;
     this.bytesPerSecond = bytesPerSecond;
@@ -50,22 +50,27 @@ final class ClusterCut implements CutSource {
    * @param bytesPerSecond that pages are read at, at most
    */
   static ClusterCut make(
-      AdminRequests admin, List<String> keyspaces, long bytesPerSecond, PrintStream err) {
+      BackupClient admin, List<String> keyspaces, long bytesPerSecond, PrintStream err) {
     Request request =
-        AdminRequests.post(ROOT, Manifest.JSON.valueToTree(Map.of("keyspaces", keyspaces)));
+        BackupClient.post(ROOT, Manifest.JSON.valueToTree(Map.of("keyspaces", keyspaces)));
     long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
-    AdminRequests.HttpReply answer = admin.once(request);
-    if (answer.isProblem("cut-in-use")) {
-      err.println(
-          "another backup is running, or was killed: waiting for up to %d s"
-              .formatted(IN_USE_MAX.toSeconds()));
-    }
-    while (answer.isProblem("cut-in-use") && System.nanoTime() - deadline < 0) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new ClusterCut(
+            admin, BackupClient.json(admin.once(request), Cut.class), bytesPerSecond, err);
+      } catch (RequestFailedException failed) {
+        if (!failed.is("cut-in-use") || System.nanoTime() - deadline >= 0) {
+          throw BackupFailures.of(failed);
+        }
+      }
+      if (attempt == 1) {
+        err.println(
+            "another backup is running, or was killed: waiting for up to %d s"
+                .formatted(IN_USE_MAX.toSeconds()));
+      }
       LockSupport.parkNanos(
           ThreadLocalRandom.current().nextLong(IN_USE_PAUSE.toNanos() / 2, IN_USE_PAUSE.toNanos()));
-      answer = admin.once(request);
     }
-    return new ClusterCut(admin, answer.json(Cut.class), bytesPerSecond, err);
   }
 
   @Override
@@ -101,14 +106,16 @@ final class ClusterCut implements CutSource {
   private byte[] get(CutShard shard, int number, String more) {
     String target =
         path() + "/rows?shard=" + shard.id() + "&node=" + shard.node() + "&page=" + number + more;
-    AdminRequests.HttpReply answer = admin.repeat(Request.get(target));
-    if (answer.isProblem("busy")) {
-      throw BackupFailures.failed(
-          "the rows of shard %s are out of reach".formatted(shard.id()),
-          answer.problem().orElseThrow().detail()
-              + "\nRun it again: the next cut uses the nodes that are up.");
+    try {
+      return admin.repeat(Request.get(target));
+    } catch (RequestFailedException failed) {
+      throw failed.is("busy")
+          ? BackupFailures.failed(
+              "the rows of shard %s are out of reach".formatted(shard.id()),
+              BackupFailures.describe(failed.failure())
+                  + "\nRun it again: the next cut uses the nodes that are up.")
+          : BackupFailures.of(failed);
     }
-    return answer.bytes();
   }
 
   private static RowPage decode(byte[] page) {
@@ -124,7 +131,7 @@ final class ClusterCut implements CutSource {
     try {
       while (true) {
         Thread.sleep(RENEWAL);
-        tell(AdminRequests.request("POST", path() + "/renew"), "renewed");
+        tell(BackupClient.request("POST", path() + "/renew"), "renewed");
       }
     } catch (InterruptedException closed) {
       // The cut is being released.
@@ -133,15 +140,15 @@ final class ClusterCut implements CutSource {
 
   private void release() {
     renewer.interrupt();
-    tell(AdminRequests.request("DELETE", path()), "released");
+    tell(BackupClient.request("DELETE", path()), "released");
   }
 
   /** A failure ends no backup: the next page shows whether the cut is still there. */
   private void tell(Request request, String done) {
     try {
-      admin.once(request).bytes();
-    } catch (CommandFailedException e) {
-      err.println("the cut was not " + done + ": " + e.getMessage());
+      admin.once(request);
+    } catch (RequestFailedException failed) {
+      err.println("the cut was not " + done + ": " + BackupFailures.of(failed).getMessage());
     }
   }
 

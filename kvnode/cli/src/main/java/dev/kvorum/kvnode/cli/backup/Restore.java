@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
  * Restores one keyspace: makes a new one, loads its rows, compares the sum of its shards with that
  * of the backup, and only then opens it. After a failure it deletes the new keyspace.
  */
-record Restore(AdminRequests admin, PrintStream err) {
+record Restore(BackupClient admin, PrintStream err) {
 
   private static final String ROOT = "/admin/restores";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -88,13 +89,13 @@ record Restore(AdminRequests admin, PrintStream err) {
             .put("atMillis", plan.atMillis())
             .put("highestVersion", plan.highestVersion())
             .set("settings", destination.settings());
-    AdminRequests.HttpReply answer;
+    JsonNode made;
     try {
-      answer = admin.once(AdminRequests.post(ROOT, body));
-    } catch (CommandFailedException e) {
-      throw mayHaveBegun(e.getMessage());
+      made = BackupClient.json(admin.once(BackupClient.post(ROOT, body)), JsonNode.class);
+    } catch (RequestFailedException failed) {
+      CommandFailedException failure = BackupFailures.of(failed);
+      throw failed.isOutcomeUnknown() ? mayHaveBegun(failure.getMessage()) : failure;
     }
-    JsonNode made = answer.json(JsonNode.class);
     err.println("loading keyspace " + made.path("name").asText());
     return made.path("id").asText();
   }
@@ -152,7 +153,7 @@ record Restore(AdminRequests admin, PrintStream err) {
   private void finish(String id) {
     err.println("opening it");
     try {
-      admin.repeat(AdminRequests.request("POST", ROOT + "/" + id + "/finish")).bytes();
+      repeat(BackupClient.request("POST", ROOT + "/" + id + "/finish"));
       awaitPhase(id, "active");
     } catch (CommandFailedException e) {
       throw new CommandFailedException(
@@ -167,14 +168,13 @@ record Restore(AdminRequests admin, PrintStream err) {
 
   private void cancel(String id) {
     try {
-      AdminRequests.HttpReply answer = admin.once(AdminRequests.request("DELETE", ROOT + "/" + id));
-      if (!answer.isProblem("keyspace-not-found")) {
-        answer.bytes();
+      admin.once(BackupClient.request("DELETE", ROOT + "/" + id));
+    } catch (RequestFailedException failed) {
+      if (!failed.is("keyspace-not-found")) {
+        err.println(
+            "the unfinished keyspace with id %s stays until it is dropped: %s"
+                .formatted(id, BackupFailures.of(failed).getMessage()));
       }
-    } catch (CommandFailedException e) {
-      err.println(
-          "the unfinished keyspace with id %s stays until it is dropped: %s"
-              .formatted(id, e.getMessage()));
     }
   }
 
@@ -202,11 +202,17 @@ record Restore(AdminRequests admin, PrintStream err) {
   }
 
   private List<JsonNode> keyspaces() {
-    return admin
-        .repeat(Request.get("/admin/keyspaces"))
-        .json(JsonNode.class)
+    return BackupClient.json(repeat(Request.get("/admin/keyspaces")), JsonNode.class)
         .path("keyspaces")
         .valueStream()
         .toList();
+  }
+
+  private byte[] repeat(Request request) {
+    try {
+      return admin.repeat(request);
+    } catch (RequestFailedException failed) {
+      throw BackupFailures.of(failed);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -18,7 +19,7 @@ final class RowSender implements AutoCloseable {
 
   private static final int REQUESTS_MAX = 4;
 
-  private final AdminRequests admin;
+  private final BackupClient admin;
   private final String path;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
@@ -28,7 +29,7 @@ final class RowSender implements AutoCloseable {
   private int gatheredBytes;
   private RowChecksum sent = RowChecksum.ZERO;
 
-  RowSender(AdminRequests admin, String path) {
+  RowSender(BackupClient admin, String path) {
     this.admin = admin;
     this.path = path;
   }
@@ -64,7 +65,11 @@ final class RowSender implements AutoCloseable {
   }
 
   private RowChecksum load(List<BackupRow> rows) {
-    admin.repeat(AdminRequests.request("POST", path, RowPage.encodeRows(rows))).bytes();
+    try {
+      admin.repeat(BackupClient.request("POST", path, RowPage.encodeRows(rows)));
+    } catch (RequestFailedException failed) {
+      throw BackupFailures.of(failed);
+    }
     return RowChecksum.of(rows);
   }
 

@@ -1,23 +1,20 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.http.NoResponseException;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.Closeable;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * One connection to a node for requests with many lines. After a failure the next request goes to
@@ -35,8 +32,7 @@ final class BatchConnection implements Closeable {
 
   private final String target;
   private final Duration timeout;
-  private final List<Endpoint> endpoints;
-  private Optional<HttpConnection> connection = Optional.empty();
+  private final RetryLoop nodes;
 
   /**
    * @param first which endpoint to begin with, so that connections are spread over them
@@ -45,8 +41,10 @@ final class BatchConnection implements Closeable {
     this.target =
         KeyTarget.ofKeyspace(keyspace) + "?timeout=" + endpoints.timeout().toMillis() + "ms";
     this.timeout = endpoints.timeout().plus(ANSWER_TIME);
-    this.endpoints = new ArrayList<>(endpoints.all());
-    Collections.rotate(this.endpoints, -first);
+    this.nodes =
+        new RetryLoop(
+            new Endpoints(endpoints.all(), timeout, first % endpoints.all().size()),
+            RetryLoop.Reuse.KEEP_OR_MOVE_ON);
   }
 
   /** How long a node may carry out lines of a request, once it has all of it. */
@@ -60,36 +58,19 @@ final class BatchConnection implements Closeable {
    * @throws CommandFailedException where the store refuses requests like this one for good
    */
   List<LineAnswer> send(byte[] body, int lines) {
+    Request request =
+        new Request("POST", target, Map.of("Content-Type", "application/x-ndjson"), body);
     try {
-      HttpConnection open = connection.isPresent() ? connection.get() : connect();
-      Response response =
-          open.exchange(
-              new Request("POST", target, Map.of("Content-Type", "application/x-ndjson"), body));
-      Optional<ProblemDetail> problem = response.problem();
-      List<LineAnswer> answers =
-          problem.isEmpty() ? BatchAnswers.read(response, lines) : refusal(problem.get(), lines);
-      if (problem.isPresent() || !open.reusableAfter(response)) {
-        leave();
-      }
-      return answers;
-    } catch (Endpoints.NoneReachable nothingSent) {
-      return BatchAnswers.all(
-          lines, WriteOutcome.REFUSED, "no node can be reached (" + nothingSent.getMessage() + ")");
-    } catch (NoResponseException lost) {
-      leave();
-      return BatchAnswers.all(lines, WriteOutcome.UNKNOWN, lost.getMessage());
+      return nodes.send(
+          () -> request, RetryPolicies.once(), response -> BatchAnswers.read(response, lines));
+    } catch (RequestFailedException failed) {
+      return switch (failed.failure()) {
+        case Failure.Unreachable nobody ->
+            BatchAnswers.all(lines, WriteOutcome.REFUSED, nobody.reason());
+        case Failure.Lost lost -> BatchAnswers.all(lines, WriteOutcome.UNKNOWN, lost.reason());
+        case Failure.Answered answered -> refusal(answered.detail(), lines);
+      };
     }
-  }
-
-  private HttpConnection connect() throws Endpoints.NoneReachable {
-    HttpConnection open = new Endpoints(endpoints, timeout).connect();
-    connection = Optional.of(open);
-    return open;
-  }
-
-  private void leave() {
-    close();
-    Collections.rotate(endpoints, -1);
   }
 
   private static List<LineAnswer> refusal(ProblemDetail problem, int lines) {
@@ -102,7 +83,6 @@ final class BatchConnection implements Closeable {
 
   @Override
   public void close() {
-    connection.ifPresent(HttpConnection::close);
-    connection = Optional.empty();
+    nodes.close();
   }
 }

@@ -1,22 +1,20 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.PageReader;
-import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reads whole pages of a range. A page that is cut off is read again, from another node if there is
@@ -24,13 +22,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class RangePages {
 
-  private static final int TRIES_MAX = 30;
-  private static final Duration PAUSE = Duration.ofSeconds(1);
-
   private static final String ROW_BEGINS = "{\"key";
 
-  private final Duration timeout;
-  private final List<Endpoint> endpoints;
+  private final RetryLoop nodes;
 
   /**
    * @param rows in JSON, each a line
@@ -39,33 +33,27 @@ final class RangePages {
   record Page(List<String> rows, Optional<String> cursor) {}
 
   RangePages(Endpoints endpoints) {
-    this.timeout = endpoints.timeout();
-    this.endpoints = new ArrayList<>(endpoints.all());
+    this.nodes = new RetryLoop(endpoints);
   }
 
   Page read(String target) {
-    String why = "";
-    for (int tries = 0; tries < TRIES_MAX; tries++) {
-      if (tries > 0) {
-        Collections.rotate(endpoints, -1);
-        LockSupport.parkNanos(PAUSE.toNanos());
-      }
-      try (HttpConnection connection = new Endpoints(endpoints, timeout).connect()) {
-        Response response = connection.exchange(Request.get(target));
-        Optional<ProblemDetail> problem = response.problem();
-        if (problem.isEmpty()) {
-          return page(response);
-        }
-        if (!problem.get().isTransient()) {
-          throw RequestFailures.of(problem.get());
-        }
-        why = problem.get().summary();
-      } catch (IOException broken) {
-        why = String.valueOf(broken.getMessage());
-      }
+    try {
+      return nodes.send(() -> Request.get(target), RetryPolicies.page(), RangePages::page);
+    } catch (RequestFailedException failed) {
+      throw switch (failed.failure()) {
+        case Failure.Answered answered when !answered.detail().isTransient() ->
+            RequestFailures.of(answered.detail());
+        case Failure.Unreachable nobody -> givenUp(nobody.cause().getMessage());
+        case Failure.Answered _, Failure.Lost _ -> givenUp(failed.getMessage());
+      };
     }
-    throw new CommandFailedException(
-        ExitCode.FAILED, "a page can't be read after " + TRIES_MAX + " tries: " + why, "");
+  }
+
+  private static CommandFailedException givenUp(String why) {
+    return new CommandFailedException(
+        ExitCode.FAILED,
+        "a page can't be read after " + RetryPolicies.PAGE_TRIES_MAX + " tries: " + why,
+        "");
   }
 
   private static Page page(Response response) throws IOException {

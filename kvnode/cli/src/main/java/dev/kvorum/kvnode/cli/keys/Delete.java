@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.http.BufferedResponse;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.QueryBuilder;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -12,7 +14,6 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,17 +49,16 @@ public final class Delete implements Callable<Integer> {
         QueryBuilder.append(
             KeyTarget.of(endpointOptions.keyspace(), key), writeOptions.parameters());
     var delete = new Request("DELETE", target, Map.of(), new byte[0]);
-    BufferedResponse bufferedResponse =
-        new KvClient(endpointOptions.endpoints(commandEnvironment))
-            .write(writeOptions.on(delete), writeOptions);
-    Optional<ProblemDetail> problem = bufferedResponse.problem();
-    if (problem.isEmpty()) {
+    RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
+    try {
+      nodes.send(writeOptions.on(delete), RetryPolicies.firstReady());
       return print("deleted", ExitCode.OK);
+    } catch (RequestFailedException failed) {
+      if (failed.lastAttempt().hasProblem(ProblemDetail::isMissingKey)) {
+        return print("not found", ExitCode.NOT_FOUND);
+      }
+      throw WriteFailure.ofWrite(failed.failure(), writeOptions);
     }
-    if (problem.get().isMissingKey()) {
-      return print("not found", ExitCode.NOT_FOUND);
-    }
-    throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
   }
 
   private int print(String outcome, ExitCode code) {

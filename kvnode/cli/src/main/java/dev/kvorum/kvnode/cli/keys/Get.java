@@ -1,11 +1,16 @@
 package dev.kvorum.kvnode.cli.keys;
 
 import dev.kvorum.client.http.BufferedResponse;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.QueryBuilder;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -45,13 +50,16 @@ public final class Get implements Callable<Integer> {
   @Override
   public Integer call() {
     byte[] key = keyParameter.bytes();
-    BufferedResponse bufferedResponse =
-        new KvClient(endpointOptions.endpoints(commandEnvironment))
-            .read(Request.get(targetOf(key)));
-    return bufferedResponse
-        .problem()
-        .map(this::missing)
-        .orElseGet(() -> print(key, bufferedResponse));
+    RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
+    try {
+      return print(key, nodes.send(Request.get(targetOf(key)), RetryPolicies.firstReady()));
+    } catch (RequestFailedException failed) {
+      if (!failed.lastAttempt().hasProblem(ProblemDetail::isMissingKey)) {
+        throw readFailure(failed.failure());
+      }
+      commandEnvironment.err().println("kv get: there is no such key");
+      return ExitCode.NOT_FOUND.number();
+    }
   }
 
   private String targetOf(byte[] key) {
@@ -82,11 +90,15 @@ public final class Get implements Callable<Integer> {
         .end();
   }
 
-  private int missing(ProblemDetail problemDetail) {
-    if (!problemDetail.isMissingKey()) {
-      throw RequestFailures.of(problemDetail);
-    }
-    commandEnvironment.err().println("kv get: there is no such key");
-    return ExitCode.NOT_FOUND.number();
+  private static CommandFailedException readFailure(Failure failure) {
+    return switch (failure) {
+      case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
+      case Failure.Answered answered -> RequestFailures.of(answered.detail());
+      case Failure.Lost lost ->
+          new CommandFailedException(
+              ExitCode.FAILED,
+              lost.reason(),
+              "Reading changes nothing: try again, or another --endpoints.");
+    };
   }
 }

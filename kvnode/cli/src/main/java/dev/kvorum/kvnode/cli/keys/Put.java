@@ -4,6 +4,9 @@ import dev.kvorum.client.http.BufferedResponse;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.QueryBuilder;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
@@ -91,9 +94,12 @@ public final class Put implements Callable<Integer> {
     byte[] key = KeyEncoding.ofOne(arguments.stream().limit(keyWords).findFirst(), base64);
     byte[] value =
         new ValueSource(commandEnvironment).read(arguments.stream().skip(keyWords).findFirst());
-    return report(
-        new KvClient(endpointOptions.endpoints(commandEnvironment))
-            .write(request(key, value), writeOptions));
+    RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
+    try {
+      return print(nodes.send(request(key, value), RetryPolicies.firstReady()));
+    } catch (RequestFailedException failed) {
+      throw WriteFailure.ofWrite(failed.failure(), writeOptions);
+    }
   }
 
   private Request request(byte[] key, byte[] value) {
@@ -107,14 +113,8 @@ public final class Put implements Callable<Integer> {
     return QueryBuilder.append(KeyTarget.of(endpointOptions.keyspace(), key), parameters);
   }
 
-  private int report(BufferedResponse bufferedResponse) {
-    if (bufferedResponse.problem().isPresent()) {
-      throw WriteFailure.ofWrite(bufferedResponse, writeOptions);
-    }
-    return print(bufferedResponse.status() == 201 ? "created" : "replaced", bufferedResponse);
-  }
-
-  private int print(String outcome, BufferedResponse bufferedResponse) {
+  private int print(BufferedResponse bufferedResponse) {
+    String outcome = bufferedResponse.status() == 201 ? "created" : "replaced";
     String line =
         output.isJson()
             ? new JsonLine().text("outcome", outcome).text("etag", bufferedResponse.etag()).end()

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.keys;
 
+import dev.kvorum.client.http.RetryLoop;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
@@ -51,7 +52,7 @@ public final class Scan implements Callable<Integer> {
             ? RowPrinter.json(commandEnvironment.out())
             : RowPrinter.text(commandEnvironment.out());
     ScanPages pages =
-        new ScanPages(new KvClient(endpointOptions.endpoints(commandEnvironment)), rows);
+        new ScanPages(new RetryLoop(endpointOptions.endpoints(commandEnvironment)), rows);
     Optional<String> next = rangeOptions.cursor();
     do {
       ScanPages.Page page = pages.print(targetOf(next, Math.min(left, PAGE_ROWS_MAX)));

@@ -2,13 +2,16 @@ package dev.kvorum.kvnode.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.NoResponseException;
 import dev.kvorum.client.http.PageReader;
-import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
@@ -17,13 +20,13 @@ import java.util.Optional;
 /** Prints pages of a scan while they arrive. */
 final class ScanPages {
 
-  private final KvClient kvClient;
+  private final RetryLoop nodes;
   private final RowPrinter printer;
   private final ObjectMapper json = new ObjectMapper();
   private long rowsOfAllPages;
 
-  ScanPages(KvClient kvClient, RowPrinter printer) {
-    this.kvClient = kvClient;
+  ScanPages(RetryLoop nodes, RowPrinter printer) {
+    this.nodes = nodes;
     this.printer = printer;
   }
 
@@ -33,20 +36,18 @@ final class ScanPages {
   record Page(long rows, Optional<String> cursor) {}
 
   Page print(String target) {
-    try (HttpConnection connection = kvClient.connect()) {
-      Response response = connection.exchange(Request.get(target));
-      Optional<ProblemDetail> problem = response.problem();
-      if (problem.isPresent()) {
-        if (kvClient.moveToNextNode(connection, problem.get())) {
-          return print(target);
-        }
-        throw RequestFailures.of(problem.get());
-      }
-      return printRows(response);
-    } catch (NoResponseException lost) {
-      throw cutOff(lost.getMessage());
-    } catch (IOException broken) {
-      throw cutOff("the connection broke");
+    try {
+      return nodes.send(() -> Request.get(target), RetryPolicies.firstReady(), this::printRows);
+    } catch (RequestFailedException failed) {
+      throw switch (failed.failure()) {
+        case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
+        case Failure.Answered answered -> RequestFailures.of(answered.detail());
+        case Failure.Lost lost ->
+            cutOff(
+                lost.cause() instanceof NoResponseException
+                    ? lost.reason()
+                    : "the connection broke");
+      };
     }
   }
 

@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.FailedAttempt;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
+import dev.kvorum.client.http.RetryPolicy;
 import dev.kvorum.client.http.ServerEvents;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -19,13 +23,13 @@ import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +51,6 @@ import picocli.CommandLine.Option;
     })
 public final class Watch implements Callable<Integer> {
   private static final String START = "start";
-  private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** A node sends something at least every 5 seconds. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
@@ -82,50 +85,23 @@ public final class Watch implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Endpoints nodes =
-        new Endpoints(endpointOptions.reachableEndpoints(commandEnvironment).all(), SILENCE_MAX);
+    List<Endpoint> endpoints = endpointOptions.reachableEndpoints(commandEnvironment).all();
+    RetryPolicy policy = RetryPolicies.watch(() -> cursor.isPresent()).reporting(this::resuming);
     try (var _ = new StopAtSignal(this::printCursor)) {
-      while (!commandEnvironment.out().checkError()) {
-        nodes = watch(nodes);
+      return new RetryLoop(new Endpoints(endpoints, SILENCE_MAX))
+          .send(this::request, policy, this::follow)
+          .number();
+    } catch (RequestFailedException refused) {
+      if (refused.is("keyspace-not-found") && cursor.isPresent()) {
+        throw dropped();
       }
+      printCursor();
+      throw RequestFailures.of(refused.failure().problem().orElseThrow());
     }
-    return ExitCode.OK.number();
   }
 
   private void printCursor() {
     cursor.ifPresent(last -> commandEnvironment.err().println("To go on here: --from " + last));
-  }
-
-  /** Watches through the first node that takes a connection; returns the nodes to try next. */
-  private Endpoints watch(Endpoints nodes) {
-    try (HttpConnection connection = nodes.connect()) {
-      Endpoints others = lastIs(connection.endpoint(), nodes);
-      long begun = System.nanoTime();
-      try {
-        follow(connection.exchange(request()));
-      } catch (IOException lost) {
-        commandEnvironment
-            .err()
-            .println("lost the connection to " + connection.endpoint() + ": going on elsewhere");
-      }
-      if (System.nanoTime() - begun < PAUSE.toNanos()) {
-        LockSupport.parkNanos(PAUSE.toNanos());
-      }
-      return others;
-    } catch (Endpoints.NoneReachable nobody) {
-      commandEnvironment
-          .err()
-          .println("no node can be reached: trying again (" + nobody.getMessage() + ")");
-      LockSupport.parkNanos(PAUSE.toNanos());
-      return nodes;
-    }
-  }
-
-  private static Endpoints lastIs(Endpoint last, Endpoints nodes) {
-    List<Endpoint> inOrder = new ArrayList<>(nodes.all());
-    inOrder.remove(last);
-    inOrder.add(last);
-    return new Endpoints(inOrder, nodes.timeout());
   }
 
   private Request request() {
@@ -140,41 +116,38 @@ public final class Watch implements Callable<Integer> {
     return KeyTarget.queryValue(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private void follow(Response response) throws IOException {
-    Optional<ProblemDetail> problem = response.problem();
-    if (problem.isPresent()) {
-      refused(problem.get());
-      return;
-    }
+  /** Returns only when the output is closed. */
+  private ExitCode follow(Response response) throws IOException {
     said = "";
     if (output.isJson() && cursor.isEmpty() && from.equals(START)) {
       commandEnvironment.out().println("{\"type\":\"start\"}");
     }
     var events = new ServerEvents(response.body());
-    for (Optional<ServerEvents.Event> event = events.next();
-        event.isPresent() && !commandEnvironment.out().checkError();
-        event = events.next()) {
-      take(event.get());
+    while (!commandEnvironment.out().checkError()) {
+      take(events.next().orElseThrow(StreamEndedException::new));
     }
+    return ExitCode.OK;
   }
 
-  private void refused(ProblemDetail problem) {
-    if (problem.is("history-gone")) {
-      beginAnew(problem.summary());
-    } else if (problem.is("keyspace-not-found") && cursor.isPresent()) {
-      throw dropped();
-    } else if (!isWorthWaiting(problem)) {
-      printCursor();
-      throw RequestFailures.of(problem);
-    } else if (!problem.summary().equals(said)) {
-      said = problem.summary();
-      commandEnvironment.err().println("waiting: " + said);
+  private void resuming(FailedAttempt attempt) {
+    PrintStream err = commandEnvironment.err();
+    switch (attempt.failure()) {
+      case Failure.Unreachable nobody ->
+          err.println("no node can be reached: trying again (" + nobody.cause().getMessage() + ")");
+      case Failure.Lost lost -> {
+        if (!(lost.cause() instanceof StreamEndedException)) {
+          err.println("lost the connection to " + lost.endpoint() + ": going on elsewhere");
+        }
+      }
+      case Failure.Answered answered -> {
+        if (answered.detail().is("history-gone")) {
+          beginAnew(answered.reason());
+        } else if (!answered.reason().equals(said)) {
+          said = answered.reason();
+          err.println("waiting: " + said);
+        }
+      }
     }
-  }
-
-  /** A proxy answers 502 or 504 while a node restarts, but also if its route has never worked. */
-  private boolean isWorthWaiting(ProblemDetail problem) {
-    return cursor.isPresent() ? problem.isOutage() : problem.status() == 503;
   }
 
   private void take(ServerEvents.Event event) throws IOException {
@@ -238,5 +211,10 @@ public final class Watch implements Callable<Integer> {
     }
     cursor = Optional.empty();
     commandEnvironment.err().println("changes were missed: all keys follow again");
+  }
+
+  /** A node has ended its stream in order, which needs no message. */
+  private static final class StreamEndedException extends IOException {
+    private static final long serialVersionUID = 1;
   }
 }

@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.cli.lock;
 
 import dev.kvorum.client.lock.LeaseTimer;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.util.concurrent.locks.LockSupport;
 
 /** A lock that this process holds. A thread renews it until it is released or lost. */
@@ -32,7 +30,9 @@ final class Lease {
    */
   static Lease begin(HttpLockClient client, String token, LeaseTimer timer) {
     Lease lease = new Lease(client, token, timer);
-    Thread.ofVirtual().name("kv-lock-renewal").start(lease::renew);
+    Thread renewer = new Thread(lease::renew, "kv-lock-renewal");
+    renewer.setDaemon(true);
+    renewer.start();
     return lease;
   }
 
@@ -59,16 +59,11 @@ final class Lease {
   /**
    * Frees the lock.
    *
-   * @throws CommandFailedException if it was lost before
+   * @return false if only this shows that it was lost: no renewal has
    */
-  void release() throws LockRequestException {
+  boolean release() throws LockRequestException {
     isReleased = true;
-    if (!isLost && !client.release(token)) {
-      throw new CommandFailedException(
-          ExitCode.LOCK_LOST,
-          "the lock was lost while the command ran",
-          "Another may have run one at the same time.");
-    }
+    return isLost || client.release(token);
   }
 
   private void renew() {

@@ -6,7 +6,10 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.RequestFailures;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,6 +41,11 @@ public final class Lock implements Callable<Integer> {
 
   /** Shorter ones would be lost in an election. */
   private static final Duration TTL_MIN = Duration.ofSeconds(5);
+
+  private static final String NOT_RUN = "The command was not run.";
+  private static final String MAY_BE_TAKEN =
+      "The lock may have been taken; then it is free after its --ttl.";
+  private static final int SHOWN_CHARS_MAX = 300;
 
   private static final int INTERRUPTED = CaughtSignal.EXIT_BASE + Libc.SIGINT;
   private static final int TERMINATED = CaughtSignal.EXIT_BASE + Libc.SIGTERM;
@@ -99,7 +107,7 @@ public final class Lock implements Callable<Integer> {
     String target = KeyTarget.of(endpointOptions.keyspace(), KeyEncoding.ofText(name));
     HttpLockClient client =
         new HttpLockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);
-    Lease lease = new LockWaiter(client, name, wait, commandEnvironment.err()).acquire();
+    Lease lease = acquire(client);
     LockedCommand locked = new LockedCommand(command, lease, commandEnvironment);
     int code;
     try {
@@ -117,6 +125,29 @@ public final class Lock implements Callable<Integer> {
     return locked.wasAskedToEndBy(Libc.SIGTERM) ? TERMINATED : code;
   }
 
+  private Lease acquire(HttpLockClient client) {
+    try {
+      return new LockWaiter(client, name, wait, this::reportWait).acquire();
+    } catch (LockRefusedException refused) {
+      throw refused.mayBeTaken()
+          ? RequestFailures.unknown(refused.problem(), NOT_RUN + " " + MAY_BE_TAKEN)
+          : RequestFailures.of(refused.problem());
+    } catch (LockRequestException obstacle) {
+      String why = obstacle.getMessage();
+      throw switch (obstacle.kind()) {
+        case HELD -> new CommandFailedException(ExitCode.NOT_FOUND, why, NOT_RUN);
+        case NOT_DONE -> new CommandFailedException(ExitCode.FAILED, why, NOT_RUN);
+        case UNKNOWN ->
+            new CommandFailedException(ExitCode.UNKNOWN, why, NOT_RUN + "\n" + MAY_BE_TAKEN);
+      };
+    }
+  }
+
+  private void reportWait(LockRequestException obstacle) {
+    String why = PrintableText.of(obstacle.getMessage(), SHOWN_CHARS_MAX);
+    commandEnvironment.err().println("waiting up to %d s: %s".formatted(wait.toSeconds(), why));
+  }
+
   private int run(LockedCommand locked, Lease lease) throws InterruptedException {
     try {
       return locked.run(leavesWorkers ? LockedCommand.Workers.LEAVE : LockedCommand.Workers.AWAIT);
@@ -127,7 +158,12 @@ public final class Lock implements Callable<Integer> {
 
   private void release(Lease lease) {
     try {
-      lease.release();
+      if (!lease.release()) {
+        throw new CommandFailedException(
+            ExitCode.LOCK_LOST,
+            "the lock was lost while the command ran",
+            "Another may have run one at the same time.");
+      }
     } catch (LockRequestException unanswered) {
       commandEnvironment
           .err()

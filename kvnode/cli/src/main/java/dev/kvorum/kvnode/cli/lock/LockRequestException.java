@@ -1,25 +1,37 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.client.http.RequestFailedException;
 import java.io.IOException;
 
-/** No node has carried out a request in time, as far as is known. */
+/** The lock was not taken, renewed or released in time, as far as is known. */
 final class LockRequestException extends IOException {
 
   private static final long serialVersionUID = 1;
 
-  private final ExitCode exitCode;
+  private final Kind kind;
 
-  /**
-   * @param exitCode {@link ExitCode#UNKNOWN} if a node may have carried it out
-   */
-  LockRequestException(ExitCode exitCode, String why) {
-    super(why);
-    this.exitCode = exitCode;
+  /** Why the request has no result. */
+  enum Kind {
+    /** Another holds the lock. */
+    HELD,
+    /** No node has carried it out. */
+    NOT_DONE,
+    /** A node may have carried it out. */
+    UNKNOWN
   }
 
-  ExitCode exitCode() {
-    return exitCode;
+  LockRequestException(Kind kind, String why) {
+    super(why);
+    this.kind = kind;
+  }
+
+  LockRequestException(RequestFailedException failed) {
+    super(failed.getMessage(), failed);
+    this.kind = failed.isOutcomeUnknown() ? Kind.UNKNOWN : Kind.NOT_DONE;
+  }
+
+  Kind kind() {
+    return kind;
   }
 
   @Override

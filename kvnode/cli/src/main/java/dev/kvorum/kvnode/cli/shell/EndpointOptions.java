@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.shell;
 
 import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.RetryLoop;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -50,7 +51,7 @@ public final class EndpointOptions {
   public Endpoints reachableEndpoints(CommandEnvironment commandEnvironment) {
     Endpoints nodes = endpoints(commandEnvironment);
     try {
-      nodes.connect().close();
+      new RetryLoop(nodes).checkReachable();
       return nodes;
     } catch (Endpoints.NoneReachable nobody) {
       throw unreachable(nobody);
@@ -58,7 +59,6 @@ public final class EndpointOptions {
   }
 
   public static CommandFailedException unreachable(Endpoints.NoneReachable nobody) {
-    return new CommandFailedException(
-        ExitCode.FAILED, "no node can be reached (" + nobody.getMessage() + ")", nobody.advice());
+    return new CommandFailedException(ExitCode.FAILED, nobody.summary(), nobody.advice());
   }
 }

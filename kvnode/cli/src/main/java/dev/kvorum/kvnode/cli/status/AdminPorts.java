@@ -4,16 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.client.http.ConnectFailedException;
 import dev.kvorum.client.http.Endpoint;
-import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.NoResponseException;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Asks several admin ports for their node's status: each node knows most about itself and the
@@ -29,23 +31,29 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
   }
 
   private AdminResponse ask(Endpoint endpoint) {
-    try (HttpConnection connection = HttpConnection.open(endpoint, timeout)) {
-      Response response = connection.exchange(Request.get("/admin/status"));
-      Optional<ProblemDetail> problem = response.problem();
-      if (problem.isPresent()) {
-        return new AdminResponse.Failure(endpoint, refusal(problem.get()));
-      }
-      JsonNode document = JSON.readTree(response.bytes());
+    RetryLoop node = new RetryLoop(new Endpoints(List.of(endpoint), timeout));
+    try {
+      JsonNode document =
+          JSON.readTree(node.send(Request.get("/admin/status"), RetryPolicies.once()).body());
       return new AdminResponse.Success(endpoint, StatusParser.read(document), document);
-    } catch (ConnectFailedException nobody) {
-      return new AdminResponse.Failure(
-          endpoint, nobody.isOfTls() ? nobody.reason() : "not running");
-    } catch (NoResponseException lost) {
-      return new AdminResponse.Failure(endpoint, lost.kind().description());
+    } catch (RequestFailedException failed) {
+      return new AdminResponse.Failure(endpoint, why(failed.failure()));
     } catch (IOException | IllegalArgumentException broken) {
       return new AdminResponse.Failure(
           endpoint, Objects.requireNonNullElse(broken.getMessage(), broken.toString()));
     }
+  }
+
+  private static String why(Failure failure) {
+    return switch (failure) {
+      case Failure.Unreachable nobody ->
+          nobody.cause().ofTls().map(ConnectFailedException::reason).orElse("not running");
+      case Failure.Lost lost ->
+          lost.cause() instanceof NoResponseException none
+              ? none.kind().description()
+              : lost.reason();
+      case Failure.Answered answered -> refusal(answered.detail());
+    };
   }
 
   private static String refusal(ProblemDetail problemDetail) {

@@ -1,0 +1,76 @@
+package dev.kvorum.client.http;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/** How an attempt has ended that is not a node's success. */
+public sealed interface Failure {
+
+  /** For people, without a period. */
+  String reason();
+
+  /** Whether the attempt may have been carried out, or may be yet. */
+  boolean isOutcomeUnknown();
+
+  /** Empty without an answer. */
+  default Optional<ProblemDetail> problem() {
+    return Optional.empty();
+  }
+
+  /** No endpoint took a connection, so nothing was sent. */
+  record Unreachable(Endpoints.NoneReachable cause) implements Failure {
+
+    @Override
+    public String reason() {
+      return cause.summary();
+    }
+
+    @Override
+    public boolean isOutcomeUnknown() {
+      return false;
+    }
+  }
+
+  /**
+   * The request may have been sent, and its answer is missing, cut off or unreadable.
+   *
+   * @param cause a {@link NoResponseException}, or what the reader of the answer has thrown
+   */
+  record Lost(Endpoint endpoint, IOException cause) implements Failure {
+
+    @Override
+    public String reason() {
+      return String.valueOf(cause.getMessage());
+    }
+
+    @Override
+    public boolean isOutcomeUnknown() {
+      return true;
+    }
+  }
+
+  /**
+   * A node or another server has answered.
+   *
+   * @param version of the key, after a failed condition
+   * @param body or its start, if it is longer than any problem document
+   */
+  record Answered(Endpoint endpoint, ProblemDetail detail, Optional<String> version, byte[] body)
+      implements Failure {
+
+    @Override
+    public String reason() {
+      return detail.summary();
+    }
+
+    @Override
+    public boolean isOutcomeUnknown() {
+      return detail.isOutcomeUnknown();
+    }
+
+    @Override
+    public Optional<ProblemDetail> problem() {
+      return Optional.of(detail);
+    }
+  }
+}

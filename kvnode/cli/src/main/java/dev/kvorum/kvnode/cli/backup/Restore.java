@@ -101,7 +101,8 @@ record Restore(BackupClient admin, PrintStream err) {
   }
 
   private static CommandFailedException mayHaveBegun(String why) {
-    return BackupFailures.failed(
+    return new CommandFailedException(
+        ExitCode.UNKNOWN,
         "no row was restored, but an empty keyspace may have been made: " + why,
         "Restore again. If there is such a keyspace, that says how to delete it.");
   }
@@ -141,7 +142,10 @@ record Restore(BackupClient admin, PrintStream err) {
         return cut.sum(new RowProgress(err, "compared"));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
-          throw e;
+          // The keyspace is deleted next, so a cut that may have been made leaves nothing open.
+          throw e.exitCode() == ExitCode.UNKNOWN
+              ? BackupFailures.failed(e.getMessage(), e.advice())
+              : e;
         }
         err.println("comparing again: " + e.getMessage());
         LockSupport.parkNanos(SUM_PAUSE.toNanos());

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.client.lock.HttpLockClient;
+import dev.kvorum.client.lock.Lease;
 import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.JavaProcess;
 import dev.kvorum.kvnode.Main;

@@ -1,6 +1,11 @@
 package dev.kvorum.kvnode.cli.lock;
 
 import dev.kvorum.client.http.KeyTarget;
+import dev.kvorum.client.lock.HttpLockClient;
+import dev.kvorum.client.lock.Lease;
+import dev.kvorum.client.lock.LockRefusedException;
+import dev.kvorum.client.lock.LockRequestException;
+import dev.kvorum.client.lock.LockWaiter;
 import dev.kvorum.kvnode.cli.keys.KeyEncoding;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;

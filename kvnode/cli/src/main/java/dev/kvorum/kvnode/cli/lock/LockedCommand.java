@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.lock;
 
+import dev.kvorum.client.lock.Lease;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;

@@ -1,17 +1,17 @@
-package dev.kvorum.kvnode.cli.lock;
+package dev.kvorum.client.lock;
 
 import dev.kvorum.client.http.RequestFailedException;
 import java.io.IOException;
 
 /** The lock was not taken, renewed or released in time, as far as is known. */
-final class LockRequestException extends IOException {
+public final class LockRequestException extends IOException {
 
   private static final long serialVersionUID = 1;
 
   private final Kind kind;
 
   /** Why the request has no result. */
-  enum Kind {
+  public enum Kind {
     /** Another holds the lock. */
     HELD,
     /** No node has carried it out. */
@@ -30,7 +30,7 @@ final class LockRequestException extends IOException {
     this.kind = failed.isOutcomeUnknown() ? Kind.UNKNOWN : Kind.NOT_DONE;
   }
 
-  Kind kind() {
+  public Kind kind() {
     return kind;
   }
 

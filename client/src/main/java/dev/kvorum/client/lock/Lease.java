@@ -1,10 +1,9 @@
-package dev.kvorum.kvnode.cli.lock;
+package dev.kvorum.client.lock;
 
-import dev.kvorum.client.lock.LeaseTimer;
 import java.util.concurrent.locks.LockSupport;
 
 /** A lock that this process holds. A thread renews it until it is released or lost. */
-final class Lease {
+public final class Lease {
 
   /** A pause after a renewal that failed. */
   private static final int PAUSES = 50;
@@ -28,7 +27,7 @@ final class Lease {
   /**
    * @param timer has counted the request that took the lock
    */
-  static Lease begin(HttpLockClient client, String token, LeaseTimer timer) {
+  public static Lease begin(HttpLockClient client, String token, LeaseTimer timer) {
     Lease lease = new Lease(client, token, timer);
     Thread renewer = new Thread(lease::renew, "kv-lock-renewal");
     renewer.setDaemon(true);
@@ -37,22 +36,22 @@ final class Lease {
   }
 
   /** Greater than that of each former holder. */
-  String token() {
+  public String token() {
     return token;
   }
 
   /** Whether the command has to end now, so that it has time for it. */
-  boolean isAtRisk() {
+  public boolean isAtRisk() {
     return isLost || timer.isAtRisk();
   }
 
   /** Whether another may soon hold the lock. */
-  boolean isOver() {
+  public boolean isOver() {
     return timer.isOver();
   }
 
   /** The reason why it wasn't renewed. */
-  String problem() {
+  public String problem() {
     return problem;
   }
 
@@ -61,7 +60,7 @@ final class Lease {
    *
    * @return false if only this shows that it was lost: no renewal has
    */
-  boolean release() throws LockRequestException {
+  public boolean release() throws LockRequestException {
     isReleased = true;
     return isLost || client.release(token);
   }

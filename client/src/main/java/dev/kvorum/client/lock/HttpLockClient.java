@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.lock;
+package dev.kvorum.client.lock;
 
 import dev.kvorum.client.http.BufferedResponse;
 import dev.kvorum.client.http.DurationText;
@@ -22,7 +22,7 @@ import java.util.UUID;
  * The requests for one lock. Each may be repeated without harm, and goes to one node after the
  * other until one has answered for good.
  */
-final class HttpLockClient {
+public final class HttpLockClient {
 
   /** How often a request is sent in its time if no node answers. */
   private static final int TRIES = 4;
@@ -34,13 +34,13 @@ final class HttpLockClient {
   /**
    * @param target of the key that is the lock
    */
-  HttpLockClient(Endpoints endpoints, String target, Duration ttl) {
+  public HttpLockClient(Endpoints endpoints, String target, Duration ttl) {
     this.endpoints = endpoints;
     this.target = target;
     this.ttl = ttl;
   }
 
-  Duration ttl() {
+  public Duration ttl() {
     return ttl;
   }
 

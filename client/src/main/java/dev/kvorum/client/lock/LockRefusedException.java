@@ -1,10 +1,10 @@
-package dev.kvorum.kvnode.cli.lock;
+package dev.kvorum.client.lock;
 
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.RequestFailedException;
 
 /** A lock can't be taken, and waiting doesn't help. */
-final class LockRefusedException extends Exception {
+public final class LockRefusedException extends Exception {
 
   private static final long serialVersionUID = 1;
 
@@ -26,12 +26,12 @@ final class LockRefusedException extends Exception {
     this.mayBeTaken = failed.isOutcomeUnknown();
   }
 
-  ProblemDetail problem() {
+  public ProblemDetail problem() {
     return problem;
   }
 
   /** Whether an attempt may have taken the lock, which is then free after its TTL. */
-  boolean mayBeTaken() {
+  public boolean mayBeTaken() {
     return mayBeTaken;
   }
 }

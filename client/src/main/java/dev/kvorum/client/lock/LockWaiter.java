@@ -1,6 +1,5 @@
-package dev.kvorum.kvnode.cli.lock;
+package dev.kvorum.client.lock;
 
-import dev.kvorum.client.lock.LeaseTimer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -9,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
-final class LockWaiter {
+public final class LockWaiter {
 
   private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -21,7 +20,7 @@ final class LockWaiter {
   /**
    * @param onWait gets the first obstacle, if there is time to wait
    */
-  LockWaiter(
+  public LockWaiter(
       HttpLockClient client, String name, Duration wait, Consumer<LockRequestException> onWait) {
     this.client = client;
     this.name = name;
@@ -32,7 +31,7 @@ final class LockWaiter {
   /**
    * @throws LockRequestException with the last obstacle, if the lock isn't taken in time
    */
-  Lease acquire() throws LockRequestException, LockRefusedException {
+  public Lease acquire() throws LockRequestException, LockRefusedException {
     String self = self();
     long deadline = System.nanoTime() + wait.toNanos();
     boolean isTold = false;

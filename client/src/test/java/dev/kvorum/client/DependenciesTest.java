@@ -1,0 +1,97 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.http.ScriptedServer.problem;
+import static dev.kvorum.client.http.ScriptedServer.response;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.http.RetryPolicies;
+import dev.kvorum.client.http.ScriptedServer;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Users of keys and locks need only {@code jackson-core}, and a success needs not even that. */
+class DependenciesTest {
+
+  private static final Pattern OPTIONAL =
+      Pattern.compile("com/fasterxml/jackson/(?!core/)|dev/kvorum/client/admin/");
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "lock", "tls"})
+  void noClassRefersToAnOptionalDependency(String name) throws Exception {
+    Path folder = Path.of(location(RetryLoop.class).toURI()).resolve("dev/kvorum/client/" + name);
+    try (Stream<Path> listing = Files.list(folder)) {
+      List<Path> files = listing.toList();
+      assertFalse(files.isEmpty());
+      for (Path file : files) {
+        assertFalse(
+            OPTIONAL.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find(),
+            file::toString);
+      }
+    }
+  }
+
+  @Test
+  void aGetAndAPutSucceedWithoutJackson() throws Exception {
+    assertEquals("200", sendWith("GET", response(200, "1", "ETag: \"7\"")));
+    assertEquals("201", sendWith("PUT", response(201, "", "ETag: \"7\"")));
+  }
+
+  @Test
+  void aProblemIsReadWithJacksonCoreAlone() throws Exception {
+    assertEquals("forbidden (403)", sendWith("GET", problem(403, "forbidden"), JsonFactory.class));
+  }
+
+  /** Runs {@link Sender} with only the JDK, the client and the jars of these classes. */
+  private static Object sendWith(String method, String answer, Class<?>... libraries)
+      throws Exception {
+    URL[] classPath =
+        Stream.concat(Stream.of(RetryLoop.class, Sender.class), Stream.of(libraries))
+            .map(DependenciesTest::location)
+            .toArray(URL[]::new);
+    try (var node = new ScriptedServer(answer);
+        var loader = new URLClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+      return loader
+          .loadClass(Sender.class.getName())
+          .getMethod("send", String.class, String.class)
+          .invoke(null, method, node.url());
+    }
+  }
+
+  private static URL location(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
+  }
+
+  /** Sends a request as {@code kv} does. */
+  public static final class Sender {
+
+    private Sender() {}
+
+    public static String send(String method, String url) {
+      var loop = new RetryLoop(new Endpoints(Endpoint.parseList(url), Duration.ofMinutes(1)));
+      var request = new Request(method, "/kv/default/a", Map.of(), new byte[0]);
+      try {
+        return String.valueOf(loop.send(request, RetryPolicies.firstReady()).status());
+      } catch (RequestFailedException failed) {
+        return failed.getMessage();
+      }
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package dev.kvorum.client.admin;
+
+import java.util.List;
+
+/**
+ * What the answer to each change of users or tokens has, also with status 404.
+ *
+ * @param silentNodes those that have not confirmed the change, and may still use the former rights
+ */
+public record AccessChange(List<Node> silentNodes) {
+
+  public record Node(String id, int ordinal, String address) {}
+}

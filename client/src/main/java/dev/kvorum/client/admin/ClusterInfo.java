@@ -1,0 +1,110 @@
+package dev.kvorum.client.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cluster as one node sees it: {@code GET /admin/cluster}.
+ *
+ * @param version higher in a newer state
+ * @param conductorHeard false if the node can't reach the coordinator; what only that one knows is
+ *     then missing
+ * @param operations those that run
+ */
+public record ClusterInfo(
+    String clusterId,
+    long version,
+    boolean conductorHeard,
+    List<Node> nodes,
+    List<String> leaderZones,
+    List<KeyspaceInfo> keyspaces,
+    List<Shard> shards,
+    List<OperationInfo> operations,
+    List<OperationInfo.Waiting> waiting,
+    Optional<Permit> permit) {
+
+  public Optional<Node> node(String id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  public Optional<KeyspaceInfo> keyspace(String name) {
+    return keyspaces.stream().filter(keyspace -> keyspace.name().equals(name)).findFirst();
+  }
+
+  /**
+   * A member of the cluster; also the answer to a drain. The figures of its disk and {@code
+   * replicasMax} are 0 before feature level 3.
+   *
+   * @param majorityRoundTripMicros 0 if unknown
+   * @param shouldNotLead the reason
+   */
+  public record Node(
+      String id,
+      int ordinal,
+      String address,
+      String zone,
+      String state,
+      boolean reachable,
+      int replicas,
+      int leaders,
+      long majorityRoundTripMicros,
+      Optional<String> shouldNotLead,
+      long diskBytes,
+      long diskFreeBytes,
+      boolean diskFull,
+      int replicasMax) {
+
+    public boolean isDraining() {
+      return state.endsWith("draining");
+    }
+
+    public boolean isDead() {
+      return state.startsWith("dead");
+    }
+  }
+
+  /**
+   * @param keyspace "" for the meta shard
+   */
+  public record Shard(
+      String id,
+      String keyspace,
+      long hashFrom,
+      long hashTo,
+      long epoch,
+      String mode,
+      String phase,
+      String change,
+      Optional<String> leaderNode,
+      List<Replica> replicas) {
+
+    public boolean isLeaderless() {
+      return mode.equals("leaderless");
+    }
+  }
+
+  /**
+   * @param heard whether its leader hears it; empty if the coordinator has no report of it
+   * @param lag in entries; 0 if unknown
+   */
+  public record Replica(
+      String replica,
+      String node,
+      String standing,
+      Optional<Boolean> heard,
+      long lag,
+      boolean adopting) {
+
+    public boolean isVoter() {
+      return standing.equals("voter");
+    }
+
+    /** Whether its leader reports that it doesn't hear it. */
+    public boolean isSilent() {
+      return !heard.orElse(true);
+    }
+  }
+
+  /** The node that may be stopped now. */
+  public record Permit(String node, long untilMillis) {}
+}

@@ -1,0 +1,34 @@
+package dev.kvorum.client.admin;
+
+import java.util.Optional;
+
+/**
+ * A keyspace: {@code GET /admin/keyspaces/NAME}, and the answer to most of its changes. Nodes of
+ * 0.1.0 send only the first five members.
+ *
+ * @param defaultTtl as {@code 30m}; {@code 0s} for none, like {@code history}
+ * @param quotaBytes 0 for none
+ * @param deletedInHours of a dropped keyspace
+ * @param bytes of all replicas; empty if the node can't reach the coordinator
+ */
+public record KeyspaceInfo(
+    String name,
+    String engine,
+    int replicationFactor,
+    int shards,
+    int shardsWanted,
+    String id,
+    String phase,
+    Optional<String> mode,
+    String defaultTtl,
+    long quotaBytes,
+    String history,
+    boolean full,
+    long deletedInHours,
+    Optional<Long> bytes) {
+
+  public KeyspaceInfo {
+    defaultTtl = defaultTtl.isEmpty() ? "0s" : defaultTtl;
+    history = history.isEmpty() ? "0s" : history;
+  }
+}

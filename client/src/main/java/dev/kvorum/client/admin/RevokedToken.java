@@ -1,0 +1,4 @@
+package dev.kvorum.client.admin;
+
+/** The answer to {@code DELETE /admin/tokens/ID}. */
+public record RevokedToken(String id, String user) {}

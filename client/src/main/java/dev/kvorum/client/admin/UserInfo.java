@@ -1,0 +1,18 @@
+package dev.kvorum.client.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A user: {@code GET} and {@code PUT /admin/users/NAME}.
+ *
+ * @param admin its level on the admin port
+ */
+public record UserInfo(
+    String name, List<Grant> grants, Optional<String> admin, List<TokenInfo> tokens) {
+
+  /**
+   * @param may {@code read}, {@code write} or both
+   */
+  public record Grant(String keyspace, String prefix, List<String> may) {}
+}

@@ -1,0 +1,6 @@
+package dev.kvorum.client.admin;
+
+import java.util.List;
+
+/** The answer to {@code GET /admin/users}. */
+public record UserList(List<UserInfo> users) {}

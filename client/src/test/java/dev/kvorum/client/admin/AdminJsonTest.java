@@ -1,0 +1,183 @@
+package dev.kvorum.client.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Compares the records with what nodes send: their golden files, and those of 0.1.0. */
+class AdminJsonTest {
+
+  private static final Path GOLDEN = Path.of("../kvnode/http/src/test/resources/http");
+  private static final Path GOLDEN_0_1_0 = Path.of("src/test/resources/admin/0.1.0");
+  private static final Path SERVER = Path.of("../kvnode/http/src/main/java/dev/kvorum/kvnode/http");
+  private static final Path RECORDS = Path.of("src/main/java/dev/kvorum/client/admin");
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** By a pattern of the golden file's name. */
+  private static final Map<String, Class<? extends Record>> TYPES =
+      Map.of(
+          "status", StatusInfo.class,
+          "cluster.*", ClusterInfo.class,
+          "node-.*", ClusterInfo.Node.class,
+          "keyspace(-.*)?", KeyspaceInfo.class,
+          "keyspaces", KeyspaceList.class,
+          "operation(-.*)?", OperationInfo.class,
+          "operations", OperationList.class,
+          "permit|safe-to-stop", StopPermit.class,
+          "transfer-refused", AdminProblem.class);
+
+  @Test
+  void eachMemberOfAGoldenFileArrivesInItsComponent() throws Exception {
+    List<Path> files = new ArrayList<>(files(GOLDEN));
+    files.addAll(files(GOLDEN_0_1_0));
+    for (var type : TYPES.entrySet()) {
+      String pattern = "(" + type.getKey() + ")\\.json";
+      List<Path> samples = files.stream().filter(file -> name(file).matches(pattern)).toList();
+      assertFalse(samples.isEmpty(), pattern);
+      for (Path file : samples) {
+        JsonNode json = JSON.readTree(file.toFile());
+        assertHolds(json, AdminJson.read(json, type.getValue()), file + ": ");
+      }
+    }
+  }
+
+  /** Finds a misspelt component also where no golden file has its member. */
+  @Test
+  void eachComponentHasANameThatTheServerWrites() throws Exception {
+    StringBuilder server = new StringBuilder();
+    for (String folder : List.of("admin", "common")) {
+      for (Path source : files(SERVER.resolve(folder))) {
+        server.append(Files.readString(source));
+      }
+    }
+    List<String> unknown = new ArrayList<>();
+    for (Class<? extends Record> type : records()) {
+      for (RecordComponent component : type.getRecordComponents()) {
+        if (server.indexOf('"' + component.getName() + '"') < 0) {
+          unknown.add(type.getName() + "." + component.getName());
+        }
+      }
+    }
+    assertEquals(List.of(), unknown);
+  }
+
+  @Test
+  void noComponentIsNullWhenItsMemberIsMissingOrNull() throws Exception {
+    for (Class<? extends Record> type : records()) {
+      var nulls = JSON.createObjectNode();
+      Stream.of(type.getRecordComponents()).forEach(each -> nulls.putNull(each.getName()));
+      Record empty = read("{}", type);
+      assertFalse(empty.toString().contains("null"), empty.toString());
+      assertEquals(empty, AdminJson.read(nulls, type));
+    }
+  }
+
+  @Test
+  void whatANodeOfTheFirstReleaseLacksIsEmpty() throws IOException {
+    StatusInfo status = StatusInfo.of(JSON.readTree(GOLDEN_0_1_0.resolve("status.json").toFile()));
+    assertEquals(Optional.empty(), status.replicasMax());
+    assertEquals(Optional.empty(), status.security().certificateProblem());
+    assertEquals(Optional.empty(), status.shards().get(1).spareVoters());
+
+    ClusterInfo cluster =
+        read(Files.readString(GOLDEN_0_1_0.resolve("cluster.json")), ClusterInfo.class);
+    assertEquals(List.of(), cluster.leaderZones());
+    KeyspaceInfo keyspace = cluster.keyspace("default").orElseThrow();
+    assertEquals(List.of("0s", "0s"), List.of(keyspace.defaultTtl(), keyspace.history()));
+    assertEquals(Optional.empty(), keyspace.mode());
+  }
+
+  @Test
+  void membersAndPhasesOfANewerNodeAreAccepted() throws IOException {
+    String json = "{'name':'orders','phase':'archived','tiers':[{'name':'cold'}]}";
+    KeyspaceInfo keyspace = read(json, KeyspaceInfo.class);
+    assertEquals(List.of("orders", "archived"), List.of(keyspace.name(), keyspace.phase()));
+  }
+
+  @Test
+  void aUserHasItsGrantsAndTokens() throws IOException {
+    String json =
+        """
+        {'name':'orders','grants':[{'keyspace':'default','prefix':'o/','may':['read']}],'admin':'view',
+         'tokens':[{'id':'0123456789ab','note':'CI','createdAt':'2026-01-01T00:00:00Z'}]}""";
+    assertEquals(
+        new UserInfo(
+            "orders",
+            List.of(new UserInfo.Grant("default", "o/", List.of("read"))),
+            Optional.of("view"),
+            List.of(new TokenInfo("0123456789ab", "CI", "2026-01-01T00:00:00Z", Optional.empty()))),
+        read(json, UserInfo.class));
+  }
+
+  @Test
+  void aCreatedTokenDoesNotPrintItsSecret() throws IOException {
+    CreatedToken created = read("{'id':'1','user':'ann','token':'kvt_secret'}", CreatedToken.class);
+    assertEquals("kvt_secret", created.token());
+    assertFalse(created.toString().contains("secret"));
+  }
+
+  private static void assertHolds(JsonNode json, Object value, String where)
+      throws ReflectiveOperationException {
+    if (value instanceof Optional<?> optional) {
+      assertTrue(optional.isPresent(), where);
+      assertHolds(json, optional.get(), where);
+    } else if (value instanceof List<?> list) {
+      assertEquals(json.size(), list.size(), where);
+      for (int i = 0; i < list.size(); i++) {
+        assertHolds(json.get(i), list.get(i), where + "/" + i);
+      }
+    } else if (value instanceof Record) {
+      for (var member : json.properties()) {
+        Object component = value.getClass().getMethod(member.getKey()).invoke(value);
+        assertHolds(member.getValue(), component, where + "/" + member.getKey());
+      }
+    } else {
+      assertEquals(json.toString(), JSON.valueToTree(value).toString(), where);
+    }
+  }
+
+  /** All records of the package, with the nested ones. */
+  private static List<Class<? extends Record>> records()
+      throws IOException, ClassNotFoundException {
+    List<Class<?>> classes = new ArrayList<>();
+    for (Path source : files(RECORDS)) {
+      if (!name(source).equals("package-info.java")) {
+        String simpleName = name(source).replace(".java", "");
+        Class<?> type = Class.forName(AdminJson.class.getPackageName() + "." + simpleName);
+        classes.addAll(List.of(type.getNestMembers()));
+      }
+    }
+    assertTrue(classes.contains(StatusInfo.Sweep.class));
+    return classes.stream()
+        .filter(Class::isRecord)
+        .<Class<? extends Record>>map(type -> type.asSubclass(Record.class))
+        .toList();
+  }
+
+  private static <T extends Record> T read(String json, Class<T> type) throws IOException {
+    return AdminJson.read(JSON.readTree(json.replace('\'', '"')), type);
+  }
+
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    }
+  }
+
+  private static String name(Path file) {
+    return file.getFileName().toString();
+  }
+}

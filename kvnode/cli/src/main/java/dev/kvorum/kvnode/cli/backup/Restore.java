@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.kvnode.backup.RowChecksum;
@@ -42,7 +45,10 @@ record Restore(BackupClient admin, PrintStream err) {
   Result run(RestorePlan plan, Destination destination) throws IOException, DamagedBackupException {
     refuseSecondRestore(destination.name());
     Optional<String> holder =
-        find("name", destination.name()).map(keyspace -> keyspace.path("id").asText());
+        keyspaces().keyspaces().stream()
+            .filter(keyspace -> keyspace.name().equals(destination.name()))
+            .map(KeyspaceInfo::id)
+            .findFirst();
     if (holder.isPresent() && !destination.replaces()) {
       throw BackupFailures.failed(
           "the keyspace %s exists already".formatted(destination.name()),
@@ -69,13 +75,12 @@ record Restore(BackupClient admin, PrintStream err) {
 
   /** Nothing tells a restore that runs from one that was killed. */
   private void refuseSecondRestore(String name) {
-    for (JsonNode keyspace : keyspaces()) {
-      if (keyspace.path("phase").asText().equals("restoring")
-          && keyspace.path("name").asText().matches(name + "(\\+\\d+)?")) {
+    for (KeyspaceInfo keyspace : keyspaces().keyspaces()) {
+      if (keyspace.phase().equals("restoring") && keyspace.name().matches(name + "(\\+\\d+)?")) {
         throw BackupFailures.failed(
             "another restore of keyspace %s is running, or was killed".formatted(name),
             "If it was killed, delete its rows: kv keyspaces drop %s --yes"
-                .formatted(keyspace.path("id").asText()));
+                .formatted(keyspace.id()));
       }
     }
   }
@@ -89,15 +94,15 @@ record Restore(BackupClient admin, PrintStream err) {
             .put("atMillis", plan.atMillis())
             .put("highestVersion", plan.highestVersion())
             .set("settings", destination.settings());
-    JsonNode made;
+    KeyspaceInfo made;
     try {
-      made = BackupClient.json(admin.once(BackupClient.post(ROOT, body)), JsonNode.class);
+      made = read(admin.once(BackupClient.post(ROOT, body)), KeyspaceInfo.class);
     } catch (RequestFailedException failed) {
       CommandFailedException failure = BackupFailures.of(failed);
       throw failed.isOutcomeUnknown() ? mayHaveBegun(failure.getMessage()) : failure;
     }
-    err.println("loading keyspace " + made.path("name").asText());
-    return made.path("id").asText();
+    err.println("loading keyspace " + made.name());
+    return made.id();
   }
 
   private static CommandFailedException mayHaveBegun(String why) {
@@ -186,7 +191,7 @@ record Restore(BackupClient admin, PrintStream err) {
   private void awaitPhase(String id, String wanted) {
     long deadline = System.nanoTime() + PHASE_MAX.toNanos();
     while (true) {
-      Optional<String> phase = find("id", id).map(keyspace -> keyspace.path("phase").asText());
+      Optional<String> phase = keyspaces().withId(id).map(KeyspaceInfo::phase);
       if (phase.equals(Optional.of(wanted))) {
         return;
       }
@@ -199,17 +204,12 @@ record Restore(BackupClient admin, PrintStream err) {
     }
   }
 
-  private Optional<JsonNode> find(String member, String value) {
-    return keyspaces().stream()
-        .filter(keyspace -> keyspace.path(member).asText().equals(value))
-        .findFirst();
+  private KeyspaceList keyspaces() {
+    return read(repeat(Request.get("/admin/keyspaces")), KeyspaceList.class);
   }
 
-  private List<JsonNode> keyspaces() {
-    return BackupClient.json(repeat(Request.get("/admin/keyspaces")), JsonNode.class)
-        .path("keyspaces")
-        .valueStream()
-        .toList();
+  private static <T extends Record> T read(byte[] answer, Class<T> type) {
+    return AdminJson.read(BackupClient.json(answer, JsonNode.class), type);
   }
 
   private byte[] repeat(Request request) {

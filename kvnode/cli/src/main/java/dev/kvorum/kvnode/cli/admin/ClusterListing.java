@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.Output;
@@ -19,15 +21,16 @@ final class ClusterListing {
    */
   ExitCode print(
       String part,
-      BiFunction<JsonNode, NodeNames, String> table,
+      BiFunction<ClusterInfo, NodeNames, String> table,
       CommandEnvironment commandEnvironment) {
     AdminClient client = target.client(commandEnvironment);
-    JsonNode cluster = client.cluster();
+    JsonNode answer = client.cluster();
+    ClusterInfo cluster = AdminJson.read(answer, ClusterInfo.class);
     commandEnvironment
         .out()
         .print(
             output.isJson()
-                ? cluster.path(part) + "\n"
+                ? answer.path(part) + "\n"
                 : table.apply(cluster, NodeNames.of(client, cluster)));
     return ExitCode.OK;
   }

@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Prints {@code /admin/cluster} and {@code /admin/operations} as tables. */
@@ -13,265 +15,241 @@ public final class ClusterTables {
   /** The first poll of the nodes after the begin of an operation may take this long. */
   private static final long COUNTS_LATE_MILLIS = 2_000;
 
+  private static final OperationInfo.Receipt NOTHING_COUNTED =
+      new OperationInfo.Receipt(Optional.empty(), 0, 0, 0, 0);
+
   private ClusterTables() {}
 
-  static String nodes(JsonNode cluster, NodeNames names) {
+  static String nodes(ClusterInfo cluster, NodeNames names) {
     TextTable textTable =
         new TextTable(
             "NODE", "ORDINAL", "STATE", "REACHABLE", "REPLICAS", "LEADS", "ZONE", "ADDRESS", "ID");
-    for (JsonNode node : cluster.path("nodes")) {
+    for (ClusterInfo.Node node : cluster.nodes()) {
       textTable.row(
-          names.of(node.path("id").asText()),
-          node.path("ordinal").asText(),
-          node.path("state").asText(),
-          node.path("reachable").asBoolean() ? "yes" : "no",
-          node.path("replicas").asText(),
-          node.path("leaders").asText(),
-          orDash(node.path("zone").asText()),
-          node.path("address").asText(),
-          node.path("id").asText());
+          names.of(node.id()),
+          String.valueOf(node.ordinal()),
+          node.state(),
+          node.reachable() ? "yes" : "no",
+          String.valueOf(node.replicas()),
+          String.valueOf(node.leaders()),
+          orDash(node.zone()),
+          node.address(),
+          node.id());
     }
     return textTable.toString();
   }
 
-  static String shards(JsonNode cluster, NodeNames names) {
+  static String shards(ClusterInfo cluster, NodeNames names) {
     TextTable textTable =
         new TextTable(
             "SHARD", "KEYSPACE", "HASHES", "EPOCH", "PHASE", "CHANGE", "LEADER", "REPLICAS");
-    for (JsonNode shard : cluster.path("shards")) {
-      boolean meta = shard.path("keyspace").asText().isEmpty();
+    for (ClusterInfo.Shard shard : cluster.shards()) {
+      boolean meta = shard.keyspace().isEmpty();
       textTable.row(
-          shard.path("id").asText(),
-          meta ? "(meta)" : shard.path("keyspace").asText(),
-          meta
-              ? ""
-              : String.format(
-                  "%08x-%08x", shard.path("hashFrom").asLong(), shard.path("hashTo").asLong() - 1),
-          shard.path("epoch").asText(),
-          shard.path("phase").asText(),
-          shard.path("change").asText().replace("none", "-"),
+          shard.id(),
+          meta ? "(meta)" : shard.keyspace(),
+          meta ? "" : String.format("%08x-%08x", shard.hashFrom(), shard.hashTo() - 1),
+          String.valueOf(shard.epoch()),
+          shard.phase(),
+          shard.change().replace("none", "-"),
           leader(shard, names),
-          shard
-              .path("replicas")
-              .valueStream()
+          shard.replicas().stream()
               .map(replica -> replica(replica, names))
               .collect(Collectors.joining(" ")));
     }
     return textTable.toString();
   }
 
-  private static String leader(JsonNode shard, NodeNames names) {
-    if (shard.path("mode").asText().equals("leaderless")) {
+  private static String leader(ClusterInfo.Shard shard, NodeNames names) {
+    if (shard.isLeaderless()) {
       return "-";
     }
-    return shard.has("leaderNode") ? names.of(shard.path("leaderNode").asText()) : "none";
+    return shard.leaderNode().map(names::of).orElse("none");
   }
 
   /** Like {@code node2} or {@code node2(learner,lag=31)}. */
-  private static String replica(JsonNode replica, NodeNames names) {
+  private static String replica(ClusterInfo.Replica replica, NodeNames names) {
     List<String> remarks = new ArrayList<>();
-    if (!replica.path("standing").asText().equals("voter")) {
-      remarks.add(replica.path("standing").asText());
+    if (!replica.isVoter()) {
+      remarks.add(replica.standing());
     }
-    if (replica.has("heard") && !replica.path("heard").asBoolean()) {
+    if (replica.isSilent()) {
       remarks.add("silent");
     }
-    if (replica.path("lag").asLong() > 0) {
-      remarks.add("lag=" + replica.path("lag").asText());
+    if (replica.lag() > 0) {
+      remarks.add("lag=" + replica.lag());
     }
-    if (replica.path("adopting").asBoolean()) {
+    if (replica.adopting()) {
       remarks.add("copying");
     }
-    String name = names.of(replica.path("node").asText());
+    String name = names.of(replica.node());
     return remarks.isEmpty() ? name : name + "(" + String.join(",", remarks) + ")";
   }
 
   /** Why leaders are not in the preferred zones, and why nodes should not lead. */
-  static String leaderRemarks(JsonNode cluster, NodeNames names) {
+  static String leaderRemarks(ClusterInfo cluster, NodeNames names) {
     return unmetPreference(cluster) + objections(cluster, names);
   }
 
-  private static String unmetPreference(JsonNode cluster) {
-    List<String> zones = cluster.path("leaderZones").valueStream().map(JsonNode::asText).toList();
+  private static String unmetPreference(ClusterInfo cluster) {
+    List<String> zones = cluster.leaderZones();
     boolean isMet =
         zones.isEmpty()
-            || cluster
-                .path("nodes")
-                .valueStream()
-                .filter(node -> node.path("reachable").asBoolean())
-                .anyMatch(node -> zones.contains(node.path("zone").asText()));
+            || cluster.nodes().stream()
+                .filter(ClusterInfo.Node::reachable)
+                .anyMatch(node -> zones.contains(node.zone()));
     return isMet
         ? ""
         : "no reachable node is in a zone that is preferred for leaders (%s), so other zones lead%n"
             .formatted(String.join(", ", zones));
   }
 
-  private static String objections(JsonNode cluster, NodeNames names) {
-    return cluster
-        .path("nodes")
-        .valueStream()
-        .filter(node -> node.has("shouldNotLead"))
+  private static String objections(ClusterInfo cluster, NodeNames names) {
+    return cluster.nodes().stream()
+        .filter(node -> node.shouldNotLead().isPresent())
         .map(
             node ->
                 "%s should not lead: %s%n"
-                    .formatted(
-                        names.of(node.path("id").asText()), node.path("shouldNotLead").asText()))
+                    .formatted(names.of(node.id()), node.shouldNotLead().orElseThrow()))
         .collect(Collectors.joining());
   }
 
   /** Nodes in a special state, and running and waiting operations; empty where there are none. */
-  public static String changes(JsonNode cluster, NodeNames names) {
+  public static String changes(ClusterInfo cluster, NodeNames names) {
     StringBuilder text = new StringBuilder(leaderRemarks(cluster, names));
-    for (JsonNode node : cluster.path("nodes")) {
-      if (node.path("diskFull").asBoolean()) {
+    for (ClusterInfo.Node node : cluster.nodes()) {
+      if (node.diskFull()) {
         text.append(
             "The disk of %s is full (%d of %d MiB are free): delete keys, enlarge its volume, or add a node%n"
                 .formatted(
-                    names.of(node.path("id").asText()),
-                    node.path("diskFreeBytes").asLong() >> 20,
-                    node.path("diskBytes").asLong() >> 20));
+                    names.of(node.id()), node.diskFreeBytes() >> 20, node.diskBytes() >> 20));
       }
-      if (!node.path("state").asText().equals("member")) {
+      if (!node.state().equals("member")) {
         text.append(
             "%s is %s: %s replicas left%n"
-                .formatted(
-                    names.of(node.path("id").asText()),
-                    node.path("state").asText().replace('-', ' '),
-                    node.path("replicas").asText()));
+                .formatted(names.of(node.id()), node.state().replace('-', ' '), node.replicas()));
       }
     }
-    if (!cluster.path("operations").isEmpty()) {
-      text.append('\n').append(running(cluster.path("operations"), names));
+    if (!cluster.operations().isEmpty()) {
+      text.append('\n').append(running(cluster.operations(), names));
     }
-    if (!cluster.path("waiting").isEmpty()) {
-      text.append('\n').append(waiting(cluster.path("waiting")));
+    if (!cluster.waiting().isEmpty()) {
+      text.append('\n').append(waiting(cluster.waiting()));
     }
     return text.toString();
   }
 
-  static String running(JsonNode operations, NodeNames names) {
+  static String running(List<OperationInfo> operations, NodeNames names) {
     TextTable textTable =
         new TextTable("OPERATION", "KIND", "WHAT", "PHASE", "PROGRESS", "BECAUSE");
-    for (JsonNode operation : operations) {
+    for (OperationInfo operation : operations) {
       textTable.row(
-          operation.path("id").asText(),
-          operation.path("kind").asText(),
+          operation.id(),
+          operation.kind(),
           what(operation, names),
-          operation.path("phase").asText(),
-          operation.path("progress").asText(),
-          operation.path("because").asText());
+          operation.phase(),
+          operation.progress().orElse(""),
+          operation.because());
     }
     return textTable.toString();
   }
 
-  static String ended(JsonNode operations, NodeNames names) {
+  static String ended(List<OperationInfo> operations, NodeNames names) {
     TextTable textTable =
         new TextTable(
             "OPERATION", "KIND", "WHAT", "END", "TOOK", "REQUESTS", "FAILED", "PAUSE", "MOVED");
-    for (JsonNode operation : operations) {
-      JsonNode receipt = operation.path("receipt");
+    for (OperationInfo operation : operations) {
+      OperationInfo.Receipt receipt = operation.receipt().orElse(NOTHING_COUNTED);
       textTable.row(
-          operation.path("id").asText(),
-          operation.path("kind").asText(),
+          operation.id(),
+          operation.kind(),
           what(operation, names),
-          operation.path("state").asText(),
-          operation.path("tookMillis").asText() + " ms",
-          receipt.path("requests").asText(),
-          receipt.path("failed").asText(),
-          receipt.path("longestPauseMillis").asText() + " ms",
-          StatusTables.bytes(receipt.path("bytesMoved").asLong()));
+          operation.state(),
+          operation.tookMillis().orElse(0L) + " ms",
+          String.valueOf(receipt.requests()),
+          String.valueOf(receipt.failed()),
+          receipt.longestPauseMillis() + " ms",
+          StatusTables.bytes(receipt.bytesMoved()));
     }
     return textTable.toString();
   }
 
-  static String what(JsonNode operation, NodeNames names) {
-    return switch (operation.path("kind").asText()) {
-      case "reshard" ->
-          operation.path("keyspace").asText() + " to " + operation.path("shards").asText();
-      case "merge" ->
-          operation.path("donor").asText() + " into " + operation.path("receiver").asText();
+  static String what(OperationInfo operation, NodeNames names) {
+    return switch (operation.kind()) {
+      case "reshard" -> operation.keyspace() + " to " + operation.shards();
+      case "merge" -> operation.donor() + " into " + operation.receiver();
       default ->
           "shard %s from %s to %s"
               .formatted(
-                  operation.path("shard").asText(),
-                  operation.has("from") ? names.of(operation.path("from").asText()) : "nowhere",
-                  names.of(operation.path("to").asText()));
+                  operation.shard(),
+                  operation.from().map(names::of).orElse("nowhere"),
+                  names.of(operation.to()));
     };
   }
 
-  static String waiting(JsonNode waiting) {
-    return waiting
-        .valueStream()
-        .map(each -> "waiting: " + each.path("why").asText() + shardsOf(each) + "\n")
+  static String waiting(List<OperationInfo.Waiting> waiting) {
+    return waiting.stream()
+        .map(each -> "waiting: " + each.why() + shardsOf(each) + "\n")
         .collect(Collectors.joining());
   }
 
   /** How an operation affected clients, and how long each of its phases took. */
-  static String receipt(JsonNode operation, NodeNames names) {
-    JsonNode receipt = operation.path("receipt");
+  static String receipt(OperationInfo operation, NodeNames names) {
     StringBuilder text = new StringBuilder();
     text.append(
         "operation %s, %s %s: %s"
             .formatted(
-                operation.path("id").asText(),
-                operation.path("kind").asText(),
-                what(operation, names),
-                operation.path("state").asText()));
-    if (operation.has("tookMillis")) {
-      text.append(" in ").append(operation.path("tookMillis").asText()).append(" ms");
-    }
-    text.append(operation.has("why") ? " (" + operation.path("why").asText() + ")" : "");
+                operation.id(), operation.kind(), what(operation, names), operation.state()));
+    operation.tookMillis().ifPresent(took -> text.append(" in ").append(took).append(" ms"));
+    operation.why().ifPresent(why -> text.append(" (").append(why).append(')'));
     text.append('\n');
-    if (operation.has("progress")) {
-      text.append(
-          "phase %s: %s%n"
-              .formatted(operation.path("phase").asText(), operation.path("progress").asText()));
-    }
-    text.append(waiting(operation.path("waiting")));
-    if (operation.has("receipt")) {
-      text.append(
-          "requests meanwhile%s %s, failed %s, longest pause %s ms, moved %s%n"
-              .formatted(
-                  since(operation),
-                  receipt.path("requests").asText(),
-                  receipt.path("failed").asText(),
-                  receipt.path("longestPauseMillis").asText(),
-                  StatusTables.bytes(receipt.path("bytesMoved").asLong())));
-    }
+    operation
+        .progress()
+        .ifPresent(
+            progress -> text.append("phase %s: %s%n".formatted(operation.phase(), progress)));
+    text.append(waiting(operation.waiting()));
+    operation
+        .receipt()
+        .ifPresent(receipt -> text.append(impact(receipt, begunAtMillis(operation))));
     return text.append(phases(operation)).toString();
+  }
+
+  private static String impact(OperationInfo.Receipt receipt, long begunAtMillis) {
+    return "requests meanwhile%s %s, failed %s, longest pause %s ms, moved %s%n"
+        .formatted(
+            since(receipt, begunAtMillis),
+            receipt.requests(),
+            receipt.failed(),
+            receipt.longestPauseMillis(),
+            StatusTables.bytes(receipt.bytesMoved()));
   }
 
   /**
    * A new coordinator counts from zero, and its clock says since when: a clock that is ahead of its
    * predecessor's makes the counts look late.
    */
-  private static String since(JsonNode operation) {
-    long begun = begunAtMillis(operation);
-    long late = operation.path("receipt").path("sinceMillis").asLong(begun) - begun;
+  private static String since(OperationInfo.Receipt receipt, long begunAtMillis) {
+    long late = receipt.sinceMillis().orElse(begunAtMillis) - begunAtMillis;
     return late > COUNTS_LATE_MILLIS ? " (from %d ms on)".formatted(late) : "";
   }
 
-  private static long begunAtMillis(JsonNode operation) {
-    return operation.path("phases").path(0).path("atMillis").asLong();
+  private static long begunAtMillis(OperationInfo operation) {
+    return operation.phases().isEmpty() ? 0 : operation.phases().getFirst().atMillis();
   }
 
-  private static String phases(JsonNode operation) {
+  private static String phases(OperationInfo operation) {
     TextTable textTable = new TextTable("PHASE", "AFTER");
     long begun = begunAtMillis(operation);
-    for (JsonNode phase : operation.path("phases")) {
-      textTable.row(phase.path("phase").asText(), phase.path("atMillis").asLong() - begun + " ms");
+    for (OperationInfo.PhaseStart phase : operation.phases()) {
+      textTable.row(phase.phase(), phase.atMillis() - begun + " ms");
     }
     return textTable.toString();
   }
 
-  private static String shardsOf(JsonNode waiting) {
-    return waiting.path("shards").isEmpty()
+  private static String shardsOf(OperationInfo.Waiting waiting) {
+    return waiting.shards().isEmpty()
         ? ""
-        : waiting
-            .path("shards")
-            .valueStream()
-            .map(JsonNode::asText)
-            .collect(Collectors.joining(", ", " (shards ", ")"));
+        : " (shards " + String.join(", ", waiting.shards()) + ")";
   }
 
   static String orDash(String text) {

@@ -1,12 +1,11 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A grant as {@code KEYSPACE:PREFIX:RIGHTS}; the prefix may have colons of its own. */
 final class GrantText {
@@ -32,11 +31,7 @@ final class GrantText {
     return grant;
   }
 
-  static String of(JsonNode grant) {
-    return "%s:%s:%s"
-        .formatted(
-            grant.path("keyspace").asText(),
-            grant.path("prefix").asText(),
-            grant.path("may").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+  static String of(UserInfo.Grant grant) {
+    return "%s:%s:%s".formatted(grant.keyspace(), grant.prefix(), String.join(",", grant.may()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -46,51 +48,50 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
 
   /** Waits while a keyspace is made, changed or closed. */
   JsonNode settled(JsonNode answer) {
-    JsonNode now = answer;
+    JsonNode json = answer;
+    KeyspaceInfo now = AdminJson.read(json, KeyspaceInfo.class);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     String phase = "";
-    while (isUnderWay(now)) {
-      if (!now.path("phase").asText().equals(phase)) {
-        phase = now.path("phase").asText();
-        commandEnvironment.err().println("keyspace " + now.path("name").asText() + ": " + phase);
+    while (UNDER_WAY.contains(now.phase())) {
+      if (!now.phase().equals(phase)) {
+        phase = now.phase();
+        commandEnvironment.err().println("keyspace " + now.name() + ": " + phase);
       }
       if (System.nanoTime() - deadline >= 0) {
         throw new CommandFailedException(
             ExitCode.UNKNOWN,
-            "keyspace " + now.path("name").asText() + " is still " + phase,
+            "keyspace " + now.name() + " is still " + phase,
             "It goes on by itself. 'kv status' shows what it waits for.");
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      Optional<JsonNode> next = find(now.path("id").asText());
+      Optional<JsonNode> next = find(now.id());
       if (next.isEmpty()) {
-        return deleted(now);
+        checkMayBeDeleted(now);
+        return json;
       }
-      now = next.get();
+      json = next.get();
+      now = AdminJson.read(json, KeyspaceInfo.class);
     }
-    return now;
+    return json;
   }
 
+  /** Returns the node's own JSON, for {@code --json}. */
   private Optional<JsonNode> find(String id) {
     return client
         .poll(Keyspaces.PATH, "the change", "'kv keyspaces list' shows the keyspace's phase.")
         .path("keyspaces")
         .valueStream()
-        .filter(keyspace -> keyspace.path("id").asText().equals(id))
+        .filter(keyspace -> AdminJson.read(keyspace, KeyspaceInfo.class).id().equals(id))
         .findFirst();
   }
 
   /** A keyspace that was being closed may be deleted at once. */
-  private static JsonNode deleted(JsonNode last) {
-    if (last.path("phase").asText().equals("closing")) {
-      return last;
+  private static void checkMayBeDeleted(KeyspaceInfo last) {
+    if (!last.phase().equals("closing")) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          "keyspace " + last.name() + " was dropped meanwhile",
+          "'kv keyspaces list' shows what there is.");
     }
-    throw new CommandFailedException(
-        ExitCode.FAILED,
-        "keyspace " + last.path("name").asText() + " was dropped meanwhile",
-        "'kv keyspaces list' shows what there is.");
-  }
-
-  private static boolean isUnderWay(JsonNode keyspace) {
-    return UNDER_WAY.contains(keyspace.path("phase").asText());
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -62,7 +64,7 @@ final class KeyspacesDrop implements Callable<Integer> {
     AdminClient client = target.newestClient(commandEnvironment);
     String path = KeyspaceSender.path(name);
     if (!isConfirmed) {
-      confirm(client.get(path));
+      confirm(AdminJson.read(client.get(path), KeyspaceInfo.class));
     }
     JsonNode dropped =
         new KeyspaceSender(client, commandEnvironment)
@@ -72,20 +74,25 @@ final class KeyspacesDrop implements Callable<Integer> {
                     "%s?confirm=%s&keep=%s"
                         .formatted(
                             path, KeyspaceSender.encoded(name), KeyspaceSender.encoded(keep))));
-    commandEnvironment.out().println(output.isJson() ? dropped.toString() : text(dropped));
+    commandEnvironment
+        .out()
+        .println(
+            output.isJson()
+                ? dropped.toString()
+                : text(AdminJson.read(dropped, KeyspaceInfo.class)));
     return ExitCode.OK.number();
   }
 
-  private static String text(JsonNode dropped) {
-    String id = dropped.path("id").asText();
-    return dropped.path("deletedInHours").asLong() == 0
+  private static String text(KeyspaceInfo dropped) {
+    String id = dropped.id();
+    return dropped.deletedInHours() == 0
         ? "keyspace " + id + " is deleted"
         : "dropped; its data is kept for %s hours. To restore it: kv keyspaces undrop %s"
-            .formatted(dropped.path("deletedInHours").asText(), id);
+            .formatted(dropped.deletedInHours(), id);
   }
 
-  private void confirm(JsonNode keyspace) {
-    String shown = keyspace.path("name").asText();
+  private void confirm(KeyspaceInfo keyspace) {
+    String shown = keyspace.name();
     commandEnvironment
         .err()
         .print(

@@ -1,12 +1,16 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.StatusTables;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,12 +40,17 @@ final class KeyspacesList implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
-    JsonNode keyspaces = client.get(Keyspaces.PATH).path("keyspaces");
-    commandEnvironment.out().print(output.isJson() ? keyspaces + "\n" : table(keyspaces));
+    JsonNode answer = client.get(Keyspaces.PATH);
+    commandEnvironment
+        .out()
+        .print(
+            output.isJson()
+                ? answer.path("keyspaces") + "\n"
+                : table(AdminJson.read(answer, KeyspaceList.class).keyspaces()));
     return ExitCode.OK.number();
   }
 
-  private static String table(JsonNode keyspaces) {
+  private static String table(List<KeyspaceInfo> keyspaces) {
     var table =
         new TextTable(
             "NAME",
@@ -55,35 +64,33 @@ final class KeyspacesList implements Callable<Integer> {
             "QUOTA",
             "SIZE",
             "MODE");
-    for (JsonNode keyspace : keyspaces) {
-      long quota = keyspace.path("quotaBytes").asLong();
+    for (KeyspaceInfo keyspace : keyspaces) {
+      long quota = keyspace.quotaBytes();
       table.row(
-          keyspace.path("name").asText(),
-          keyspace.path("id").asText(),
+          keyspace.name(),
+          keyspace.id(),
           phase(keyspace),
-          keyspace.path("shards").asText(),
-          keyspace.path("replicationFactor").asText(),
-          keyspace.path("engine").asText(),
-          time(keyspace.path("defaultTtl")),
-          time(keyspace.path("history")),
+          String.valueOf(keyspace.shards()),
+          String.valueOf(keyspace.replicationFactor()),
+          keyspace.engine(),
+          time(keyspace.defaultTtl()),
+          time(keyspace.history()),
           quota == 0 ? "-" : StatusTables.bytes(quota),
-          keyspace.has("bytes") ? StatusTables.bytes(keyspace.path("bytes").asLong()) : "-",
-          keyspace.path("mode").asText("raft"));
+          keyspace.bytes().map(StatusTables::bytes).orElse("-"),
+          keyspace.mode().orElse("raft"));
     }
     return table.toString();
   }
 
-  /** Nodes of an earlier version name no history. */
-  private static String time(JsonNode value) {
-    String text = value.asText("0s");
+  private static String time(String text) {
     return text.equals("0s") ? "-" : text;
   }
 
-  private static String phase(JsonNode keyspace) {
-    String phase = keyspace.path("phase").asText();
+  private static String phase(KeyspaceInfo keyspace) {
+    String phase = keyspace.phase();
     return switch (phase) {
-      case "dropped" -> "dropped, deleted in " + keyspace.path("deletedInHours").asText() + " h";
-      case "active" -> keyspace.path("full").asBoolean() ? "full" : phase;
+      case "dropped" -> "dropped, deleted in " + keyspace.deletedInHours() + " h";
+      case "active" -> keyspace.full() ? "full" : phase;
       default -> phase;
     };
   }

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -46,9 +48,9 @@ final class KeyspacesSet implements Callable<Integer> {
           "there is nothing to set", "Give --shards, --ttl, --history or --quota.");
     }
     AdminClient client = target.client(commandEnvironment);
-    JsonNode cluster = client.cluster();
+    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
     JsonNode changed = new KeyspaceSender(client, commandEnvironment).put(name, "If-Match", body);
-    if (changed.has("operation")) {
+    if (WaitingCommand.operationIn(changed).isPresent()) {
       NodeNames names = NodeNames.of(client, cluster);
       return waitingCommand.follow(changed, names, client, output, commandEnvironment).number();
     }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -56,7 +58,8 @@ final class KeyspacesUndrop implements Callable<Integer> {
         .println(
             output.isJson()
                 ? restored.toString()
-                : "keyspace %s is there again".formatted(restored.path("name").asText()));
+                : "keyspace %s is there again"
+                    .formatted(AdminJson.read(restored, KeyspaceInfo.class).name()));
     return ExitCode.OK.number();
   }
 }

@@ -2,14 +2,16 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,11 +50,12 @@ public final class Leaders implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    JsonNode cluster = client.cluster();
+    JsonNode answer = client.cluster();
+    ClusterInfo cluster = AdminJson.read(answer, ClusterInfo.class);
     commandEnvironment
         .out()
         .print(
-            output.isJson() ? json(cluster) + "\n" : text(cluster, NodeNames.of(client, cluster)));
+            output.isJson() ? json(answer) + "\n" : text(cluster, NodeNames.of(client, cluster)));
     return ExitCode.OK.number();
   }
 
@@ -60,29 +63,26 @@ public final class Leaders implements Callable<Integer> {
     return ((ObjectNode) cluster).retain("nodes", "leaderZones");
   }
 
-  private static String text(JsonNode cluster, NodeNames names) {
+  private static String text(ClusterInfo cluster, NodeNames names) {
     var table = new TextTable("NODE", "ZONE", "LEADS", "TO A MAJORITY");
-    for (JsonNode node : cluster.path("nodes")) {
-      long micros = node.path("majorityRoundTripMicros").asLong();
+    for (ClusterInfo.Node node : cluster.nodes()) {
+      long micros = node.majorityRoundTripMicros();
       table.row(
-          names.of(node.path("id").asText()),
-          ClusterTables.orDash(node.path("zone").asText()),
-          node.path("leaders").asText(),
+          names.of(node.id()),
+          ClusterTables.orDash(node.zone()),
+          String.valueOf(node.leaders()),
           micros == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", micros / 1000.0));
     }
     return table
         + "\n"
-        + preference(cluster.path("leaderZones"))
+        + preference(cluster.leaderZones())
         + "\n"
         + ClusterTables.leaderRemarks(cluster, names);
   }
 
-  static String preference(JsonNode zones) {
+  static String preference(List<String> zones) {
     return zones.isEmpty()
         ? "no zone is preferred for leaders"
-        : zones
-            .valueStream()
-            .map(JsonNode::asText)
-            .collect(Collectors.joining(", ", "preferred for leaders: ", ""));
+        : "preferred for leaders: " + String.join(", ", zones);
   }
 }

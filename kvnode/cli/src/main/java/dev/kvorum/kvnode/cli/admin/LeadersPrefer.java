@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.PreferredZones;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -61,7 +63,10 @@ final class LeadersPrefer implements Callable<Integer> {
     JsonNode answer = target.client(commandEnvironment).send("PUT", "/admin/leader-zones", body);
     commandEnvironment
         .out()
-        .println(output.isJson() ? answer.toString() : Leaders.preference(answer.path("zones")));
+        .println(
+            output.isJson()
+                ? answer.toString()
+                : Leaders.preference(AdminJson.read(answer, PreferredZones.class).zones()));
     return ExitCode.OK.number();
   }
 }

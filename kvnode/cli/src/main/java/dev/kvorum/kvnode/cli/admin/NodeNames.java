@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
@@ -18,19 +19,22 @@ public record NodeNames(Map<String, String> byId) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  static NodeNames of(AdminClient client, JsonNode cluster) {
+  static NodeNames of(AdminClient client) {
+    return of(client, AdminJson.read(client.cluster(), ClusterInfo.class));
+  }
+
+  static NodeNames of(AdminClient client, ClusterInfo cluster) {
     return of(new AdminPorts(client.endpoints(), TIMEOUT).ask(), cluster);
   }
 
-  public static NodeNames of(List<AdminResponse> answers, JsonNode cluster) {
+  public static NodeNames of(List<AdminResponse> answers, ClusterInfo cluster) {
     Map<String, String> names = new LinkedHashMap<>();
-    for (JsonNode node : cluster.path("nodes")) {
-      names.put(node.path("id").asText(), "#" + node.path("ordinal").asText());
+    for (ClusterInfo.Node node : cluster.nodes()) {
+      names.put(node.id(), "#" + node.ordinal());
     }
     for (AdminResponse answer : answers) {
       if (answer instanceof AdminResponse.Success success) {
-        String id = Long.toUnsignedString(success.status().nodeId());
-        names.computeIfPresent(id, (_, _) -> success.status().name());
+        names.computeIfPresent(success.status().nodeId(), (_, _) -> success.status().name());
       }
     }
     return new NodeNames(names);
@@ -41,7 +45,7 @@ public record NodeNames(Map<String, String> byId) {
   }
 
   /** The id of the node whose name, ordinal or id the user typed. */
-  String id(String typed, JsonNode cluster) {
+  String id(String typed, ClusterInfo cluster) {
     List<String> named =
         byId.keySet().stream()
             .filter(id -> typed.equals(byId.get(id)) || id.equals(typed))
@@ -50,11 +54,9 @@ public record NodeNames(Map<String, String> byId) {
       return named.getFirst();
     }
     List<String> numbered =
-        cluster
-            .path("nodes")
-            .valueStream()
-            .filter(node -> node.path("ordinal").asText().equals(typed.replaceFirst("^#", "")))
-            .map(node -> node.path("id").asText())
+        cluster.nodes().stream()
+            .filter(node -> String.valueOf(node.ordinal()).equals(typed.replaceFirst("^#", "")))
+            .map(ClusterInfo.Node::id)
             .toList();
     if (named.isEmpty() && numbered.size() == 1) {
       return numbered.getFirst();
@@ -66,11 +68,11 @@ public record NodeNames(Map<String, String> byId) {
         "A node is named by its name, its ordinal or its id; there are:\n" + all(cluster));
   }
 
-  private String all(JsonNode cluster) {
+  private String all(ClusterInfo cluster) {
     StringBuilder all = new StringBuilder();
-    for (JsonNode node : cluster.path("nodes")) {
-      String id = node.path("id").asText();
-      all.append("%s  ordinal %s  id %s%n".formatted(of(id), node.path("ordinal").asText(), id));
+    for (ClusterInfo.Node node : cluster.nodes()) {
+      String id = node.id();
+      all.append("%s  ordinal %s  id %s%n".formatted(of(id), node.ordinal(), id));
     }
     return all.toString();
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import picocli.CommandLine.Parameters;
 
 /** The node that a verb of {@code kv nodes} works on. */
@@ -15,7 +16,7 @@ final class NodeOption {
   record ResolvedNode(String id, String name, String typed) {}
 
   ResolvedNode resolve(AdminClient client) {
-    JsonNode cluster = client.cluster();
+    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
     NodeNames names = NodeNames.of(client, cluster);
     String id = names.id(typed, cluster);
     return new ResolvedNode(id, names.of(id), typed);

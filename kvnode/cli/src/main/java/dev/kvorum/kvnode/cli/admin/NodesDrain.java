@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -68,12 +69,13 @@ final class NodesDrain implements Callable<Integer> {
   private void await(AdminClient client, NodeOption.ResolvedNode resolvedNode) {
     String said = "";
     while (true) {
-      Optional<JsonNode> cluster = client.newest();
-      Optional<JsonNode> now = cluster.flatMap(known -> find(known, resolvedNode.id()));
+      Optional<ClusterInfo> cluster =
+          client.newest().map(json -> AdminJson.read(json, ClusterInfo.class));
+      Optional<ClusterInfo.Node> now = cluster.flatMap(known -> known.node(resolvedNode.id()));
       if (cluster.isPresent() && now.isEmpty()) {
         return; // it was removed, so it was empty
       }
-      if (now.filter(known -> known.path("replicas").asLong() == 0).isPresent()) {
+      if (now.filter(known -> known.replicas() == 0).isPresent()) {
         return;
       }
       String line =
@@ -85,7 +87,7 @@ final class NodesDrain implements Callable<Integer> {
         commandEnvironment.err().print(line);
         said = line;
       }
-      if (now.filter(known -> !known.path("state").asText().contains("draining")).isPresent()) {
+      if (now.filter(known -> !known.isDraining()).isPresent()) {
         throw new CommandFailedException(
             ExitCode.FAILED,
             resolvedNode.name() + " is no longer being drained",
@@ -95,20 +97,8 @@ final class NodesDrain implements Callable<Integer> {
     }
   }
 
-  private static String line(String name, JsonNode node, JsonNode cluster) {
+  private static String line(String name, ClusterInfo.Node node, ClusterInfo cluster) {
     return "%s: %s replicas left, it leads %s%n%s"
-        .formatted(
-            name,
-            node.path("replicas").asText(),
-            node.path("leaders").asText(),
-            ClusterTables.waiting(cluster.path("waiting")));
-  }
-
-  private static Optional<JsonNode> find(JsonNode cluster, String id) {
-    return cluster
-        .path("nodes")
-        .valueStream()
-        .filter(node -> node.path("id").asText().equals(id))
-        .findFirst();
+        .formatted(name, node.replicas(), node.leaders(), ClusterTables.waiting(cluster.waiting()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import java.time.Duration;
@@ -23,17 +25,18 @@ final class OperationWaiter {
   JsonNode await(String operation) {
     String said = "";
     while (true) {
-      JsonNode now = poll(operation);
-      if (!now.path("state").asText().equals("running")) {
-        return now;
+      JsonNode answer = poll(operation);
+      OperationInfo now = AdminJson.read(answer, OperationInfo.class);
+      if (!now.state().equals("running")) {
+        return answer;
       }
       String line =
           "operation %s: %s, %s%n%s"
               .formatted(
                   operation,
-                  now.path("phase").asText(),
-                  now.path("progress").asText(),
-                  ClusterTables.waiting(now.path("waiting")));
+                  now.phase(),
+                  now.progress().orElse(""),
+                  ClusterTables.waiting(now.waiting()));
       if (!line.equals(said)) {
         commandEnvironment.err().print(line);
         said = line;

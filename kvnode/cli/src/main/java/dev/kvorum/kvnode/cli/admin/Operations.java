@@ -1,11 +1,15 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.OperationInfo;
+import dev.kvorum.client.admin.OperationList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -48,7 +52,7 @@ public final class Operations implements Callable<Integer> {
           "--abort needs the ID of an operation", "'kv operations' lists them.");
     }
     AdminClient client = target.client(commandEnvironment);
-    NodeNames names = NodeNames.of(client, client.cluster());
+    NodeNames names = NodeNames.of(client);
     String path = "/admin/operations" + id.map(one -> "/" + one).orElse("");
     JsonNode answer = abort ? client.send("DELETE", path) : client.get(path);
     if (output.isJson()) {
@@ -56,14 +60,17 @@ public final class Operations implements Callable<Integer> {
     } else {
       commandEnvironment
           .out()
-          .print(id.isPresent() ? ClusterTables.receipt(answer, names) : all(answer, names));
+          .print(
+              id.isPresent()
+                  ? ClusterTables.receipt(AdminJson.read(answer, OperationInfo.class), names)
+                  : all(AdminJson.read(answer, OperationList.class), names));
     }
     return ExitCode.OK.number();
   }
 
-  private static String all(JsonNode operations, NodeNames names) {
-    JsonNode running = operations.path("running");
-    JsonNode ended = operations.path("ended");
+  private static String all(OperationList operations, NodeNames names) {
+    List<OperationInfo> running = operations.running();
+    List<OperationInfo> ended = operations.ended();
     return (running.isEmpty() ? "no operation is running\n" : ClusterTables.running(running, names))
         + (ended.isEmpty() ? "" : "\n" + ClusterTables.ended(ended, names));
   }

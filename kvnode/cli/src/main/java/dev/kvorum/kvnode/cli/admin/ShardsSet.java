@@ -50,11 +50,11 @@ final class ShardsSet implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    NodeNames names = NodeNames.of(client, client.cluster());
+    NodeNames names = NodeNames.of(client);
     JsonNode answer =
         new KeyspaceSender(client, commandEnvironment)
             .put(keyspace, "If-Match", JsonNodeFactory.instance.objectNode().put("shards", shards));
-    if (answer.has("operation")) {
+    if (WaitingCommand.operationIn(answer).isPresent()) {
       return waitingCommand.follow(answer, names, client, output, commandEnvironment).number();
     }
     commandEnvironment

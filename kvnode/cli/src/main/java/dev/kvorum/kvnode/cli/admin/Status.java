@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -101,6 +103,7 @@ public final class Status implements Callable<Integer> {
                 ? json(answers, cluster) + "\n"
                 : StatusTables.of(answers)
                     + cluster
+                        .map(json -> AdminJson.read(json, ClusterInfo.class))
                         .map(told -> ClusterTables.changes(told, NodeNames.of(answers, told)))
                         .orElse(""));
     commandEnvironment.out().flush();

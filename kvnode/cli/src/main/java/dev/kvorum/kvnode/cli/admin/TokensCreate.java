@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.CreatedToken;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -52,16 +54,15 @@ final class TokensCreate implements Callable<Integer> {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("note", note);
     expires.ifPresent(time -> body.put("expiresInSeconds", time.toSeconds()));
     String path = Users.path(user) + "/tokens";
-    JsonNode made = target.newestClient(commandEnvironment).send("POST", path, body);
-    commandEnvironment
-        .out()
-        .println(output.isJson() ? made.toString() : made.path("token").asText());
+    JsonNode answer = target.newestClient(commandEnvironment).send("POST", path, body);
+    CreatedToken made = AdminJson.read(answer, CreatedToken.class);
+    commandEnvironment.out().println(output.isJson() ? answer.toString() : made.token());
     commandEnvironment
         .err()
         .printf(
             "token %s of user %s works until %s%n",
-            made.path("id").asText(), user, made.path("expiresAt").asText("it is revoked"));
-    SilentNodes.report(made, "refuses the token", commandEnvironment);
+            made.id(), user, made.expiresAt().orElse("it is revoked"));
+    SilentNodes.report(answer, "refuses the token", commandEnvironment);
     return ExitCode.OK.number();
   }
 }

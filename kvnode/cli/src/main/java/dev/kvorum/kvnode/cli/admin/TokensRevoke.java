@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.RevokedToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -46,7 +48,8 @@ final class TokensRevoke implements Callable<Integer> {
         .println(
             output.isJson()
                 ? revoked.toString()
-                : "token %s of user %s is revoked".formatted(id, revoked.path("user").asText()));
+                : "token %s of user %s is revoked"
+                    .formatted(id, AdminJson.read(revoked, RevokedToken.class).user()));
     return SilentNodes.report(revoked, "may still take the token", commandEnvironment);
   }
 }

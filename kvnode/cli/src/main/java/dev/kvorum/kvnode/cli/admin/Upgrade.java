@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -48,32 +51,29 @@ public final class Upgrade implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    JsonNode cluster = client.cluster();
-    JsonNode upgrade = client.get(PATH);
+    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
+    JsonNode answer = client.get(PATH);
+    UpgradeInfo upgrade = AdminJson.read(answer, UpgradeInfo.class);
     commandEnvironment
         .out()
-        .print(output.isJson() ? upgrade + "\n" : text(upgrade, NodeNames.of(client, cluster)));
+        .print(output.isJson() ? answer + "\n" : text(upgrade, NodeNames.of(client, cluster)));
     return ExitCode.OK.number();
   }
 
-  private static String text(JsonNode upgrade, NodeNames names) {
+  private static String text(UpgradeInfo upgrade, NodeNames names) {
     var table = new TextTable("NODE", "FEATURE LEVEL");
-    for (JsonNode node : upgrade.path("nodes")) {
-      table.row(names.of(node.path("id").asText()), node.path("level").asText("not connected"));
+    for (UpgradeInfo.Node node : upgrade.nodes()) {
+      table.row(names.of(node.id()), node.level().map(String::valueOf).orElse("not connected"));
     }
     return table + "\n" + summary(upgrade) + "\n";
   }
 
   /** The node that has answered may run an older version than others, and not know their level. */
-  static String summary(JsonNode upgrade) {
-    int level = upgrade.path("level").asInt();
-    int known = upgrade.path("newestLevel").asInt();
+  static String summary(UpgradeInfo upgrade) {
+    int level = upgrade.level();
+    int known = upgrade.newestLevel();
     int newest =
-        upgrade
-            .path("nodes")
-            .valueStream()
-            .mapToInt(node -> node.path("level").asInt())
-            .reduce(known, Math::max);
+        upgrade.nodes().stream().mapToInt(node -> node.level().orElse(0)).reduce(known, Math::max);
     if (level >= newest) {
       return "The upgrade is finished: the cluster uses feature level %d.".formatted(level);
     }
@@ -85,9 +85,10 @@ public final class Upgrade implements Callable<Integer> {
         .formatted(level, newest, next);
   }
 
-  private static String next(JsonNode upgrade) {
-    return upgrade.has("obstacle")
-        ? "The upgrade can't be finished: " + upgrade.path("obstacle").asText()
-        : "The upgrade will be finished by itself; 'kv upgrade finish' does it now.";
+  private static String next(UpgradeInfo upgrade) {
+    return upgrade
+        .obstacle()
+        .map(obstacle -> "The upgrade can't be finished: " + obstacle)
+        .orElse("The upgrade will be finished by itself; 'kv upgrade finish' does it now.");
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -36,7 +38,7 @@ final class UpgradeFinish implements Callable<Integer> {
         .out()
         .printf(
             "the cluster uses feature level %s; older versions can't join it any more%n",
-            upgrade.path("level").asText());
+            AdminJson.read(upgrade, UpgradeInfo.class).level());
     return ExitCode.OK.number();
   }
 }

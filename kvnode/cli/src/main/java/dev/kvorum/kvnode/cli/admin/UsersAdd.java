@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.UserInfo;
+import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -65,24 +68,22 @@ final class UsersAdd implements Callable<Integer> {
     String path = Users.path(name);
     AdminClient client = target.newestClient(commandEnvironment);
     Optional<String> before =
-        client
-            .get(Users.PATH)
-            .path("users")
-            .valueStream()
-            .filter(known -> known.path("name").asText().equals(name))
+        AdminJson.read(client.get(Users.PATH), UserList.class).users().stream()
+            .filter(known -> known.name().equals(name))
             .map(UsersAdd::rights)
             .findFirst();
-    JsonNode user = client.send("PUT", path, body);
-    commandEnvironment.out().println(output.isJson() ? user.toString() : summary(user));
+    JsonNode answer = client.send("PUT", path, body);
+    UserInfo user = AdminJson.read(answer, UserInfo.class);
+    commandEnvironment.out().println(output.isJson() ? answer.toString() : summary(user));
     before
         .filter(former -> !former.equals(rights(user)))
         .ifPresent(former -> commandEnvironment.err().println("this replaces " + former));
-    if (all.findValuesAsText("prefix").stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+    if (user.grants().stream().anyMatch(grant -> grant.prefix().endsWith("*"))) {
       commandEnvironment
           .err()
           .println("a * in a prefix is no wildcard: only keys that have it match");
     }
-    return SilentNodes.report(user, "may still go by the former rights", commandEnvironment);
+    return SilentNodes.report(answer, "may still go by the former rights", commandEnvironment);
   }
 
   /** {@code admin} is the level in a KVUser and in the API, and the admin ports in every verb. */
@@ -97,22 +98,20 @@ final class UsersAdd implements Callable<Integer> {
             });
   }
 
-  private String summary(JsonNode user) {
+  private String summary(UserInfo user) {
     return "user %s has %s%s"
         .formatted(
             name,
             rights(user),
-            user.path("tokens").isEmpty()
+            user.tokens().isEmpty()
                 ? "; 'kv tokens create %s' gives it a token".formatted(name)
                 : "");
   }
 
-  private static String rights(JsonNode user) {
+  private static String rights(UserInfo user) {
     List<String> rights = new ArrayList<>();
-    user.path("grants").forEach(grant -> rights.add(PrintableText.escaped(GrantText.of(grant))));
-    if (user.has("admin")) {
-      rights.add("the admin level " + user.path("admin").asText());
-    }
+    user.grants().forEach(grant -> rights.add(PrintableText.escaped(GrantText.of(grant))));
+    user.admin().ifPresent(admin -> rights.add("the admin level " + admin));
     return rights.isEmpty() ? "no rights" : String.join(" and ", rights);
   }
 }

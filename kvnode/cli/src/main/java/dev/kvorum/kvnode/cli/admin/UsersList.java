@@ -1,12 +1,17 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.TokenInfo;
+import dev.kvorum.client.admin.UserInfo;
+import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.PrintableText;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,26 +36,32 @@ final class UsersList implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode users = target.newestClient(commandEnvironment).get(Users.PATH).path("users");
-    commandEnvironment.out().print(output.isJson() ? users + "\n" : table(users));
+    JsonNode answer = target.newestClient(commandEnvironment).get(Users.PATH);
+    commandEnvironment
+        .out()
+        .print(
+            output.isJson()
+                ? answer.path("users") + "\n"
+                : table(AdminJson.read(answer, UserList.class).users()));
     return ExitCode.OK.number();
   }
 
   /** A user has as many rows as it has grants or tokens. */
-  private static String table(JsonNode users) {
+  private static String table(List<UserInfo> users) {
     var table = new TextTable("NAME", "ADMIN", "GRANTS", "TOKENS", "EXPIRES", "NOTE");
-    for (JsonNode user : users) {
-      JsonNode grants = user.path("grants");
-      JsonNode tokens = user.path("tokens");
+    for (UserInfo user : users) {
+      List<UserInfo.Grant> grants = user.grants();
+      List<TokenInfo> tokens = user.tokens();
       for (int row = 0; row < Math.max(1, Math.max(grants.size(), tokens.size())); row++) {
         String none = row == 0 ? "-" : "";
+        boolean hasToken = row < tokens.size();
         table.row(
-            row == 0 ? user.path("name").asText() : "",
-            row == 0 ? user.path("admin").asText(none) : "",
-            grants.has(row) ? PrintableText.escaped(GrantText.of(grants.path(row))) : none,
-            tokens.path(row).path("id").asText(none),
-            tokens.has(row) ? tokens.path(row).path("expiresAt").asText("never") : none,
-            PrintableText.escaped(tokens.path(row).path("note").asText()));
+            row == 0 ? user.name() : "",
+            row == 0 ? user.admin().orElse(none) : "",
+            row < grants.size() ? PrintableText.escaped(GrantText.of(grants.get(row))) : none,
+            hasToken ? tokens.get(row).id() : none,
+            hasToken ? tokens.get(row).expiresAt().orElse("never") : none,
+            hasToken ? PrintableText.escaped(tokens.get(row).note()) : "");
       }
     }
     return table.toString();

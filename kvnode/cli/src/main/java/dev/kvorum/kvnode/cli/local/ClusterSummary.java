@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.ClusterView;
-import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 record ClusterSummary(
     LocalCluster cluster, List<AdminResponse> answers, CommandEnvironment terminal) {
 
-  static String nameOf(ShardStatus shard) {
-    return shard.keyspace().isEmpty() ? "meta" : "shard " + Long.toUnsignedString(shard.id());
+  static String nameOf(StatusInfo.Shard shard) {
+    return shard.keyspace().isEmpty() ? "meta" : "shard " + shard.id();
   }
 
   /** A table of nodes, and lines to paste. */

@@ -45,12 +45,12 @@ record LocalCluster(ClusterFolder folder, BootstrapRecord formed, LocalSettingsF
   /**
    * The name of a node that formed the cluster, even if it does not answer; the id of any other.
    */
-  String nameOf(long node) {
+  String nameOf(String node) {
     return formed.nodes().stream()
-        .filter(member -> member.id() == node)
+        .filter(member -> Long.toUnsignedString(member.id()).equals(node))
         .map(member -> "node" + (member.ordinal() + 1))
         .findFirst()
-        .orElse(Long.toUnsignedString(node));
+        .orElse(node);
   }
 
   NodeProcessState state(int number) throws IOException {

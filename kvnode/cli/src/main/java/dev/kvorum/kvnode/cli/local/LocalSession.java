@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.ClusterView;
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +103,7 @@ final class LocalSession {
   }
 
   /** Such a node is ready nevertheless: it serves reads, and deletes, which make room. */
-  private void tellShortOfSpace(NodeStatus node) {
+  private void tellShortOfSpace(StatusInfo node) {
     commandEnvironment
         .err()
         .println(

@@ -1,19 +1,18 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.ClusterView;
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** Waits until the started nodes are ready, and prints their progress. */
 final class ReadinessWaiter {
@@ -54,15 +53,15 @@ final class ReadinessWaiter {
    * Waits until each node is ready, or waits to join a cluster whose other nodes may not run yet.
    */
   End await(Duration timeout) {
-    return await(timeout, Set.of(Phase.READY, Phase.WAITING_TO_JOIN));
+    return await(timeout, status -> status.isReady() || status.isWaitingToJoin());
   }
 
   /** Waits until all nodes serve as members of the cluster. */
   End awaitMembers(Duration timeout) {
-    return await(timeout, Set.of(Phase.READY));
+    return await(timeout, StatusInfo::isReady);
   }
 
-  private End await(Duration timeout, Set<Phase> enough) {
+  private End await(Duration timeout, Predicate<StatusInfo> enough) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (System.nanoTime() - deadline < 0) {
       reportDead();
@@ -104,21 +103,21 @@ final class ReadinessWaiter {
   }
 
   /** Prints each phase once. */
-  private void reportPhase(int number, NodeStatus status) {
-    String phase = status.phase().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  private void reportPhase(int number, StatusInfo status) {
+    String phase = status.phase().replace('-', ' ');
     String words = phase + (status.detail().isEmpty() ? "" : ": " + status.detail());
     if (!words.equals(said.put(number, words))) {
       commandEnvironment.err().println("  node " + number + " " + words);
     }
   }
 
-  private boolean isReady(Set<Phase> enough) {
+  private boolean isReady(Predicate<StatusInfo> enough) {
     boolean allServe =
         answers.stream()
             .allMatch(
                 answer ->
                     answer instanceof AdminResponse.Success success
-                        && enough.contains(success.status().phase()));
+                        && enough.test(success.status()));
     return allServe && (!isWhole() || shardsAreLed(ClusterView.of(answers)));
   }
 

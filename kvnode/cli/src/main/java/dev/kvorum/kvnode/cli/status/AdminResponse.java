@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.client.http.Endpoint;
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 
 /** The response of one admin port to a request for its node's status. */
 public sealed interface AdminResponse {
@@ -12,7 +12,7 @@ public sealed interface AdminResponse {
   /**
    * @param document as it was sent
    */
-  record Success(Endpoint endpoint, NodeStatus status, JsonNode document)
+  record Success(Endpoint endpoint, StatusInfo status, JsonNode document)
       implements AdminResponse {}
 
   /**

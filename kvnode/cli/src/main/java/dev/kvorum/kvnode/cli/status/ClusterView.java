@@ -1,9 +1,6 @@
 package dev.kvorum.kvnode.cli.status;
 
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
-import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
+import dev.kvorum.client.admin.StatusInfo;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,22 +16,25 @@ import java.util.TreeMap;
  *
  * @param shards by id, in order
  */
-public record ClusterView(List<NodeStatus> statuses, Collection<ShardStatus> shards) {
+public record ClusterView(List<StatusInfo> statuses, Collection<StatusInfo.Shard> shards) {
 
-  private static final Comparator<ShardStatus> BY_AUTHORITY =
+  private static final Comparator<StatusInfo.Shard> BY_AUTHORITY =
       Comparator.comparing(ClusterView::claimsLeadership)
-          .thenComparing(shard -> shard.local().map(ReplicaStatus::term).orElse(-1L))
-          .thenComparing(ShardStatus::epoch);
+          .thenComparing(shard -> shard.local().map(StatusInfo.Replica::term).orElse(-1L))
+          .thenComparing(StatusInfo.Shard::epoch);
+
+  private static final Comparator<String> BY_NUMBER =
+      Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
   public static ClusterView of(List<AdminResponse> answers) {
-    List<NodeStatus> told =
+    List<StatusInfo> told =
         answers.stream()
             .filter(AdminResponse.Success.class::isInstance)
             .map(answer -> ((AdminResponse.Success) answer).status())
             .toList();
-    Map<Long, ShardStatus> shards = new TreeMap<>(Long::compareUnsigned);
-    for (NodeStatus status : told) {
-      for (ShardStatus shard : status.shards()) {
+    Map<String, StatusInfo.Shard> shards = new TreeMap<>(BY_NUMBER);
+    for (StatusInfo status : told) {
+      for (StatusInfo.Shard shard : status.shards()) {
         shards.merge(
             shard.id(),
             shard,
@@ -49,7 +49,7 @@ public record ClusterView(List<NodeStatus> statuses, Collection<ShardStatus> sha
   }
 
   public long readyNodes() {
-    return statuses.stream().filter(status -> status.phase() == Phase.READY).count();
+    return statuses.stream().filter(StatusInfo::isReady).count();
   }
 
   public boolean everyShardHasLeader() {
@@ -59,16 +59,16 @@ public record ClusterView(List<NodeStatus> statuses, Collection<ShardStatus> sha
   }
 
   /** The name a node gives itself, else its address, else its id. */
-  public String nameOf(long node) {
-    Map<Long, String> names = new LinkedHashMap<>();
+  public String nameOf(String node) {
+    Map<String, String> names = new LinkedHashMap<>();
     statuses.forEach(status -> names.putIfAbsent(status.nodeId(), status.name()));
     statuses.stream()
         .flatMap(status -> status.nodes().stream())
         .forEach(known -> names.putIfAbsent(known.id(), known.address()));
-    return names.getOrDefault(node, Long.toUnsignedString(node));
+    return names.getOrDefault(node, node);
   }
 
-  private static boolean claimsLeadership(ShardStatus shard) {
-    return shard.local().map(replica -> replica.role().equals("LEADER")).orElse(false);
+  private static boolean claimsLeadership(StatusInfo.Shard shard) {
+    return shard.local().map(replica -> replica.role().equals("leader")).orElse(false);
   }
 }

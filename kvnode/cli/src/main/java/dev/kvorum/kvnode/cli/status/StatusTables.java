@@ -1,9 +1,7 @@
 package dev.kvorum.kvnode.cli.status;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,10 +51,10 @@ public final class StatusTables {
   }
 
   private static void node(TextTable textTable, AdminResponse.Success success, ClusterView view) {
-    NodeStatus status = success.status();
+    StatusInfo status = success.status();
     long leads =
         view.shards().stream()
-            .filter(shard -> shard.leaderNode().filter(id -> id == status.nodeId()).isPresent())
+            .filter(shard -> shard.leaderNode().filter(status.nodeId()::equals).isPresent())
             .count();
     textTable.row(
         status.name(),
@@ -67,11 +65,11 @@ public final class StatusTables {
         status.storage().sync(),
         bytes(status.storage().walBytes()),
         bytes(status.storage().freeBytes()),
-        Long.toUnsignedString(status.nodeId()));
+        status.nodeId());
   }
 
-  private static String state(NodeStatus status) {
-    String phase = status.phase().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  private static String state(StatusInfo status) {
+    String phase = status.phase().replace('-', ' ');
     String space = status.storage().writable() ? "" : ", short of disk space";
     return phase + space;
   }
@@ -87,9 +85,9 @@ public final class StatusTables {
   private static TextTable shards(ClusterView view) {
     TextTable textTable =
         new TextTable("SHARD", "KEYSPACE", "HASHES", "LEADER", "REPLICAS", "LAG", "TERM", "COMMIT");
-    for (ShardStatus shard : view.shards()) {
+    for (StatusInfo.Shard shard : view.shards()) {
       textTable.row(
-          Long.toUnsignedString(shard.id()),
+          shard.id(),
           shard.keyspace().isEmpty() ? "(meta)" : shard.keyspace(),
           shard.keyspace().isEmpty()
               ? ""
@@ -97,8 +95,8 @@ public final class StatusTables {
           shard.isLeaderless() ? "-" : shard.leaderNode().map(view::nameOf).orElse("none"),
           shard.nodes().stream().map(view::nameOf).sorted().collect(Collectors.joining(" ")),
           lag(shard, view),
-          shard.local().map(ReplicaStatus::term).map(String::valueOf).orElse("-"),
-          shard.local().map(ReplicaStatus::commit).map(String::valueOf).orElse("-"));
+          shard.local().map(StatusInfo.Replica::term).map(String::valueOf).orElse("-"),
+          shard.local().map(StatusInfo.Replica::commit).map(String::valueOf).orElse("-"));
     }
     return textTable;
   }
@@ -107,7 +105,7 @@ public final class StatusTables {
    * The number of entries that each replica lacks, after those replicas that the leader doesn't
    * hear; only a leader knows it.
    */
-  private static String lag(ShardStatus shard, ClusterView view) {
+  private static String lag(StatusInfo.Shard shard, ClusterView view) {
     if (shard.lagByNode().isEmpty()) {
       return "-";
     }

@@ -1,10 +1,7 @@
 package dev.kvorum.kvnode.cli.status;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
-import dev.kvorum.kvnode.shard.route.NodeControl.Sweep;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,8 @@ final class SweepTable {
 
   /** Empty for a cluster without leaderless shards. */
   static String of(ClusterView view) {
-    List<ShardStatus> shards = view.shards().stream().filter(ShardStatus::isLeaderless).toList();
+    List<StatusInfo.Shard> shards =
+        view.shards().stream().filter(StatusInfo.Shard::isLeaderless).toList();
     if (shards.isEmpty()) {
       return "";
     }
@@ -33,49 +31,50 @@ final class SweepTable {
             "MAY LACK WRITES",
             "ALL COMPARED",
             "DELETIONS KEPT");
-    for (ShardStatus shard : shards) {
-      Map<Long, Sweep> sweeps = sweeps(shard.id(), view);
+    for (StatusInfo.Shard shard : shards) {
+      Map<String, StatusInfo.Sweep> sweeps = sweeps(shard.id(), view);
       textTable.row(
-          Long.toUnsignedString(shard.id()),
+          shard.id(),
           shard.keyspace(),
           shard.nodes().stream().filter(node -> answers(node, sweeps, view)).count()
               + " of "
               + shard.nodes().size(),
           behind(shard, sweeps, view),
           age(sweeps.values()),
-          String.valueOf(sweeps.values().stream().mapToLong(Sweep::deletions).max().orElse(0)));
+          String.valueOf(
+              sweeps.values().stream().mapToLong(StatusInfo.Sweep::deletions).max().orElse(0)));
     }
     return "\n" + textTable;
   }
 
   /** Of the oldest sweep with all other replicas; a replica knows only those since its start. */
-  private static String age(Collection<Sweep> sweeps) {
-    return sweeps.isEmpty() || sweeps.stream().anyMatch(sweep -> sweep.ageMillis().isEmpty())
+  private static String age(Collection<StatusInfo.Sweep> sweeps) {
+    return sweeps.isEmpty() || sweeps.stream().anyMatch(sweep -> sweep.ageMs().isEmpty())
         ? "-"
-        : sweeps.stream().mapToLong(sweep -> sweep.ageMillis().orElseThrow()).max().orElseThrow()
-                / 1000
+        : sweeps.stream().mapToLong(sweep -> sweep.ageMs().orElseThrow()).max().orElseThrow() / 1000
             + " s ago";
   }
 
   /** By node. */
-  private static Map<Long, Sweep> sweeps(long shard, ClusterView view) {
-    Map<Long, Sweep> sweeps = new TreeMap<>();
-    for (NodeStatus status : view.statuses()) {
+  private static Map<String, StatusInfo.Sweep> sweeps(String shard, ClusterView view) {
+    Map<String, StatusInfo.Sweep> sweeps = new TreeMap<>();
+    for (StatusInfo status : view.statuses()) {
       status.shards().stream()
-          .filter(known -> known.id() == shard)
-          .flatMap(known -> known.local().flatMap(ReplicaStatus::sweep).stream())
+          .filter(known -> known.id().equals(shard))
+          .flatMap(known -> known.local().flatMap(StatusInfo.Replica::sweep).stream())
           .forEach(sweep -> sweeps.put(status.nodeId(), sweep));
     }
     return sweeps;
   }
 
-  private static String behind(ShardStatus shard, Map<Long, Sweep> sweeps, ClusterView view) {
+  private static String behind(
+      StatusInfo.Shard shard, Map<String, StatusInfo.Sweep> sweeps, ClusterView view) {
     String names =
         shard.nodes().stream()
             .filter(
                 node ->
                     !answers(node, sweeps, view)
-                        || sweeps.containsKey(node) && !sweeps.get(node).isCurrent())
+                        || sweeps.containsKey(node) && !sweeps.get(node).current())
             .map(view::nameOf)
             .sorted()
             .collect(Collectors.joining(" "));
@@ -83,10 +82,11 @@ final class SweepTable {
   }
 
   /** Whether the node has answered, or another one that has reaches it: not all may be asked. */
-  private static boolean answers(long node, Map<Long, Sweep> sweeps, ClusterView view) {
+  private static boolean answers(
+      String node, Map<String, StatusInfo.Sweep> sweeps, ClusterView view) {
     return sweeps.containsKey(node)
         || view.statuses().stream()
             .flatMap(status -> status.nodes().stream())
-            .anyMatch(known -> known.id() == node && known.reachable());
+            .anyMatch(known -> known.id().equals(node) && known.reachable());
   }
 }

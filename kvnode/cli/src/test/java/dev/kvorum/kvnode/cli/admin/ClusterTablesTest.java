@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,7 @@ class ClusterTablesTest {
         """
             .formatted(leaderZones);
     return ClusterTables.leaderRemarks(
-        new ObjectMapper().readTree(cluster), new NodeNames(Map.of()));
+        AdminJson.read(new ObjectMapper().readTree(cluster), ClusterInfo.class),
+        new NodeNames(Map.of()));
   }
 }

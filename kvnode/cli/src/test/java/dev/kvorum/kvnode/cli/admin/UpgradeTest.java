@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.UpgradeInfo;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,6 @@ class UpgradeTest {
         """
         The cluster uses feature level 2, and 3 is the newest.
         The upgrade can't be finished: upgrade the nodes with a lower level first.""",
-        Upgrade.summary(new ObjectMapper().readTree(answer)));
+        Upgrade.summary(AdminJson.read(new ObjectMapper().readTree(answer), UpgradeInfo.class)));
   }
 }

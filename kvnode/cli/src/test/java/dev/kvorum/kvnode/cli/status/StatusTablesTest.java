@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.client.http.Endpoint;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ class StatusTablesTest {
         new ObjectMapper()
             .readTree(StatusTablesTest.class.getResourceAsStream("/cli/status/" + file));
     return new AdminResponse.Success(
-        new Endpoint("127.0.0.1", port), StatusParser.read(document), document);
+        new Endpoint("127.0.0.1", port), StatusInfo.of(document), document);
   }
 
   @Test
@@ -71,13 +72,13 @@ class StatusTablesTest {
                 """
                     .formatted(node, node, current, deletions));
     return new AdminResponse.Success(
-        new Endpoint("127.0.0.1", 9080 + node), StatusParser.read(status), status);
+        new Endpoint("127.0.0.1", 9080 + node), StatusInfo.of(status), status);
   }
 
   @Test
   void jsonThatIsNotANodeStatusIsRejected() throws IOException {
     JsonNode other = new ObjectMapper().readTree("{\"status\":\"UP\"}");
-    assertThrows(IllegalArgumentException.class, () -> StatusParser.read(other));
+    assertThrows(IllegalArgumentException.class, () -> StatusInfo.of(other));
   }
 
   @Test

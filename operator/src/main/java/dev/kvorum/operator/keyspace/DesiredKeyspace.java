@@ -1,8 +1,9 @@
 package dev.kvorum.operator.keyspace;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
 import dev.kvorum.operator.model.Durations;
@@ -53,21 +54,23 @@ record DesiredKeyspace(String name, ObjectNode body) {
   }
 
   /** Whether a keyspace has all of these settings, or is on its way there. */
-  boolean isMetBy(JsonNode current) {
-    return body.properties().stream()
-        .allMatch(
-            setting ->
-                switch (setting.getKey()) {
-                  case "shards" ->
-                      setting.getValue().asInt() == current.path("shardsWanted").asInt();
-                  case String name when name.equals(TTL) || name.equals(HISTORY) ->
-                      duration(setting.getValue()).equals(duration(current.path(name)));
-                  case String name ->
-                      setting.getValue().asText().equals(current.path(name).asText());
-                });
+  boolean isMetBy(KeyspaceInfo current) {
+    KeyspaceInfo wanted = AdminJson.read(body, KeyspaceInfo.class);
+    return isMet("shards", wanted.shards(), current.shardsWanted())
+        && isMet(TTL, duration(wanted.defaultTtl()), duration(current.defaultTtl()))
+        && isMet(HISTORY, duration(wanted.history()), duration(current.history()))
+        && isMet(QUOTA, wanted.quotaBytes(), current.quotaBytes())
+        && isMet("mode", wanted.mode(), current.mode())
+        && isMet("engine", wanted.engine(), current.engine())
+        && isMet("replicationFactor", wanted.replicationFactor(), current.replicationFactor());
   }
 
-  private static String duration(JsonNode value) {
-    return Durations.canonical(value.asText("none").replace("none", "0s"));
+  /** A setting that the spec doesn't name may have any value. */
+  private <T> boolean isMet(String setting, T wanted, T current) {
+    return !body.has(setting) || wanted.equals(current);
+  }
+
+  private static String duration(String text) {
+    return Durations.canonical(text.replace("none", "0s"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.keyspace;
 
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -60,9 +61,10 @@ final class KeyspaceDrop {
       throw new IOException(read.why());
     }
     // A restore changes the id, and 0.2.0 didn't always record it: then the settings must fit.
-    String id = read.body().path("id").asText();
+    KeyspaceInfo current = read.as(KeyspaceInfo.class);
+    String id = current.id();
     if (!RecordedStatus.of(resource).id().equals(Optional.of(id))
-        && !DesiredKeyspace.of(resource).isMetBy(read.body())) {
+        && !DesiredKeyspace.of(resource).isMetBy(current)) {
       kept(resource, NEVER_ACCEPTED);
       return;
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.keyspace;
 
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec.DeletionPolicy;
@@ -133,7 +134,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
     String path = DesiredKeyspace.path(desired.name());
     AdminResponse current = nodes.ask(cluster, (admin, node) -> admin.get(node, path));
-    boolean isThere = current.isSuccess() && desired.isMetBy(current.body());
+    boolean isThere = current.isSuccess() && desired.isMetBy(current.as(KeyspaceInfo.class));
     if (isThere || !current.isSuccess() && current.status() != NOT_FOUND) {
       return KeyspaceState.of(current);
     }

@@ -1,7 +1,6 @@
 package dev.kvorum.operator.keyspace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -19,19 +18,23 @@ import java.util.stream.Collectors;
  * @param isAccepted whether the spec can be carried out
  * @param isReady whether the keyspace serves with these settings
  * @param reason of both conditions, a word
- * @param keyspace as a node shows it; missing if none did
+ * @param keyspace as a node shows it; empty if none did
  */
 record KeyspaceState(
-    boolean isAccepted, boolean isReady, String reason, String message, JsonNode keyspace) {
+    boolean isAccepted,
+    boolean isReady,
+    String reason,
+    String message,
+    Optional<KeyspaceInfo> keyspace) {
   static final String NAME_TAKEN = "NameTaken";
   private static final String CHANGING = "Changing";
 
   static KeyspaceState refused(String reason, String message) {
-    return new KeyspaceState(false, false, reason, message, MissingNode.getInstance());
+    return new KeyspaceState(false, false, reason, message, Optional.empty());
   }
 
   static KeyspaceState waiting(String reason, String message) {
-    return new KeyspaceState(true, false, reason, message, MissingNode.getInstance());
+    return new KeyspaceState(true, false, reason, message, Optional.empty());
   }
 
   static KeyspaceState of(AdminResponse response) {
@@ -40,19 +43,25 @@ record KeyspaceState(
           ? refused("Refused", response.why())
           : waiting("NotServed", response.why());
     }
-    String phase = response.body().path("phase").asText("changing");
+    Optional<KeyspaceInfo> keyspace = keyspaceIn(response);
+    String phase =
+        keyspace.map(KeyspaceInfo::phase).filter(text -> !text.isEmpty()).orElse("changing");
     return new KeyspaceState(
         true,
         phase.equals("active"),
         phase.equals("active") ? "Active" : CHANGING,
         "the keyspace is " + phase,
-        response.body());
+        keyspace);
+  }
+
+  private static Optional<KeyspaceInfo> keyspaceIn(AdminResponse success) {
+    return Optional.of(success.as(KeyspaceInfo.class)).filter(shown -> !shown.engine().isEmpty());
   }
 
   /** A refusal, or the start of a reshard, doesn't show the keyspace: the read before it does. */
   KeyspaceState orAsIn(AdminResponse read) {
-    return settings().isEmpty() && read.isSuccess()
-        ? new KeyspaceState(isAccepted, isReady, reason, message, read.body())
+    return keyspace.isEmpty() && read.isSuccess()
+        ? new KeyspaceState(isAccepted, isReady, reason, message, keyspaceIn(read))
         : this;
   }
 
@@ -60,26 +69,25 @@ record KeyspaceState(
    * The keyspace's id, if a node has confirmed that it has the spec's settings or will get them.
    */
   Optional<String> acceptedId() {
-    return Optional.ofNullable(keyspace.path("id").textValue())
+    return keyspace
+        .map(KeyspaceInfo::id)
+        .filter(id -> !id.isEmpty())
         .filter(_ -> isReady || reason.equals(CHANGING));
   }
 
   Optional<KVKeyspaceStatus.Settings> settings() {
-    if (!keyspace.has("engine")) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new KVKeyspaceStatus.Settings(
-            duration(DesiredKeyspace.TTL),
-            duration(DesiredKeyspace.HISTORY),
-            keyspace.path(DesiredKeyspace.QUOTA).asLong(),
-            keyspace.path("mode").textValue(),
-            keyspace.path("engine").textValue(),
-            keyspace.path("replicationFactor").asInt()));
+    return keyspace.map(
+        shown ->
+            new KVKeyspaceStatus.Settings(
+                duration(shown.defaultTtl()),
+                duration(shown.history()),
+                shown.quotaBytes(),
+                shown.mode().orElse(null),
+                shown.engine(),
+                shown.replicationFactor()));
   }
 
-  private String duration(String setting) {
-    String text = keyspace.path(setting).asText("0s");
+  private static String duration(String text) {
     return text.equals("0s") ? "none" : text;
   }
 
@@ -100,8 +108,8 @@ record KeyspaceState(
         generation,
         conditions,
         reason.equals(NAME_TAKEN) ? null : acceptedId().or(recorded::id).orElse(null),
-        keyspace.has("shards") ? keyspace.path("shards").asInt() : null,
-        keyspace.has("bytes") ? keyspace.path("bytes").asLong() : null,
+        keyspace.map(KeyspaceInfo::shards).orElse(null),
+        keyspace.flatMap(KeyspaceInfo::bytes).orElse(null),
         settings().orElse(null));
   }
 }

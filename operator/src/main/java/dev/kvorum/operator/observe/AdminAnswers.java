@@ -1,6 +1,7 @@
 package dev.kvorum.operator.observe;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.AdminProblem;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -63,7 +64,7 @@ final class AdminAnswers {
         ? SUCCESSES.stream()
             .anyMatch(
                 each -> answer.body().hasNonNull(each.member()) && request.matches(each.request()))
-        : answer.body().path("type").asText().startsWith(PROBLEM_TYPE);
+        : answer.as(AdminProblem.class).type().startsWith(PROBLEM_TYPE);
   }
 
   private static IOException notFromNode(String request, HttpResponse<?> response) {

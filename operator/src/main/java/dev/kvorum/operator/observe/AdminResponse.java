@@ -1,12 +1,19 @@
 package dev.kvorum.operator.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminProblem;
+import dev.kvorum.client.admin.StopPermit;
 import java.net.HttpURLConnection;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A response from a node's admin port. */
 public record AdminResponse(int status, JsonNode body) {
+
+  /** The body as a record of the admin API. */
+  public <T extends Record> T as(Class<T> type) {
+    return AdminJson.read(body, type);
+  }
 
   public boolean isSuccess() {
     return status / 100 == 2;
@@ -21,15 +28,15 @@ public record AdminResponse(int status, JsonNode body) {
   /** Whether the node's build, or the cluster's feature level, lacks what was asked for. */
   public boolean isNotAvailable() {
     return status == HttpURLConnection.HTTP_NOT_IMPLEMENTED
-        || body.path("type").asText().endsWith("path-not-found");
+        || as(AdminProblem.class).type().endsWith("path-not-found");
   }
 
   /** The node's reasons for refusing the request. */
   public String why() {
-    List<String> reasons = new ArrayList<>();
-    body.path("reasons").forEach(reason -> reasons.add(reason.asText()));
+    List<String> reasons = as(StopPermit.class).reasons();
+    AdminProblem problem = as(AdminProblem.class);
     return reasons.isEmpty()
-        ? body.path("detail").asText(body.path("title").asText("HTTP " + status))
+        ? problem.detail().or(problem::title).orElse("HTTP " + status)
         : String.join("; ", reasons);
   }
 }

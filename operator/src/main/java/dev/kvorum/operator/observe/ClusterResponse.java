@@ -1,11 +1,13 @@
 package dev.kvorum.operator.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.OperationInfo;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.ObservedState.Cluster;
 import dev.kvorum.operator.plan.ObservedState.Member;
 import dev.kvorum.operator.plan.ObservedState.NodeStatus;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Parses the responses to {@code GET /admin/status} and {@code GET /admin/cluster}. */
+/** Derives the planner's input from {@code GET /admin/status} and {@code GET /admin/cluster}. */
 public final class ClusterResponse {
 
   /** Entries that a replica may lack under load. With more, its node counts as lagging. */
@@ -24,51 +26,39 @@ public final class ClusterResponse {
 
   private ClusterResponse() {}
 
-  public static NodeStatus nodeStatus(JsonNode status) {
+  public static NodeStatus nodeStatus(StatusInfo status) {
     return new NodeStatus(
-        status.path("nodeId").asText(),
-        status.path("phase").asText().equals("waiting-to-join")
-            && status.at("/storage/empty").asBoolean(false),
-        Optional.ofNullable(status.path("clusterId").textValue()),
-        status.has("replicasMax")
-            ? OptionalInt.of(status.path("replicasMax").asInt())
-            : OptionalInt.empty());
+        status.nodeId(),
+        status.isWaitingToJoin() && status.storage().empty(),
+        status.clusterId(),
+        status.replicasMax().map(OptionalInt::of).orElse(OptionalInt.empty()));
   }
 
   /**
    * @param name of the cluster, the prefix of its pods' names
    */
-  public static Cluster cluster(String name, JsonNode json) {
-    Set<String> behind = behind(json);
-    List<Member> members = new ArrayList<>();
-    json.path("nodes").forEach(node -> members.add(member(node, behind)));
+  public static Cluster cluster(String name, ClusterInfo info) {
+    Set<String> behind = behind(info);
+    List<Member> members = info.nodes().stream().map(node -> member(node, behind)).toList();
     Map<String, String> pods = new HashMap<>();
     members.forEach(member -> pods.put(member.id(), ObjectNames.pod(name, member.ordinal())));
-    List<String> running = new ArrayList<>();
-    boolean resharding = false;
-    for (JsonNode operation : json.path("operations")) {
-      running.add(operation(operation, pods));
-      resharding |= operation.path("kind").asText().equals("reshard");
-    }
-    List<String> waiting = new ArrayList<>();
-    json.path("waiting").forEach(each -> waiting.add(each.path("why").asText()));
-    JsonNode keyspace = keyspace(json);
+    Optional<KeyspaceInfo> keyspace = info.keyspace(KEYSPACE);
     return new Cluster(
         members,
-        keyspace.path("shardsWanted").asInt(),
-        keyspace.path("replicationFactor").asInt(),
-        keyspace.path("engine").asText(),
-        json.path("conductorHeard").asBoolean(),
-        isWhole(json),
-        Optional.ofNullable(json.at("/permit/node").textValue()),
-        running,
-        resharding,
-        waiting);
+        keyspace.map(KeyspaceInfo::shardsWanted).orElse(0),
+        keyspace.map(KeyspaceInfo::replicationFactor).orElse(0),
+        keyspace.map(KeyspaceInfo::engine).orElse(""),
+        info.conductorHeard(),
+        isWhole(info),
+        info.permit().map(ClusterInfo.Permit::node),
+        info.operations().stream().map(operation -> operation(operation, pods)).toList(),
+        info.operations().stream().anyMatch(OperationInfo::isReshard),
+        info.waiting().stream().map(OperationInfo.Waiting::why).toList());
   }
 
   /** How many shards the keyspace has now. */
-  public static int shards(JsonNode json) {
-    return keyspace(json).path("shards").asInt();
+  public static int shards(ClusterInfo info) {
+    return info.keyspace(KEYSPACE).map(KeyspaceInfo::shards).orElse(0);
   }
 
   /**
@@ -76,72 +66,56 @@ public final class ClusterResponse {
    *
    * @param pods names of pods by node id, since users know nodes by their pods
    */
-  private static String operation(JsonNode operation, Map<String, String> pods) {
-    StringBuilder text = new StringBuilder(operation.path("kind").asText());
-    for (String name : List.of("keyspace", "shards", "shard", "receiver", "donor")) {
-      if (operation.has(name)) {
-        text.append(' ').append(name).append(' ').append(operation.path(name).asText());
-      }
-    }
-    for (String end : List.of("from", "to")) {
-      if (operation.has(end)) {
-        String node = operation.path(end).asText();
-        text.append(' ').append(end).append(' ').append(pods.getOrDefault(node, node));
-      }
-    }
-    text.append(": ").append(operation.path("phase").asText());
-    if (operation.has("progress")) {
-      text.append(", ").append(operation.path("progress").asText());
-    }
-    operation
-        .path("waiting")
-        .forEach(each -> text.append("; waits: ").append(each.path("why").asText()));
+  private static String operation(OperationInfo operation, Map<String, String> pods) {
+    StringBuilder text = new StringBuilder(operation.kind());
+    append(text, "keyspace", operation.keyspace());
+    append(text, "shards", operation.shards() == 0 ? "" : String.valueOf(operation.shards()));
+    append(text, "shard", operation.shard());
+    append(text, "receiver", operation.receiver());
+    append(text, "donor", operation.donor());
+    operation.from().ifPresent(node -> append(text, "from", pods.getOrDefault(node, node)));
+    append(text, "to", pods.getOrDefault(operation.to(), operation.to()));
+    text.append(": ").append(operation.phase());
+    operation.progress().ifPresent(progress -> text.append(", ").append(progress));
+    operation.waiting().forEach(each -> text.append("; waits: ").append(each.why()));
     return text.toString();
   }
 
-  private static JsonNode keyspace(JsonNode json) {
-    return keyspace(json, KEYSPACE);
-  }
-
-  private static JsonNode keyspace(JsonNode json, String name) {
-    for (JsonNode keyspace : json.path("keyspaces")) {
-      if (keyspace.path("name").asText().equals(name)) {
-        return keyspace;
-      }
+  /** Each kind of operation has only some of the members. */
+  private static void append(StringBuilder text, String label, String value) {
+    if (!value.isEmpty()) {
+      text.append(' ').append(label).append(' ').append(value);
     }
-    return json.path("none");
   }
 
-  private static Member member(JsonNode node, Set<String> behind) {
-    String state = node.path("state").asText();
-    String id = node.path("id").asText();
+  private static Member member(ClusterInfo.Node node, Set<String> behind) {
     return new Member(
-        id,
-        node.path("ordinal").asInt(),
-        state.endsWith("draining"),
-        state.startsWith("dead"),
-        node.path("reachable").asBoolean(),
-        node.path("replicas").asInt(),
-        node.path("leaders").asInt(),
-        behind.contains(id));
+        node.id(),
+        node.ordinal(),
+        node.isDraining(),
+        node.isDead(),
+        node.reachable(),
+        node.replicas(),
+        node.leaders(),
+        behind.contains(node.id()));
   }
 
   /** Whether each shard has all its replicas, and all are heard by its leader and caught up. */
-  private static boolean isWhole(JsonNode json) {
-    for (JsonNode shard : json.path("shards")) {
-      if (shard.path("phase").asText().equals("absorbed")) {
+  private static boolean isWhole(ClusterInfo info) {
+    for (ClusterInfo.Shard shard : info.shards()) {
+      if (shard.phase().equals("absorbed")) {
         continue; // merged into another shard, which is checked itself
       }
       int voters = 0;
-      for (JsonNode replica : shard.path("replicas")) {
-        if (!replica.path("heard").asBoolean(false) || replica.path("lag").asLong() > LAG_MAX) {
+      for (ClusterInfo.Replica replica : shard.replicas()) {
+        if (!replica.heard().orElse(false) || replica.lag() > LAG_MAX) {
           return false;
         }
-        voters += replica.path("standing").asText().equals("voter") ? 1 : 0;
+        voters += replica.isVoter() ? 1 : 0;
       }
       // Shard 0 belongs to no keyspace; the cluster itself keeps up its number of replicas.
-      JsonNode keyspace = keyspace(json, shard.path("keyspace").asText());
-      if (voters < keyspace.path("replicationFactor").asInt(1)) {
+      Optional<KeyspaceInfo> keyspace = info.keyspace(shard.keyspace());
+      if (voters < keyspace.map(KeyspaceInfo::replicationFactor).orElse(1)) {
         return false;
       }
     }
@@ -149,12 +123,12 @@ public final class ClusterResponse {
   }
 
   /** Nodes with a replica that its leader doesn't hear, or that lags. */
-  private static Set<String> behind(JsonNode json) {
+  private static Set<String> behind(ClusterInfo info) {
     Set<String> behind = new HashSet<>();
-    for (JsonNode shard : json.path("shards")) {
-      for (JsonNode replica : shard.path("replicas")) {
-        if (!replica.path("heard").asBoolean(true) || replica.path("lag").asLong() > LAG_MAX) {
-          behind.add(replica.path("node").asText());
+    for (ClusterInfo.Shard shard : info.shards()) {
+      for (ClusterInfo.Replica replica : shard.replicas()) {
+        if (replica.isSilent() || replica.lag() > LAG_MAX) {
+          behind.add(replica.node());
         }
       }
     }

@@ -1,6 +1,5 @@
 package dev.kvorum.operator.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,24 +18,28 @@ import java.util.stream.Stream;
  * @param unverified why the operator and a node that runs don't trust each other. Such a node is
  *     unknown, and not down: its pod keeps the state that Kubernetes reports
  */
-record NodePoll(SortedMap<Integer, JsonNode> answers, SortedMap<Integer, String> unverified) {
+record NodePoll<T extends Record>(
+    SortedMap<Integer, T> answers, SortedMap<Integer, String> unverified) {
 
   private static final Logger LOG = System.getLogger(NodePoll.class.getName());
 
   /** Asks all nodes at once, and waits for them. */
-  static NodePoll of(NodeAdminClient admin, SortedMap<Integer, AdminEndpoint> nodes, String path) {
-    NodePoll poll = new NodePoll(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
+  static <T extends Record> NodePoll<T> of(
+      NodeAdminClient admin, SortedMap<Integer, AdminEndpoint> nodes, String path, Class<T> type) {
+    NodePoll<T> poll = new NodePoll<>(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      nodes.forEach((ordinal, node) -> threads.execute(() -> poll.ask(admin, ordinal, node, path)));
+      nodes.forEach(
+          (ordinal, node) -> threads.execute(() -> poll.ask(admin, ordinal, node, path, type)));
     }
     return poll;
   }
 
-  private void ask(NodeAdminClient admin, int ordinal, AdminEndpoint node, String path) {
+  private void ask(
+      NodeAdminClient admin, int ordinal, AdminEndpoint node, String path, Class<T> type) {
     try {
       AdminResponse answer = admin.get(node, path);
       if (answer.isSuccess()) {
-        answers.put(ordinal, answer.body());
+        answers.put(ordinal, answer.as(type));
         return;
       }
       if (answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {

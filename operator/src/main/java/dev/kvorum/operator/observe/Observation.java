@@ -1,6 +1,7 @@
 package dev.kvorum.operator.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.plan.ObservedState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -25,7 +26,7 @@ public record Observation(
     Optional<ConfigMap> record,
     SortedMap<Integer, Pod> pods,
     SortedMap<Integer, PersistentVolumeClaim> claims,
-    SortedMap<Integer, JsonNode> statuses,
-    Optional<JsonNode> cluster,
+    SortedMap<Integer, StatusInfo> statuses,
+    Optional<ClusterInfo> cluster,
     Optional<AdminEndpoint> contact,
     SortedMap<Integer, String> unverified) {}

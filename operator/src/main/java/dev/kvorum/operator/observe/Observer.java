@@ -1,7 +1,8 @@
 package dev.kvorum.operator.observe;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.ObservedState;
@@ -101,9 +102,9 @@ public final class Observer {
         unverified.put(pod.getKey(), String.valueOf(e.getMessage()));
       }
     }
-    NodePoll poll = NodePoll.of(admin, running, "/admin/status");
+    NodePoll<StatusInfo> poll = NodePoll.of(admin, running, "/admin/status", StatusInfo.class);
     unverified.putAll(poll.unverified());
-    SortedMap<Integer, JsonNode> statuses = poll.answers();
+    SortedMap<Integer, StatusInfo> statuses = poll.answers();
     Optional<ConfigMap> record =
         Optional.ofNullable(
             client.configMaps().inNamespace(namespace).withName(ObjectNames.record(name)).get());
@@ -115,8 +116,11 @@ public final class Observer {
     SortedMap<Integer, PersistentVolumeClaim> claims = claims(namespace, name, nodes);
     SortedMap<Integer, AdminEndpoint> joined = new TreeMap<>(running);
     joined.keySet().removeIf(each -> !statuses.containsKey(each));
-    joined.keySet().removeIf(each -> !Objects.requireNonNull(statuses.get(each)).has("clusterId"));
-    SortedMap<Integer, JsonNode> clusters = NodePoll.of(admin, joined, "/admin/cluster").answers();
+    joined
+        .keySet()
+        .removeIf(each -> Objects.requireNonNull(statuses.get(each)).clusterId().isEmpty());
+    SortedMap<Integer, ClusterInfo> clusters =
+        NodePoll.of(admin, joined, "/admin/cluster", ClusterInfo.class).answers();
     Optional<Integer> best = best(clusters);
     ObservedState observedState =
         new ObservedState(
@@ -126,7 +130,7 @@ public final class Observer {
             volumes(claims, cluster.getSpec().storage().size()),
             states(pods, statuses),
             set.map(each -> unmade(name, each, pods)).orElse(Collections.emptySortedMap()),
-            best.map(clusters::get).map(json -> ClusterResponse.cluster(name, json)));
+            best.map(clusters::get).map(info -> ClusterResponse.cluster(name, info)));
     return new Observation(
         observedState,
         set,
@@ -188,12 +192,12 @@ public final class Observer {
   }
 
   /** Prefers a node that hears the coordinator, then the one with the newest cluster state. */
-  private static Optional<Integer> best(SortedMap<Integer, JsonNode> clusters) {
+  private static Optional<Integer> best(SortedMap<Integer, ClusterInfo> clusters) {
     return clusters.entrySet().stream()
         .max(
-            Comparator.<Map.Entry<Integer, JsonNode>, Boolean>comparing(
-                    each -> each.getValue().path("conductorHeard").asBoolean())
-                .thenComparingLong(each -> each.getValue().path("version").asLong()))
+            Comparator.<Map.Entry<Integer, ClusterInfo>, Boolean>comparing(
+                    each -> each.getValue().conductorHeard())
+                .thenComparingLong(each -> each.getValue().version()))
         .map(Map.Entry::getKey);
   }
 
@@ -251,7 +255,7 @@ public final class Observer {
   }
 
   private SortedMap<Integer, ObservedState.Pod> states(
-      SortedMap<Integer, Pod> pods, SortedMap<Integer, JsonNode> statuses) {
+      SortedMap<Integer, Pod> pods, SortedMap<Integer, StatusInfo> statuses) {
     SortedMap<Integer, ObservedState.Pod> states = new TreeMap<>();
     pods.forEach(
         (ordinal, pod) -> {

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.OperationInfo;
+import dev.kvorum.client.admin.OperationList;
 import dev.kvorum.operator.api.KVClusterStatus.ReceiptView;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads how the last reshard affected clients. */
 final class LastOperation {
@@ -26,32 +28,27 @@ final class LastOperation {
       return Optional.empty();
     }
     try {
-      JsonNode answer = admin.get(observation.contact().get(), "/admin/operations").body();
-      for (String list : new String[] {"running", "ended"}) {
-        for (JsonNode operation : answer.path(list)) {
-          if (operation.path("kind").asText().equals("reshard") && operation.has("receipt")) {
-            return Optional.of(view(operation));
-          }
-        }
-      }
+      OperationList all =
+          admin.get(observation.contact().get(), "/admin/operations").as(OperationList.class);
+      return Stream.concat(all.running().stream(), all.ended().stream())
+          .filter(OperationInfo::isReshard)
+          .flatMap(
+              operation -> operation.receipt().map(receipt -> view(operation, receipt)).stream())
+          .findFirst();
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "no receipt: {0}", e.toString());
+      return Optional.empty();
     }
-    return Optional.empty();
   }
 
-  private static ReceiptView view(JsonNode operation) {
-    JsonNode receipt = operation.path("receipt");
+  private static ReceiptView view(OperationInfo operation, OperationInfo.Receipt receipt) {
     return new ReceiptView(
         "%s %s to %s, %s"
             .formatted(
-                operation.path("kind").asText(),
-                operation.path("keyspace").asText(),
-                operation.path("shards").asText(),
-                operation.path("state").asText()),
-        receipt.path("requests").asLong(),
-        receipt.path("failed").asLong(),
-        receipt.path("longestPauseMillis").asLong(),
-        receipt.path("bytesMoved").asLong());
+                operation.kind(), operation.keyspace(), operation.shards(), operation.state()),
+        receipt.requests(),
+        receipt.failed(),
+        receipt.longestPauseMillis(),
+        receipt.bytesMoved());
   }
 }

@@ -2,9 +2,9 @@ package dev.kvorum.operator.reconcile;
 
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -56,7 +56,7 @@ final class LeaderZones {
   /**
    * @param observed the answer of {@code contact} to {@code GET /admin/cluster}
    */
-  Optional<Step.Refuse> reconcile(List<String> zones, JsonNode observed, AdminEndpoint contact) {
+  Optional<Step.Refuse> reconcile(List<String> zones, ClusterInfo observed, AdminEndpoint contact) {
     try {
       return update(zones, observed, contact);
     } catch (IOException | KubernetesClientException e) {
@@ -70,12 +70,11 @@ final class LeaderZones {
     }
   }
 
-  private Optional<Step.Refuse> update(List<String> zones, JsonNode observed, AdminEndpoint contact)
-      throws IOException {
-    List<String> machines =
-        observed.path("nodes").valueStream().map(node -> node.path("zone").asText()).toList();
+  private Optional<Step.Refuse> update(
+      List<String> zones, ClusterInfo observed, AdminEndpoint contact) throws IOException {
+    List<String> machines = observed.nodes().stream().map(ClusterInfo.Node::zone).toList();
     List<String> wanted = machinesIn(zones, machines);
-    if (!wanted.equals(observed.path("leaderZones").valueStream().map(JsonNode::asText).toList())) {
+    if (!wanted.equals(observed.leaderZones())) {
       ObjectNode body = JsonNodeFactory.instance.objectNode();
       wanted.forEach(body.putArray("zones")::add);
       AdminResponse answer = admin.put(contact, "/admin/leader-zones", body.toString());

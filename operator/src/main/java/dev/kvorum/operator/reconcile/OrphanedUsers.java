@@ -1,6 +1,8 @@
 package dev.kvorum.operator.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.TokenInfo;
+import dev.kvorum.client.admin.UserInfo;
+import dev.kvorum.client.admin.UserList;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
@@ -87,10 +89,10 @@ final class OrphanedUsers {
       throw new IOException(answer.why());
     }
     Set<String> users = new TreeSet<>();
-    for (JsonNode user : answer.body().path("users")) {
-      for (JsonNode token : user.path("tokens")) {
-        if (token.path("note").asText().equals(ObjectNames.TOKEN_NOTE)) {
-          users.add(user.path("name").asText());
+    for (UserInfo user : answer.as(UserList.class).users()) {
+      for (TokenInfo token : user.tokens()) {
+        if (token.note().equals(ObjectNames.TOKEN_NOTE)) {
+          users.add(user.name());
         }
       }
     }

@@ -1,6 +1,5 @@
 package dev.kvorum.operator.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.IngressAccess;
 import dev.kvorum.operator.api.KVCluster;
@@ -118,14 +117,13 @@ record SecurityConditions(
               .formatted(pod(unverified.getKey()), unverified.getValue()));
     }
     for (var status : observation.statuses().entrySet()) {
-      JsonNode problem = status.getValue().at("/security/certificateProblem");
-      if (problem.isTextual()) {
+      Optional<String> problem = status.getValue().security().certificateProblem();
+      if (problem.isPresent()) {
         return metadata.condition(
             VALID,
             false,
             "FilesRefused",
-            "%s keeps its former certificate: %s"
-                .formatted(pod(status.getKey()), problem.asText()));
+            "%s keeps its former certificate: %s".formatted(pod(status.getKey()), problem.get()));
       }
     }
     return expiring(metadata.now())

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.api.KVClusterStatus.NodeView;
@@ -98,7 +99,7 @@ final class StatusView {
         conditions,
         observation.pods().size(),
         selector(),
-        observation.cluster().map(json -> json.path("clusterId").asText()).orElse(null),
+        observation.cluster().map(ClusterInfo::clusterId).orElse(null),
         Conditions.serving(desiredState, seen) + "/" + desiredState.nodes(),
         observation.cluster().map(ClusterResponse::shards).orElse(null),
         leaderSpread(),
@@ -131,10 +132,7 @@ final class StatusView {
 
   private @Nullable String version() {
     var versions = new TreeSet<String>();
-    observation
-        .statuses()
-        .values()
-        .forEach(status -> versions.add(status.path("version").asText()));
+    observation.statuses().values().forEach(status -> versions.add(status.version()));
     return versions.isEmpty() ? null : String.join(", ", versions);
   }
 
@@ -154,24 +152,21 @@ final class StatusView {
   }
 
   private NodeView node(int ordinal, Optional<Member> member) {
-    Optional<JsonNode> status = Optional.ofNullable(observation.statuses().get(ordinal));
+    Optional<StatusInfo> status = Optional.ofNullable(observation.statuses().get(ordinal));
     String state =
         member
             .map(each -> (each.dead() ? "dead" : "member") + (each.draining() ? ", draining" : ""))
-            .or(() -> status.map(each -> each.path("phase").asText()))
+            .or(() -> status.map(StatusInfo::phase))
             .orElse("silent");
     return new NodeView(
         ObjectNames.pod(resource.getMetadata().getName(), ordinal),
         ordinal,
-        member
-            .map(Member::id)
-            .or(() -> status.map(each -> each.path("nodeId").asText()))
-            .orElse(null),
+        member.map(Member::id).or(() -> status.map(StatusInfo::nodeId)).orElse(null),
         state,
         member.map(Member::reachable).orElse(false),
         member.map(Member::replicas).orElse(0),
         member.map(Member::leaders).orElse(0),
-        status.map(each -> each.path("version").asText()).orElse(null),
+        status.map(StatusInfo::version).orElse(null),
         observation.observed().trouble(ordinal).orElse(null));
   }
 
@@ -179,23 +174,22 @@ final class StatusView {
     List<ShardView> shards = new ArrayList<>();
     observation
         .cluster()
-        .ifPresent(cluster -> cluster.path("shards").forEach(shard -> shards.add(shard(shard))));
+        .ifPresent(cluster -> cluster.shards().forEach(shard -> shards.add(shard(shard))));
     return shards;
   }
 
-  private ShardView shard(JsonNode shard) {
+  private ShardView shard(ClusterInfo.Shard shard) {
     List<String> replicas = new ArrayList<>();
     long lag = 0;
-    for (JsonNode replica : shard.path("replicas")) {
-      replicas.add(name(replica.path("node").asText()));
-      lag = Math.max(lag, replica.path("lag").asLong());
+    for (ClusterInfo.Replica replica : shard.replicas()) {
+      replicas.add(name(replica.node()));
+      lag = Math.max(lag, replica.lag());
     }
-    String leader = shard.path("leaderNode").textValue();
     return new ShardView(
-        shard.path("id").asText(),
-        shard.path("keyspace").asText(),
-        shard.path("phase").asText(),
-        leader == null ? null : name(leader),
+        shard.id(),
+        shard.keyspace(),
+        shard.phase(),
+        shard.leaderNode().map(this::name).orElse(null),
         replicas,
         lag);
   }

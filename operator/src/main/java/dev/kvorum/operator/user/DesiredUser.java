@@ -1,9 +1,10 @@
 package dev.kvorum.operator.user;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserSpec;
 import java.util.HashSet;
@@ -42,17 +43,16 @@ record DesiredUser(String name, ObjectNode body) {
   }
 
   /** Whether a user has exactly these rights, in whatever order. */
-  boolean isMetBy(JsonNode current) {
-    return rights(body).equals(rights(current))
-        && body.path("admin").asText().equals(current.path("admin").asText());
+  boolean isMetBy(UserInfo current) {
+    UserInfo wanted = AdminJson.read(body, UserInfo.class);
+    return rights(wanted).equals(rights(current)) && wanted.admin().equals(current.admin());
   }
 
-  private static Set<List<String>> rights(JsonNode user) {
+  private static Set<List<String>> rights(UserInfo user) {
     Set<List<String>> rights = new HashSet<>();
-    for (JsonNode grant : user.path("grants")) {
-      for (JsonNode may : grant.path("may")) {
-        rights.add(
-            List.of(grant.path("keyspace").asText(), grant.path("prefix").asText(), may.asText()));
+    for (UserInfo.Grant grant : user.grants()) {
+      for (String may : grant.may()) {
+        rights.add(List.of(grant.keyspace(), grant.prefix(), may));
       }
     }
     return rights;

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.user;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.TokenInfo;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.model.ObjectNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +20,11 @@ record TokenPlan(Optional<String> kept, List<String> revoked) {
    * @param user as a node shows it
    * @param stored the id of the token in the Secret
    */
-  static TokenPlan of(JsonNode user, Optional<String> stored) {
+  static TokenPlan of(UserInfo user, Optional<String> stored) {
     List<String> own = new ArrayList<>();
-    for (JsonNode token : user.path("tokens")) {
-      if (token.path("note").asText().equals(ObjectNames.TOKEN_NOTE)) {
-        own.add(token.path("id").asText());
+    for (TokenInfo token : user.tokens()) {
+      if (token.note().equals(ObjectNames.TOKEN_NOTE)) {
+        own.add(token.id());
       }
     }
     Optional<String> kept = stored.filter(own::contains);

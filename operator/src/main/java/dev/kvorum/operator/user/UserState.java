@@ -1,5 +1,6 @@
 package dev.kvorum.operator.user;
 
+import dev.kvorum.client.admin.AccessChange;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.model.ObjectNames;
@@ -60,11 +61,8 @@ record UserState(
 
   /** The pods that an answer names as silent. */
   static List<String> silentNodes(String cluster, AdminResponse answer) {
-    return answer
-        .body()
-        .path("silentNodes")
-        .valueStream()
-        .map(node -> ObjectNames.pod(cluster, node.path("ordinal").asInt()))
+    return answer.as(AccessChange.class).silentNodes().stream()
+        .map(node -> ObjectNames.pod(cluster, node.ordinal()))
         .toList();
   }
 

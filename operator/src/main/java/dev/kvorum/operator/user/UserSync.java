@@ -1,6 +1,8 @@
 package dev.kvorum.operator.user;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.kvorum.client.admin.CreatedToken;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -48,9 +50,10 @@ final class UserSync {
    */
   UserState rightsAndToken(TokenSecret secret, Runnable onAccepted) throws IOException {
     AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
-    TokenPlan plan = TokenPlan.of(read.body(), secret.tokenId());
+    UserInfo current = read.as(UserInfo.class);
+    TokenPlan plan = TokenPlan.of(current, secret.tokenId());
     if (read.isSuccess()
-        && desired.isMetBy(read.body())
+        && desired.isMetBy(current)
         && plan.changesNothing()
         && UserState.silentNodes(user).isEmpty()) {
       onAccepted.run();
@@ -74,8 +77,10 @@ final class UserSync {
     }
     AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
     if (read.isSuccess()) {
-      return desired.isMetBy(read.body())
-          || read.body().path("tokens").findValuesAsText("note").contains(ObjectNames.TOKEN_NOTE);
+      UserInfo current = read.as(UserInfo.class);
+      return desired.isMetBy(current)
+          || current.tokens().stream()
+              .anyMatch(token -> token.note().equals(ObjectNames.TOKEN_NOTE));
     }
     if (read.status() == HttpURLConnection.HTTP_NOT_FOUND || read.isNotAvailable()) {
       return true; // the node may lag, and a token must not outlive its resource
@@ -91,7 +96,7 @@ final class UserSync {
    */
   Optional<UserState> rightsAlone() throws IOException {
     AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
-    return read.isSuccess() && !desired.isMetBy(read.body())
+    return read.isSuccess() && !desired.isMetBy(read.as(UserInfo.class))
         ? Optional.of(putRights(read)).filter(answer -> !answer.isSuccess()).map(UserState::of)
         : Optional.empty();
   }
@@ -99,14 +104,14 @@ final class UserSync {
   private AdminResponse putRights(AdminResponse read) throws IOException {
     AdminResponse written =
         nodes.ask((admin, node) -> admin.put(node, desired.path(), desired.body().toString()));
-    if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.body()))) {
+    if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.as(UserInfo.class)))) {
       log("has the rights " + desired.body());
     }
     return written;
   }
 
   private UserState settleTokens(AdminResponse written, TokenSecret secret) throws IOException {
-    TokenPlan plan = TokenPlan.of(written.body(), secret.tokenId());
+    TokenPlan plan = TokenPlan.of(written.as(UserInfo.class), secret.tokenId());
     AdminResponse last = written;
     for (String id : plan.revoked()) {
       AdminResponse revoked = nodes.ask((admin, node) -> admin.delete(node, "/admin/tokens/" + id));
@@ -129,8 +134,9 @@ final class UserSync {
     if (!made.isSuccess()) {
       return UserState.of(made);
     }
-    secret.write(made.body().path("token").asText());
-    String id = made.body().path("id").asText();
+    CreatedToken token = made.as(CreatedToken.class);
+    secret.write(token.token());
+    String id = token.id();
     log("has the new token " + id);
     return ready(id, made);
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVKeyspace;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,9 @@ class DesiredKeyspaceTest {
   }
 
   private static boolean isMet(String spec) {
-    return of(spec).isMetBy(Serialization.unmarshal(CURRENT, JsonNode.class));
+    return of(spec)
+        .isMetBy(
+            AdminJson.read(Serialization.unmarshal(CURRENT, JsonNode.class), KeyspaceInfo.class));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.plan.DataOwner;
@@ -154,11 +155,12 @@ class AdminTlsTest {
   private String ask(Map<String, String> presented, String trusted) throws Exception {
     try (TlsNode node = new TlsNode(presented, trusted)) {
       var endpoint = new AdminEndpoint(node.address(), Optional.of(operator.of(CLUSTER, "given")));
-      NodePoll poll =
+      NodePoll<StatusInfo> poll =
           NodePoll.of(
               new NodeAdminClient(HttpClient.newHttpClient(), TIMEOUT, TIMEOUT),
               new TreeMap<>(Map.of(0, endpoint)),
-              "/admin/status");
+              "/admin/status",
+              StatusInfo.class);
       return poll.answers().containsKey(0) ? ANSWERS : poll.unverified().getOrDefault(0, "silent");
     }
   }

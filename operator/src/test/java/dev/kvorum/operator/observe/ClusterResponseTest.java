@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.plan.ObservedState.Cluster;
 import dev.kvorum.operator.plan.ObservedState.Member;
 import java.io.IOException;
@@ -23,7 +26,7 @@ class ClusterResponseTest {
 
   @Test
   void clusterOfANodeIsRead() throws IOException {
-    Cluster cluster = ClusterResponse.cluster("demo", golden("cluster.json"));
+    Cluster cluster = cluster(golden("cluster.json"));
     assertEquals(4, cluster.members().size());
     assertEquals(new Member("7", 0, false, false, true, 2, 1, false), cluster.members().get(0));
     assertEquals(4, cluster.shardsWanted());
@@ -51,14 +54,12 @@ class ClusterResponseTest {
             """);
     assertEquals(
         List.of("move shard 3 from demo-0 to demo-2: copying", "move shard 4 to 1: copying"),
-        ClusterResponse.cluster("demo", json).running());
+        cluster(json).running());
   }
 
   @Test
   void oldPictureSaysThatItIsOne() throws IOException {
-    assertFalse(
-        ClusterResponse.cluster("demo", golden("cluster-without-coordinator.json"))
-            .coordinatorHeard());
+    assertFalse(cluster(golden("cluster-without-coordinator.json")).coordinatorHeard());
   }
 
   @Test
@@ -72,7 +73,7 @@ class ClusterResponseTest {
              {"node":"3","heard":true,"lag":5}]}],
              "permit":{"node":"2","untilMillis":1}}
             """);
-    Cluster cluster = ClusterResponse.cluster("demo", json);
+    Cluster cluster = cluster(json);
     assertEquals(
         List.of(true, true, false), cluster.members().stream().map(Member::behind).toList());
     assertEquals(
@@ -84,7 +85,7 @@ class ClusterResponseTest {
 
   @Test
   void onlyANodeThatWaitsAndSaysSoHasAnEmptyDisk() throws IOException {
-    assertFalse(ClusterResponse.nodeStatus(golden("status.json")).emptyDisk());
+    assertFalse(ClusterResponse.nodeStatus(StatusInfo.of(golden("status.json"))).emptyDisk());
     assertTrue(
         told("{\"nodeId\":\"1\",\"phase\":\"waiting-to-join\",\"storage\":{\"empty\":true}}"));
     assertFalse(told("{\"nodeId\":\"1\",\"phase\":\"waiting-to-join\",\"storage\":{}}"));
@@ -99,8 +100,12 @@ class ClusterResponseTest {
     assertEquals("HTTP 500", new AdminResponse(500, JSON.nullNode()).why());
   }
 
+  private static Cluster cluster(JsonNode json) {
+    return ClusterResponse.cluster("demo", AdminJson.read(json, ClusterInfo.class));
+  }
+
   private static boolean told(String json) throws IOException {
-    return ClusterResponse.nodeStatus(JSON.readTree(json)).emptyDisk();
+    return ClusterResponse.nodeStatus(StatusInfo.of(JSON.readTree(json))).emptyDisk();
   }
 
   private static JsonNode golden(String name) throws IOException {

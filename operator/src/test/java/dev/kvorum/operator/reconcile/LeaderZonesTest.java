@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
@@ -112,7 +114,8 @@ class LeaderZonesTest {
     return new LeaderZones(client, new NodeAdminClient())
         .reconcile(
             List.of(zones),
-            new JsonMapper().readTree(observed.replace('\'', '"')),
+            AdminJson.read(
+                new JsonMapper().readTree(observed.replace('\'', '"')), ClusterInfo.class),
             node.endpoint());
   }
 }

@@ -3,9 +3,10 @@ package dev.kvorum.operator.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.NodeSecurity;
@@ -114,7 +115,7 @@ class SecurityConditionsTest {
             Optional.empty(),
             new TreeMap<>(),
             new TreeMap<>(),
-            new TreeMap<>(Map.<Integer, JsonNode>of(0, status)),
+            new TreeMap<>(Map.of(0, AdminJson.read(status, StatusInfo.class))),
             Optional.empty(),
             Optional.empty(),
             unverified));

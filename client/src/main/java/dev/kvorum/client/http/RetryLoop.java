@@ -47,7 +47,7 @@ public final class RetryLoop implements AutoCloseable {
    */
   public <T> T send(Supplier<Request> request, RetryPolicy policy, AnswerReader<T> reader)
       throws RequestFailedException {
-    RetryState state = new RetryState(policy);
+    RequestAttempts attempts = new RequestAttempts(policy);
     long firstNanos = System.nanoTime();
     while (true) {
       Duration begunAfter = since(firstNanos);
@@ -57,11 +57,11 @@ public final class RetryLoop implements AutoCloseable {
         return attempt.value().orElseThrow();
       }
       RetryPolicy.Decision decision =
-          state.after(attempt.failure().get(), endpoints, begunAfter, since(firstNanos));
+          attempts.after(attempt.failure().get(), endpoints, begunAfter, since(firstNanos));
       if (!decision.endpoints().equals(endpoints)) {
         connections.moveTo(decision.endpoints());
       }
-      LockSupport.parkNanos(this, decision.pause().orElseThrow(state::failed).toNanos());
+      LockSupport.parkNanos(this, decision.pause().orElseThrow(attempts::failed).toNanos());
     }
   }
 

@@ -13,13 +13,13 @@ import java.util.Optional;
  *   <li>the caller reports that nothing was written.
  * </ol>
  */
-final class RetryState {
+final class RequestAttempts {
 
   private final RetryPolicy policy;
   private Optional<FailedAttempt> last = Optional.empty();
   private boolean isInDoubt;
 
-  RetryState(RetryPolicy policy) {
+  RequestAttempts(RetryPolicy policy) {
     this.policy = policy;
   }
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RetryStateTest {
+class RequestAttemptsTest {
 
   private static final List<Failure> UNKNOWN =
       List.of(lost(A), fromNode(A, 504, "outcome-unknown"), fromProxy(A, 503), fromProxy(A, 200));
@@ -28,11 +28,11 @@ class RetryStateTest {
           fromProxy(A, 412));
 
   private static boolean isUnknownAfter(Failure... failures) {
-    var state = new RetryState(RetryPolicies.once());
+    var attempts = new RequestAttempts(RetryPolicies.once());
     for (Failure failure : failures) {
-      state.after(failure, ALL, Duration.ZERO, Duration.ZERO);
+      attempts.after(failure, ALL, Duration.ZERO, Duration.ZERO);
     }
-    return state.failed().isOutcomeUnknown();
+    return attempts.failed().isOutcomeUnknown();
   }
 
   @Test

@@ -9,5 +9,14 @@ import java.util.List;
  */
 public record AccessChange(List<Node> silentNodes) {
 
-  public record Node(String id, int ordinal, String address) {}
+  AccessChange(JsonMembers json) {
+    this(json.list("silentNodes", Node::new));
+  }
+
+  public record Node(String id, int ordinal, String address) {
+
+    Node(JsonMembers json) {
+      this(json.text("id"), json.intValue("ordinal"), json.text("address"));
+    }
+  }
 }

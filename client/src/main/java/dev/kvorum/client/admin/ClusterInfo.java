@@ -23,6 +23,20 @@ public record ClusterInfo(
     List<OperationInfo.Waiting> waiting,
     Optional<Permit> permit) {
 
+  ClusterInfo(JsonMembers json) {
+    this(
+        json.text("clusterId"),
+        json.longValue("version"),
+        json.flag("conductorHeard"),
+        json.list("nodes", Node::new),
+        json.texts("leaderZones"),
+        json.list("keyspaces", KeyspaceInfo::new),
+        json.list("shards", Shard::new),
+        json.list("operations", OperationInfo::new),
+        json.list("waiting", OperationInfo.Waiting::new),
+        json.optional("permit", Permit::new));
+  }
+
   public Optional<Node> node(String id) {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
   }
@@ -32,8 +46,8 @@ public record ClusterInfo(
   }
 
   /**
-   * A member of the cluster; also the answer to a drain. The figures of its disk and {@code
-   * replicasMax} are 0 before feature level 3.
+   * A member of the cluster. The figures of its disk and {@code replicasMax} are 0 before feature
+   * level 3.
    *
    * @param majorityRoundTripMicros 0 if unknown
    * @param shouldNotLead the reason
@@ -53,6 +67,24 @@ public record ClusterInfo(
       long diskFreeBytes,
       boolean diskFull,
       int replicasMax) {
+
+    Node(JsonMembers json) {
+      this(
+          json.text("id"),
+          json.intValue("ordinal"),
+          json.text("address"),
+          json.text("zone"),
+          json.text("state"),
+          json.flag("reachable"),
+          json.intValue("replicas"),
+          json.intValue("leaders"),
+          json.longValue("majorityRoundTripMicros"),
+          json.optionalText("shouldNotLead"),
+          json.longValue("diskBytes"),
+          json.longValue("diskFreeBytes"),
+          json.flag("diskFull"),
+          json.intValue("replicasMax"));
+    }
 
     public boolean isDraining() {
       return state.endsWith("draining");
@@ -78,6 +110,20 @@ public record ClusterInfo(
       Optional<String> leaderNode,
       List<Replica> replicas) {
 
+    Shard(JsonMembers json) {
+      this(
+          json.text("id"),
+          json.text("keyspace"),
+          json.longValue("hashFrom"),
+          json.longValue("hashTo"),
+          json.longValue("epoch"),
+          json.text("mode"),
+          json.text("phase"),
+          json.text("change"),
+          json.optionalText("leaderNode"),
+          json.list("replicas", Replica::new));
+    }
+
     public boolean isLeaderless() {
       return mode.equals("leaderless");
     }
@@ -95,6 +141,16 @@ public record ClusterInfo(
       long lag,
       boolean adopting) {
 
+    Replica(JsonMembers json) {
+      this(
+          json.text("replica"),
+          json.text("node"),
+          json.text("standing"),
+          json.optionalFlag("heard"),
+          json.longValue("lag"),
+          json.flag("adopting"));
+    }
+
     public boolean isVoter() {
       return standing.equals("voter");
     }
@@ -106,5 +162,10 @@ public record ClusterInfo(
   }
 
   /** The node that may be stopped now. */
-  public record Permit(String node, long untilMillis) {}
+  public record Permit(String node, long untilMillis) {
+
+    Permit(JsonMembers json) {
+      this(json.text("node"), json.longValue("untilMillis"));
+    }
+  }
 }

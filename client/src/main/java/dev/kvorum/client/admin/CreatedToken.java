@@ -9,6 +9,10 @@ import java.util.Optional;
  */
 public record CreatedToken(String id, String user, String token, Optional<String> expiresAt) {
 
+  CreatedToken(JsonMembers json) {
+    this(json.text("id"), json.text("user"), json.text("token"), json.optionalText("expiresAt"));
+  }
+
   /** Omits the secret, so that it can't reach a log. */
   @Override
   public String toString() {

@@ -31,4 +31,22 @@ public record KeyspaceInfo(
     defaultTtl = defaultTtl.isEmpty() ? "0s" : defaultTtl;
     history = history.isEmpty() ? "0s" : history;
   }
+
+  KeyspaceInfo(JsonMembers json) {
+    this(
+        json.text("name"),
+        json.text("engine"),
+        json.intValue("replicationFactor"),
+        json.intValue("shards"),
+        json.intValue("shardsWanted"),
+        json.text("id"),
+        json.text("phase"),
+        json.optionalText("mode"),
+        json.text("defaultTtl"),
+        json.longValue("quotaBytes"),
+        json.text("history"),
+        json.flag("full"),
+        json.longValue("deletedInHours"),
+        json.optionalLong("bytes"));
+  }
 }

@@ -33,16 +33,50 @@ public record OperationInfo(
     Optional<Long> tookMillis,
     Optional<Receipt> receipt) {
 
+  OperationInfo(JsonMembers json) {
+    this(
+        json.text("id"),
+        json.text("kind"),
+        json.text("state"),
+        json.text("shard"),
+        json.optionalText("from"),
+        json.text("to"),
+        json.text("receiver"),
+        json.text("donor"),
+        json.text("keyspace"),
+        json.intValue("shards"),
+        json.text("cause"),
+        json.text("because"),
+        json.text("phase"),
+        json.list("phases", PhaseStart::new),
+        json.optionalText("progress"),
+        json.list("waiting", Waiting::new),
+        json.optionalText("why"),
+        json.optionalLong("endedAtMillis"),
+        json.optionalLong("tookMillis"),
+        json.optional("receipt", Receipt::new));
+  }
+
   public boolean isReshard() {
     return kind.equals("reshard");
   }
 
-  public record PhaseStart(String phase, long atMillis) {}
+  public record PhaseStart(String phase, long atMillis) {
+
+    PhaseStart(JsonMembers json) {
+      this(json.text("phase"), json.longValue("atMillis"));
+    }
+  }
 
   /**
    * @param shards empty if it concerns all
    */
-  public record Waiting(String why, List<String> shards) {}
+  public record Waiting(String why, List<String> shards) {
+
+    Waiting(JsonMembers json) {
+      this(json.text("why"), json.texts("shards"));
+    }
+  }
 
   /**
    * How the operation affected clients.
@@ -54,5 +88,15 @@ public record OperationInfo(
       long requests,
       long failed,
       long longestPauseMillis,
-      long bytesMoved) {}
+      long bytesMoved) {
+
+    Receipt(JsonMembers json) {
+      this(
+          json.optionalLong("sinceMillis"),
+          json.longValue("requests"),
+          json.longValue("failed"),
+          json.longValue("longestPauseMillis"),
+          json.longValue("bytesMoved"));
+    }
+  }
 }

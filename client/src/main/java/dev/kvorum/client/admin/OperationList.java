@@ -7,4 +7,9 @@ import java.util.List;
  *
  * @param ended the last ones, newest first
  */
-public record OperationList(List<OperationInfo> running, List<OperationInfo> ended) {}
+public record OperationList(List<OperationInfo> running, List<OperationInfo> ended) {
+
+  OperationList(JsonMembers json) {
+    this(json.list("running", OperationInfo::new), json.list("ended", OperationInfo::new));
+  }
+}

@@ -7,4 +7,9 @@ import java.util.Optional;
  *
  * @param operation its id; empty if none was needed
  */
-public record StartedOperation(Optional<String> operation) {}
+public record StartedOperation(Optional<String> operation) {
+
+  StartedOperation(JsonMembers json) {
+    this(json.optionalText("operation"));
+  }
+}

@@ -24,11 +24,26 @@ public record StatusInfo(
     Optional<Integer> replicasMax,
     Security security) {
 
+  StatusInfo(JsonMembers json) {
+    this(
+        json.optionalText("clusterId"),
+        json.text("nodeId"),
+        json.text("name"),
+        json.text("phase"),
+        json.text("detail"),
+        json.text("version"),
+        new Storage(json.object("storage")),
+        json.list("nodes", Node::new),
+        json.list("shards", Shard::new),
+        json.optionalInt("replicasMax"),
+        new Security(json.object("security")));
+  }
+
   /**
    * @throws IllegalArgumentException if it isn't a node's status
    */
   public static StatusInfo of(JsonNode json) {
-    StatusInfo status = AdminJson.read(json, StatusInfo.class);
+    StatusInfo status = new StatusInfo(new JsonMembers(json));
     if (status.nodeId.isEmpty() || status.phase.isEmpty()) {
       throw new IllegalArgumentException("this is not the admin port of a Kvorum node");
     }
@@ -54,9 +69,26 @@ public record StatusInfo(
       long freeBytes,
       long sizeBytes,
       boolean empty,
-      boolean writable) {}
+      boolean writable) {
 
-  public record Node(String id, int ordinal, String address, boolean reachable) {}
+    Storage(JsonMembers json) {
+      this(
+          json.text("engine"),
+          json.text("sync"),
+          json.longValue("walBytes"),
+          json.longValue("freeBytes"),
+          json.longValue("sizeBytes"),
+          json.flag("empty"),
+          json.flag("writable"));
+    }
+  }
+
+  public record Node(String id, int ordinal, String address, boolean reachable) {
+
+    Node(JsonMembers json) {
+      this(json.text("id"), json.intValue("ordinal"), json.text("address"), json.flag("reachable"));
+    }
+  }
 
   /**
    * @param keyspace "" for the meta shard
@@ -75,6 +107,21 @@ public record StatusInfo(
       Optional<Replica> local,
       Map<String, Long> lagByNode,
       Optional<Integer> spareVoters) {
+
+    Shard(JsonMembers json) {
+      this(
+          json.text("id"),
+          json.text("keyspace"),
+          json.longValue("hashFrom"),
+          json.longValue("hashTo"),
+          json.longValue("epoch"),
+          json.text("mode"),
+          json.optionalText("leaderNode"),
+          json.texts("nodes"),
+          json.optional("local", Replica::new),
+          json.longsByName("lagByNode"),
+          json.optionalInt("spareVoters"));
+    }
 
     public boolean isLeaderless() {
       return mode.equals("leaderless");
@@ -95,13 +142,34 @@ public record StatusInfo(
       long engineBytes,
       int queued,
       boolean quiet,
-      Optional<Sweep> sweep) {}
+      Optional<Sweep> sweep) {
+
+    Replica(JsonMembers json) {
+      this(
+          json.text("replica"),
+          json.text("role"),
+          json.longValue("term"),
+          json.longValue("commit"),
+          json.longValue("applied"),
+          json.longValue("last"),
+          json.longValue("logBytes"),
+          json.longValue("engineBytes"),
+          json.intValue("queued"),
+          json.flag("quiet"),
+          json.optional("sweep", Sweep::new));
+    }
+  }
 
   /**
    * @param current whether the replica has caught up since it last missed writes
    * @param ageMs since it was compared with all others; empty if it wasn't since its start
    */
-  public record Sweep(boolean current, Optional<Long> ageMs, long deletions) {}
+  public record Sweep(boolean current, Optional<Long> ageMs, long deletions) {
+
+    Sweep(JsonMembers json) {
+      this(json.flag("current"), json.optionalLong("ageMs"), json.longValue("deletions"));
+    }
+  }
 
   /** Nodes of 0.1.0 send none of this. */
   public record Security(
@@ -109,7 +177,22 @@ public record StatusInfo(
       String tlsClients,
       String access,
       Optional<Certificate> certificate,
-      Optional<String> certificateProblem) {}
+      Optional<String> certificateProblem) {
 
-  public record Certificate(String serial, String notAfter) {}
+    Security(JsonMembers json) {
+      this(
+          json.text("tlsNodes"),
+          json.text("tlsClients"),
+          json.text("access"),
+          json.optional("certificate", Certificate::new),
+          json.optionalText("certificateProblem"));
+    }
+  }
+
+  public record Certificate(String serial, String notAfter) {
+
+    Certificate(JsonMembers json) {
+      this(json.text("serial"), json.text("notAfter"));
+    }
+  }
 }

@@ -10,4 +10,9 @@ import java.util.Optional;
  * @param reasons why it may not
  * @param untilMillis empty if no permit was granted
  */
-public record StopPermit(boolean safe, List<String> reasons, Optional<Long> untilMillis) {}
+public record StopPermit(boolean safe, List<String> reasons, Optional<Long> untilMillis) {
+
+  StopPermit(JsonMembers json) {
+    this(json.flag("safe"), json.texts("reasons"), json.optionalLong("untilMillis"));
+  }
+}

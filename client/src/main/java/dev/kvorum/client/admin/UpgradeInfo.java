@@ -11,8 +11,21 @@ import java.util.Optional;
  */
 public record UpgradeInfo(int level, int newestLevel, List<Node> nodes, Optional<String> obstacle) {
 
+  UpgradeInfo(JsonMembers json) {
+    this(
+        json.intValue("level"),
+        json.intValue("newestLevel"),
+        json.list("nodes", Node::new),
+        json.optionalText("obstacle"));
+  }
+
   /**
    * @param level empty if the node is not connected
    */
-  public record Node(String id, int ordinal, Optional<Integer> level) {}
+  public record Node(String id, int ordinal, Optional<Integer> level) {
+
+    Node(JsonMembers json) {
+      this(json.text("id"), json.intValue("ordinal"), json.optionalInt("level"));
+    }
+  }
 }

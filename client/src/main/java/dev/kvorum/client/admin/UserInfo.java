@@ -11,8 +11,21 @@ import java.util.Optional;
 public record UserInfo(
     String name, List<Grant> grants, Optional<String> admin, List<TokenInfo> tokens) {
 
+  UserInfo(JsonMembers json) {
+    this(
+        json.text("name"),
+        json.list("grants", Grant::new),
+        json.optionalText("admin"),
+        json.list("tokens", TokenInfo::new));
+  }
+
   /**
    * @param may {@code read}, {@code write} or both
    */
-  public record Grant(String keyspace, String prefix, List<String> may) {}
+  public record Grant(String keyspace, String prefix, List<String> may) {
+
+    Grant(JsonMembers json) {
+      this(json.text("keyspace"), json.text("prefix"), json.texts("may"));
+    }
+  }
 }

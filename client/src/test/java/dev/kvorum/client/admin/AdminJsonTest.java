@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,6 @@ class AdminJsonTest {
       Map.of(
           "status", StatusInfo.class,
           "cluster.*", ClusterInfo.class,
-          "node-.*", ClusterInfo.Node.class,
           "keyspace(-.*)?", KeyspaceInfo.class,
           "keyspaces", KeyspaceList.class,
           "operation(-.*)?", OperationInfo.class,
@@ -74,9 +74,20 @@ class AdminJsonTest {
     assertEquals(List.of(), unknown);
   }
 
+  /** So no record reads a member under another name, or into the wrong component. */
+  @Test
+  void eachComponentIsReadFromTheMemberOfItsName() throws Exception {
+    for (Class<? extends Record> type : answers()) {
+      for (int bit = 0; bit < 8; bit++) {
+        JsonNode json = new SampleJson(bit).of(type);
+        assertHolds(json, AdminJson.read(json, type), type.getSimpleName() + ": ");
+      }
+    }
+  }
+
   @Test
   void noComponentIsNullWhenItsMemberIsMissingOrNull() throws Exception {
-    for (Class<? extends Record> type : records()) {
+    for (Class<? extends Record> type : answers()) {
       var nulls = JSON.createObjectNode();
       Stream.of(type.getRecordComponents()).forEach(each -> nulls.putNull(each.getName()));
       Record empty = read("{}", type);
@@ -149,7 +160,12 @@ class AdminJsonTest {
     }
   }
 
-  /** All records of the package, with the nested ones. */
+  private static List<Class<? extends Record>> answers()
+      throws IOException, ClassNotFoundException {
+    return records().stream().filter(type -> !type.isMemberClass()).toList();
+  }
+
+  /** All public records of the package, with the nested ones. */
   private static List<Class<? extends Record>> records()
       throws IOException, ClassNotFoundException {
     List<Class<?>> classes = new ArrayList<>();
@@ -162,7 +178,7 @@ class AdminJsonTest {
     }
     assertTrue(classes.contains(StatusInfo.Sweep.class));
     return classes.stream()
-        .filter(Class::isRecord)
+        .filter(type -> type.isRecord() && Modifier.isPublic(type.getModifiers()))
         .<Class<? extends Record>>map(type -> type.asSubclass(Record.class))
         .toList();
   }

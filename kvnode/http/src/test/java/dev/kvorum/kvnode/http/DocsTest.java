@@ -89,7 +89,7 @@ class DocsTest {
     assertLimit("body on the admin port", HttpLimits.ADMIN_BODY_BYTES_MAX / 1024 + " KiB");
     assertLimit("bytes of a batch", HttpLimits.BATCH_BYTES_MAX / (1 << 20) + " MiB");
     assertLimit("lines of a batch", String.valueOf(HttpLimits.BATCH_LINES_MAX));
-    assertLimit("lines of a batch under way at a time", String.valueOf(BatchRun.UNDER_WAY_MAX));
+    assertLimit("lines of a batch in flight", String.valueOf(BatchRun.UNDER_WAY_MAX));
     assertLimit("lines of a range", String.valueOf(limits.scanRowsMax()));
     assertLimit("`timeout`", limits.timeouts().requestMax().toSeconds() + " s");
     assertLimit("requests at one time", limits.requests().inFlightMax() + " a port");

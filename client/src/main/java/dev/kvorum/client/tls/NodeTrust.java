@@ -1,5 +1,6 @@
 package dev.kvorum.client.tls;
 
+import dev.kvorum.client.tls.NodeTrustException.Rule;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
@@ -56,7 +57,8 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
         : "is not valid before " + certificate.getNotBefore().toInstant();
   }
 
-  private X509Certificate checkAt(List<X509Certificate> chain, Instant time)
+  /** Checks a chain as of the given time. Returns its CA, whose own dates are not checked. */
+  public X509Certificate checkAt(List<X509Certificate> chain, Instant time)
       throws CertificateException {
     if (!isValidAt(chain.get(0), time)) {
       throw new CertificateException("the certificate ends before it begins");
@@ -64,12 +66,14 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
     X509Certificate ca = issuer(chain, time);
     List<String> names = names(chain.get(0));
     if (names.stream().noneMatch(name::equalsIgnoreCase)) {
-      throw new CertificateException(
+      throw new NodeTrustException(
+          Rule.CLUSTER_NAME,
           "the certificate has the DNS names %s, and a node's needs %s".formatted(names, name));
     }
     List<String> usages = chain.get(0).getExtendedKeyUsage();
     if (usages != null && !usages.containsAll(SERVER_AND_CLIENT)) {
-      throw new CertificateException(
+      throw new NodeTrustException(
+          Rule.BOTH_USAGES,
           "a node's certificate needs both extended key usages, server auth and client auth");
     }
     return ca;
@@ -91,7 +95,8 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
       var path = (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
       return path.getTrustAnchor().getTrustedCert();
     } catch (GeneralSecurityException e) {
-      throw new CertificateException(
+      throw new NodeTrustException(
+          Rule.TRUSTED_CA,
           "no trusted CA has signed the certificate, whose issuer is "
               + chain.get(0).getIssuerX500Principal(),
           e);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -86,9 +87,27 @@ public record PemFile(Path path, String text) {
         : PrivateKeys.ofTraditional(bytes(block), publicKey);
   }
 
+  public static byte[] der(X509Certificate certificate) {
+    try {
+      return certificate.getEncoded();
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("a certificate that was parsed has an encoding", e);
+    }
+  }
+
   public static X509Certificate certificate(byte[] der) throws CertificateException {
     return (X509Certificate)
         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+  }
+
+  /** A certificate as one block of PEM. */
+  public static String encode(X509Certificate certificate) {
+    return encode(CERTIFICATE, der(certificate));
+  }
+
+  /** A key as one block of PEM, in PKCS #8. */
+  public static String encode(PrivateKey key) {
+    return encode("PRIVATE KEY", key.getEncoded());
   }
 
   /** One block of PEM. */

@@ -1,5 +1,6 @@
 package dev.kvorum.client.tls;
 
+import dev.kvorum.client.tls.TlsFileException.Defect;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
@@ -55,16 +56,29 @@ public final class TlsIdentity extends X509ExtendedKeyManager {
     if (hasRefusedKind) {
       throw new TlsFileException(
           certificateFile.path(),
+          Defect.KEY_REFUSED,
           "has a key that clients refuse: use RSA from 2048 bits on, EC with P-256, P-384 or P-521,"
               + " or Ed25519. An RSA-PSS key must allow the parameters of TLS 1.3");
     }
     String mismatch = "is not the key of any certificate in " + certificateFile.path();
-    throw new TlsFileException(
-        keyFile.path(), isKeyIntact ? mismatch : "is damaged, or " + mismatch);
+    throw isKeyIntact
+        ? new TlsFileException(keyFile.path(), Defect.KEY_MISMATCH, mismatch)
+        : new TlsFileException(
+            keyFile.path(), Defect.KEY_UNDECODABLE, "is damaged, or " + mismatch);
   }
 
-  /** Each certificate is followed by its issuer. Others come last: a client may need them. */
+  /** Certificates other than the leaf's issuers come last: a client may need them. */
   private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> all) {
+    List<X509Certificate> chain = new ArrayList<>(withIssuers(leaf, all));
+    List<X509Certificate> rest = new ArrayList<>(all);
+    chain.forEach(rest::remove);
+    chain.addAll(rest);
+    return List.copyOf(chain);
+  }
+
+  /** Each certificate is followed by its issuer. */
+  private static List<X509Certificate> withIssuers(
+      X509Certificate leaf, List<X509Certificate> all) {
     List<X509Certificate> chain = new ArrayList<>();
     List<X509Certificate> rest = new ArrayList<>(all);
     for (var next = Optional.of(leaf); next.isPresent(); ) {
@@ -73,13 +87,21 @@ public final class TlsIdentity extends X509ExtendedKeyManager {
       Principal issuer = next.get().getIssuerX500Principal();
       next = rest.stream().filter(ca -> ca.getSubjectX500Principal().equals(issuer)).findFirst();
     }
-    chain.addAll(rest);
-    return List.copyOf(chain);
+    return chain;
   }
 
   /** The certificate, then those of its intermediate CAs. */
   public List<X509Certificate> chain() {
     return chain;
+  }
+
+  /** The chain without duplicates and unrelated certificates, which a key store refuses. */
+  public List<X509Certificate> issuerChain() {
+    return withIssuers(certificate(), chain.stream().distinct().toList());
+  }
+
+  public PrivateKey key() {
+    return key;
   }
 
   public X509Certificate certificate() {

@@ -1,5 +1,7 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.Keytool;
+import dev.kvorum.client.tls.NodeTrust;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.Reason;
@@ -30,16 +32,16 @@ final class ClusterCa {
   private static final String ISSUED = "kvorum.dev/issued";
 
   private final CertificateStore store;
-  private final Keytool keytool;
+  private final CertificateIssuer issuer;
   private final KVCluster cluster;
   private final String name;
   private final Instant now;
 
   private record Ca(CertifiedKey key, Instant since) {}
 
-  ClusterCa(CertificateStore store, Keytool keytool, KVCluster cluster, Instant now) {
+  ClusterCa(CertificateStore store, CertificateIssuer issuer, KVCluster cluster, Instant now) {
     this.store = store;
-    this.keytool = keytool;
+    this.issuer = issuer;
     this.cluster = cluster;
     this.name = cluster.getMetadata().getName();
     this.now = now;
@@ -57,7 +59,7 @@ final class ClusterCa {
     NodeTrust trust = new NodeTrust(bundle.cas(), ObjectNames.tlsName(cluster));
     boolean isDue = current.filter(key -> !Renewal.isDue(key, trust, ca.since(), now)).isEmpty();
     CertifiedKey key =
-        isDue ? keytool.node(ca.key(), dnsNames(), validity(CERTIFICATE_DAYS)) : current.get();
+        isDue ? issuer.node(ca.key(), dnsNames(), validity(CERTIFICATE_DAYS)) : current.get();
     Map<String, String> files = new TreeMap<>(key.files());
     files.putAll(bundle.files());
     Map<String, String> annotations = new TreeMap<>(bundle.annotations());
@@ -80,7 +82,7 @@ final class ClusterCa {
     String secret = ObjectNames.caSecret(name);
     Optional<StoredFiles> stored = store.secret(secret);
     if (stored.isEmpty()) {
-      CertifiedKey made = keytool.ca(name, validity(CA_DAYS));
+      CertifiedKey made = issuer.ca(name, validity(CA_DAYS));
       store.writeSecret(secret, stored, made.files(), Map.of());
       log(secret, made);
       return new Ca(made, now);

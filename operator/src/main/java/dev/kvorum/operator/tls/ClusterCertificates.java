@@ -18,7 +18,7 @@ public final class ClusterCertificates {
   private static final Pattern OLD_IMAGE = Pattern.compile(":0[.]2[.][0-9]+(@|$)");
 
   private final KubernetesClient client;
-  private final Keytool keytool = new Keytool();
+  private final CertificateIssuer issuer = new CertificateIssuer();
 
   public ClusterCertificates(KubernetesClient client) {
     this.client = client;
@@ -56,7 +56,7 @@ public final class ClusterCertificates {
       return;
     }
     if (!cluster.getSpec().pause()) {
-      new ClusterCa(store, keytool, cluster, now).reconcile();
+      new ClusterCa(store, issuer, cluster, now).reconcile();
       return;
     }
     for (String name : List.of(ObjectNames.caSecret(cluster.getMetadata().getName()), secret)) {

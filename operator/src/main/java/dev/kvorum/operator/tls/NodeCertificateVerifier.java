@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -26,7 +27,7 @@ final class NodeCertificateVerifier extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     try {
-      trust.verify(List.of(chain), clock.instant());
+      TrustCheck.verify(trust, List.of(chain), clock.instant());
     } catch (CertificateProblem e) {
       throw new CertificateException(e.getMessage(), e);
     }

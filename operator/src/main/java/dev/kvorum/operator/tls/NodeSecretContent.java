@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
 import dev.kvorum.operator.model.ObjectNames;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -30,7 +31,7 @@ record NodeSecretContent(
     return new NodeSecretContent(
         identity,
         cas,
-        new NodeTrust(cas, name).verify(identity.chain(), now),
+        TrustCheck.verify(new NodeTrust(cas, name), identity.chain(), now),
         identity.suitsOldNodes(files));
   }
 

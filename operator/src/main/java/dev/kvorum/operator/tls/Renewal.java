@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ final class Renewal {
   static boolean isDue(CertifiedKey current, NodeTrust trust, Instant caSince, Instant now) {
     X509Certificate issuer;
     try {
-      issuer = trust.verify(current.chain(), now);
+      issuer = TrustCheck.verify(trust, current.chain(), now);
     } catch (CertificateProblem _) {
       return true;
     }

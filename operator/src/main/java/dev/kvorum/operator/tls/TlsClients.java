@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.NodeTrust;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.DataOwner;

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.operator.model.ObjectNames;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -78,7 +79,7 @@ record TrustBundle(List<X509Certificate> cas, SortedMap<String, Instant> formerU
   static String fingerprint(X509Certificate certificate) {
     try {
       return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(Pem.der(certificate)));
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(PemFile.der(certificate)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }

@@ -54,6 +54,15 @@ class NodeSecretContentTest {
   }
 
   @Test
+  void duplicatesAndUnrelatedCertificatesAreLeftOutOfTheChain() throws Exception {
+    String unrelated = ca.issue("other", KeyFormat.ED25519, 30).get("tls.crt");
+    String all = unrelated + good.get("ca.crt").repeat(2) + good.get("tls.crt").repeat(2);
+    var identity = NodeSecretContent.of(with("tls.crt", all), TLS_NAME, Instant.now()).identity();
+    assertEquals(good.get("tls.crt") + good.get("ca.crt"), identity.files().get("tls.crt"));
+    assertTrue(identity.keyStore("node", new char[0]).isKeyEntry("node"));
+  }
+
+  @Test
   void eachDefectIsNamed() throws IOException {
     Map<String, String> other = new OpenSsl(scratch).issue(TLS_NAME, KeyFormat.P256_SEC1, 30);
     refused("tls.key is not the key of tls.crt", with("tls.key", other.get("tls.key")));

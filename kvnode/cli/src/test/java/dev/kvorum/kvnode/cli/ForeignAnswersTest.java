@@ -80,12 +80,12 @@ class ForeignAnswersTest {
           nodes list                           | 3   3   3    3    3   3   3   3   3   3   3   3   3
           shards list                          | 3   3   3    3    3   3   3   3   3   3   3   3   3
           leaders                              | 3   3   3    3    3   3   3   3   3   3   3   3   3
+          backup create --to DIR               | 3   3   3    3    3   3   3   3   3   3   3   3   3
           bench fill --keys 1                  | 3   3   3    3    3   3   3   3   3   3   3   3   3
           bench get --keys 1                   | 3   3   3    3    3   3   3   3   3   3   3   3   3
           put a 1                              | 3   3   4    4    4   3   3   3   4   4   4   4   4
           put a 1 --if-absent                  | 3   3   4    4    4   3   3   3   4   4   4   4   4
           delete a                             | 3   3   4    4    4   3   3   3   4   4   4   4   4
-          backup create --to DIR               | 3   3   4    4    4   3   3   3   4   4   4   4   4
           lock a --timeout 1m --ttl 5m -- true | 3   3   4    4    4   3   3   3   U   U   U   U   U
           import - --timeout 1s                | 3   3   4    4    4   3   3   3   U   U   U   U   U
           export                               | 3   3   3    3    3   3   3   3   R   R   R   R   R
@@ -235,7 +235,7 @@ class ForeignAnswersTest {
   @EnumSource(names = {"STATUS_502", "LOGIN_PAGE", "LOST"})
   void aRestoreMayHaveBegunAfterAnUnknownOutcome(Foreign foreign) throws IOException {
     var command = new ScriptedCommand(folder);
-    assertEquals(4, command.run("RESTORE", toChanges(foreign)));
+    assertEquals(3, command.run("RESTORE", toChanges(foreign)));
     command.assertReports("an empty keyspace may have been");
   }
 

@@ -8,8 +8,6 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -62,7 +60,7 @@ final class ClusterCut implements CutSource {
             admin, BackupClient.json(admin.once(request), Cut.class), bytesPerSecond, err);
       } catch (RequestFailedException failed) {
         if (!failed.is("cut-in-use") || System.nanoTime() - deadline >= 0) {
-          throw notMade(failed);
+          throw BackupFailures.of(failed);
         }
       }
       if (attempt == 1) {
@@ -73,18 +71,6 @@ final class ClusterCut implements CutSource {
       LockSupport.parkNanos(
           ThreadLocalRandom.current().nextLong(IN_USE_PAUSE.toNanos() / 2, IN_USE_PAUSE.toNanos()));
     }
-  }
-
-  private static CommandFailedException notMade(RequestFailedException failed) {
-    CommandFailedException failure = BackupFailures.of(failed);
-    return failed.isOutcomeUnknown()
-        ? new CommandFailedException(
-            ExitCode.UNKNOWN,
-            failure.getMessage(),
-            (failure.advice()
-                    + "\nThe nodes may have made a cut, which they release by themselves. Running it again does no harm.")
-                .strip())
-        : failure;
   }
 
   @Override

@@ -106,8 +106,7 @@ record Restore(BackupClient admin, PrintStream err) {
   }
 
   private static CommandFailedException mayHaveBegun(String why) {
-    return new CommandFailedException(
-        ExitCode.UNKNOWN,
+    return BackupFailures.failed(
         "no row was restored, but an empty keyspace may have been made: " + why,
         "Restore again. If there is such a keyspace, that says how to delete it.");
   }
@@ -147,10 +146,7 @@ record Restore(BackupClient admin, PrintStream err) {
         return cut.sum(new RowProgress(err, "compared"));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
-          // The keyspace is deleted next, so a cut that may have been made leaves nothing open.
-          throw e.exitCode() == ExitCode.UNKNOWN
-              ? BackupFailures.failed(e.getMessage(), e.advice())
-              : e;
+          throw e;
         }
         err.println("comparing again: " + e.getMessage());
         LockSupport.parkNanos(SUM_PAUSE.toNanos());

@@ -77,9 +77,11 @@
     <!-- docs/internals/testing.md explains the tags. -->
     <test.groups>smoke | !(process | gate | slow | soak | e2e)</test.groups>
     <!-- JVMs that share a module's test classes out among them. -->
-    <test.forks>1</test.forks>
+    <test.forks>2</test.forks>
     <!-- Options of the tests' JVM, after those that all of them need. -->
     <test.argLine/>
+    <!-- Most tests run for a moment only: the second compiler would cost more than it gains. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.process.seconds>3600</test.process.seconds>
     <!-- Where tests find RocksDB's native library. -->
     <test.libraries>${project.basedir}/../engine/target/lib</test.libraries>
@@ -299,7 +301,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- One collector thread for each JVM, and less inlining: short test runs spend less time in the compilers. -->
-            <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 -Djava.library.path=${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
+            <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 ${test.jit} -Djava.library.path=${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
             <groups>${test.groups}</groups>
             <forkCount>${test.forks}</forkCount>
             <!-- A test that hangs in native code ends no other way. -->
@@ -410,15 +412,14 @@
       <id>gate</id>
       <properties>
         <test.groups>!e2e &amp; (gate | !(slow | soak | short))</test.groups>
-        <test.forks>2</test.forks>
-        <!-- Most of this code runs for a moment only: the second compiler would cost more than it gains. -->
-        <test.argLine>-XX:TieredStopAtLevel=1</test.argLine>
       </properties>
     </profile>
     <profile>
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
+        <test.forks>1</test.forks>
+        <test.jit/>
       </properties>
     </profile>
     <profile>
@@ -426,6 +427,8 @@
       <id>soak</id>
       <properties>
         <test.groups>soak</test.groups>
+        <test.forks>1</test.forks>
+        <test.jit/>
         <test.process.seconds>0</test.process.seconds>
       </properties>
     </profile>
@@ -437,6 +440,7 @@
         <!-- An order that doesn't depend on the file system: tests hand clusters on to each other. -->
         <surefire.runOrder>alphabetical</surefire.runOrder>
         <test.groups>e2e &amp; (${e2e.suites})</test.groups>
+        <test.forks>1</test.forks>
         <test.process.seconds>0</test.process.seconds>
       </properties>
     </profile>

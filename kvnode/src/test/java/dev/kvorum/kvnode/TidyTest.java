@@ -68,7 +68,8 @@ class TidyTest {
           Map.entry("org.yaml", List.of("config")),
           Map.entry("io.fabric8", List.of("kube")),
           Map.entry("software.amazon", List.of("cli.backup.s3")),
-          Map.entry("com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log")));
+          Map.entry(
+              "com.fasterxml.jackson", List.of("config", "cli", "http", "meta", "log", "text")));
 
   /** The APIs that packages without I/O must not use: clocks, threads, files, randomness. */
   private static final Pattern IMPURE =

@@ -53,7 +53,7 @@ public final class AnswerJudge {
 
   private static ProblemDetail problem(ResponseHead head, byte[] body) {
     int status = head.status();
-    Map<String, String> document = JsonMembers.orNone(body);
+    Map<String, String> document = JsonTexts.orNone(body);
     String type = document.getOrDefault("type", "");
     String title = document.getOrDefault("title", "");
     if (status < 400 || !type.startsWith(TYPE_PREFIX) || title.isEmpty()) {

@@ -89,7 +89,7 @@ public enum ExpectedAnswer {
       case BACKUP_ROWS -> status == 200 && head.hasType(BINARY);
       case NO_CONTENT -> status == 204;
       case STATUS, CLUSTER, KEYSPACES, USERS, OPERATIONS, UPGRADE, LEADER_ZONES, RESOURCE ->
-          status / 100 == 2 && members.stream().anyMatch(JsonMembers.orNone(body)::containsKey);
+          status / 100 == 2 && members.stream().anyMatch(JsonTexts.orNone(body)::containsKey);
     };
   }
 

@@ -26,7 +26,7 @@ public final class PageReader {
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (line.startsWith(CURSOR_BEGINS)) {
         return Optional.ofNullable(
-            JsonMembers.read(line.getBytes(StandardCharsets.UTF_8)).get("cursor"));
+            JsonTexts.read(line.getBytes(StandardCharsets.UTF_8)).get("cursor"));
       }
       rows.add(line);
     }

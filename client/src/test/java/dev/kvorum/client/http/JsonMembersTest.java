@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class JsonMembersTest {
+class JsonTextsTest {
 
   private static Map<String, String> members(String text) {
-    return JsonMembers.orNone(text.getBytes(StandardCharsets.UTF_8));
+    return JsonTexts.orNone(text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Test

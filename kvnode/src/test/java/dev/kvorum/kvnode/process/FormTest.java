@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that are all started with {@code kv serve --form=A,B,C}, and killed in between. */
 @Tag("process")
 @Timeout(1800)
+@Tag("smoke")
 class FormTest {
 
   private static final int NODES = 3;

@@ -25,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.Resources;
 /** Nodes on loopback addresses that find each other through a fake API server. */
 @Timeout(600)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Tag("process")
 class KubernetesNodesTest {
 
   /** A system property that the client reads outside of a pod. */

@@ -20,10 +20,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The AOT cache is used where it fits, and nothing depends on it. */
+@Tag("process")
 class StartCacheTest {
 
   private static final String MAIN = "dev.kvorum.kvnode.Main";

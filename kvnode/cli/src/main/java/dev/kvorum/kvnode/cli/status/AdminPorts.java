@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.client.http.ConnectFailedException;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
@@ -35,7 +36,7 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
     try {
       JsonNode document =
           JSON.readTree(node.send(Request.get("/admin/status"), RetryPolicies.once()).body());
-      return new AdminResponse.Success(endpoint, StatusParser.read(document), document);
+      return new AdminResponse.Success(endpoint, StatusInfo.of(document), document);
     } catch (RequestFailedException failed) {
       return new AdminResponse.Failure(endpoint, why(failed.failure()));
     } catch (IOException | IllegalArgumentException broken) {

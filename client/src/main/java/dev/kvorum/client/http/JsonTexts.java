@@ -11,11 +11,11 @@ import java.util.Map;
  * Reads the members of a JSON object as text; that of an object, an array or null is empty. Only
  * this class uses Jackson, so a get or put that succeeds starts faster without it.
  */
-final class JsonMembers {
+final class JsonTexts {
 
   private static final JsonFactory JSON = new JsonFactory();
 
-  private JsonMembers() {}
+  private JsonTexts() {}
 
   /** Returns no members for a body that is not JSON. */
   static Map<String, String> orNone(byte[] body) {

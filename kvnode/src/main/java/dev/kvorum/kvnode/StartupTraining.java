@@ -175,7 +175,9 @@ public final class StartupTraining {
 
   /** Ignores the exit code: failed requests on a busy machine don't harm the training. */
   private void load(String operation) {
-    kv("bench", operation, "--duration=3s", "--connections=16", "--keys=1000");
+    // The single node adds only its engine and a few paths to what the cluster runs.
+    String duration = size > 1 ? "--duration=3s" : "--duration=1s";
+    kv("bench", operation, duration, "--connections=16", "--keys=1000");
   }
 
   private void client(String... words) {

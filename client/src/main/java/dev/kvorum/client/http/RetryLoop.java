@@ -6,8 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Sends a request until a node's success comes or its {@link RetryPolicy} gives up. A request
- * begins at the node where the last one has ended. Thread-safe; the calling thread does the work.
+ * Sends a request until a node's success comes or its {@link RetryPolicy} gives up, or the thread
+ * is interrupted. A request begins at the node where the last one has ended. Thread-safe; the
+ * calling thread does the work.
  */
 public final class RetryLoop implements AutoCloseable {
 
@@ -62,6 +63,9 @@ public final class RetryLoop implements AutoCloseable {
         connections.moveTo(decision.endpoints());
       }
       LockSupport.parkNanos(this, decision.pause().orElseThrow(attempts::failed).toNanos());
+      if (Thread.currentThread().isInterrupted()) {
+        throw attempts.failed();
+      }
     }
   }
 

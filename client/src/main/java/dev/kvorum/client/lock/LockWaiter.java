@@ -50,7 +50,7 @@ public final class LockWaiter {
         obstacle = unanswered;
       }
       do {
-        if (System.nanoTime() - deadline >= 0) {
+        if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
           throw obstacle;
         }
         if (!isTold) {

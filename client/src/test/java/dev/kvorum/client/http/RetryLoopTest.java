@@ -148,4 +148,16 @@ class RetryLoopTest {
       assertEquals(requestsToOther, other.requests.get());
     }
   }
+
+  @Test
+  void anInterruptEndsTheRequestAndItsDoubtStays() throws Exception {
+    try (var proxy = new ScriptedServer(response(502, ""))) {
+      var loop = new RetryLoop(at(proxy));
+      var failed =
+          failure(loop, THREE_TRIES.reporting(attempt -> Thread.currentThread().interrupt()));
+      assertTrue(Thread.interrupted());
+      assertTrue(failed.isOutcomeUnknown());
+      assertEquals(1, proxy.requests.get());
+    }
+  }
 }

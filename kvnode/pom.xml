@@ -74,6 +74,36 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- What a build of another version has left would be packaged, and kv backup loads every jar in lib/s3. -->
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/s3/*.jar</include>
+                    <include>lib/kvorum-*.jar</include>
+                    <include>classes/**/version.txt</include>
+                    <include>classes/META-INF/services/*</include>
+                  </includes>
+                  <excludes>
+                    <exclude>lib/*-${project.version}.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- bin/kv runs "java -jar target/kvnode.jar": one short class path, the same each time, so that the JVM can
              keep an archive of its classes. -->
         <artifactId>maven-jar-plugin</artifactId>

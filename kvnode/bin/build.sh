@@ -47,6 +47,5 @@ build() {
 compile() (
   case ${JAVA_HOME:-} in '' | /*) ;; *) export JAVA_HOME=$PWD/$JAVA_HOME ;; esac
   if [ -x "$java/bin/javac" ]; then export JAVA_HOME=$java; fi # then Maven compiles all modules in its own JVM
-  rm -rf "$program/lib/s3" # kv backup loads every jar there, those of an earlier build too
   cd "$home/.." && mvn -q -B -ntp -pl kvnode -am -Dmaven.test.skip=true -Dassembly.skipAssembly=true package
 )

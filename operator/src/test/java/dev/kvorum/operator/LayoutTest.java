@@ -39,7 +39,9 @@ class LayoutTest {
                   "java.security.",
                   "com.fasterxml.jackson.",
                   "io.fabric8.kubernetes.api.model.",
+                  "java.time.Duration",
                   "org.jspecify.annotations.",
+                  "dev.kvorum.client.http.DurationText",
                   "dev.kvorum.operator.api."));
 
   private static final Pattern IMPURE =

@@ -79,7 +79,7 @@ public record StatusInfo(
           json.longValue("freeBytes"),
           json.longValue("sizeBytes"),
           json.flag("empty"),
-          json.flag("writable"));
+          json.optionalFlag("writable").orElse(true));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
 import dev.kvorum.operator.model.Durations;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.Map;
 
 /**
  * The settings that a resource names, as the nodes' admin port takes them.
@@ -56,18 +57,22 @@ record DesiredKeyspace(String name, ObjectNode body) {
   /** Whether a keyspace has all of these settings, or is on its way there. */
   boolean isMetBy(KeyspaceInfo current) {
     KeyspaceInfo wanted = AdminJson.read(body, KeyspaceInfo.class);
-    return isMet("shards", wanted.shards(), current.shardsWanted())
-        && isMet(TTL, duration(wanted.defaultTtl()), duration(current.defaultTtl()))
-        && isMet(HISTORY, duration(wanted.history()), duration(current.history()))
-        && isMet(QUOTA, wanted.quotaBytes(), current.quotaBytes())
-        && isMet("mode", wanted.mode(), current.mode())
-        && isMet("engine", wanted.engine(), current.engine())
-        && isMet("replicationFactor", wanted.replicationFactor(), current.replicationFactor());
+    return body.propertyStream()
+        .map(Map.Entry::getKey)
+        .allMatch(setting -> isMet(setting, wanted, current));
   }
 
-  /** A setting that the spec doesn't name may have any value. */
-  private <T> boolean isMet(String setting, T wanted, T current) {
-    return !body.has(setting) || wanted.equals(current);
+  private static boolean isMet(String setting, KeyspaceInfo wanted, KeyspaceInfo current) {
+    return switch (setting) {
+      case "shards" -> wanted.shards() == current.shardsWanted();
+      case TTL -> duration(wanted.defaultTtl()).equals(duration(current.defaultTtl()));
+      case HISTORY -> duration(wanted.history()).equals(duration(current.history()));
+      case QUOTA -> wanted.quotaBytes() == current.quotaBytes();
+      case "mode" -> wanted.mode().equals(current.mode());
+      case "engine" -> wanted.engine().equals(current.engine());
+      case "replicationFactor" -> wanted.replicationFactor() == current.replicationFactor();
+      default -> throw new IllegalStateException("the setting " + setting + " is not compared");
+    };
   }
 
   private static String duration(String text) {

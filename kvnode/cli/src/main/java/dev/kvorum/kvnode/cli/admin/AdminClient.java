@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
@@ -88,8 +90,12 @@ public final class AdminClient {
     return newest;
   }
 
+  ClusterInfo clusterInfo() {
+    return AdminJson.read(cluster(), ClusterInfo.class);
+  }
+
   private static long versionOf(Optional<JsonNode> cluster) {
-    return cluster.map(told -> told.path("version").asLong()).orElse(-1L);
+    return cluster.map(told -> AdminJson.read(told, ClusterInfo.class).version()).orElse(-1L);
   }
 
   private Optional<JsonNode> cluster(Endpoint endpoint) {

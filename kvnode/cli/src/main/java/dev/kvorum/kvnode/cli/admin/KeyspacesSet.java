@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -48,7 +47,7 @@ final class KeyspacesSet implements Callable<Integer> {
           "there is nothing to set", "Give --shards, --ttl, --history or --quota.");
     }
     AdminClient client = target.client(commandEnvironment);
-    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
+    ClusterInfo cluster = client.clusterInfo();
     JsonNode changed = new KeyspaceSender(client, commandEnvironment).put(name, "If-Match", body);
     if (WaitingCommand.operationIn(changed).isPresent()) {
       NodeNames names = NodeNames.of(client, cluster);

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
@@ -20,7 +19,7 @@ public record NodeNames(Map<String, String> byId) {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   static NodeNames of(AdminClient client) {
-    return of(client, AdminJson.read(client.cluster(), ClusterInfo.class));
+    return of(client, client.clusterInfo());
   }
 
   static NodeNames of(AdminClient client, ClusterInfo cluster) {

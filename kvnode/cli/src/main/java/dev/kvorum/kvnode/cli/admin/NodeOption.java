@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import picocli.CommandLine.Parameters;
 
@@ -16,7 +15,7 @@ final class NodeOption {
   record ResolvedNode(String id, String name, String typed) {}
 
   ResolvedNode resolve(AdminClient client) {
-    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
+    ClusterInfo cluster = client.clusterInfo();
     NodeNames names = NodeNames.of(client, cluster);
     String id = names.id(typed, cluster);
     return new ResolvedNode(id, names.of(id), typed);

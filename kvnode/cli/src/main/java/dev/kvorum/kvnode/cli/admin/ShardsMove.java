@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -58,7 +57,7 @@ final class ShardsMove implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
+    ClusterInfo cluster = client.clusterInfo();
     NodeNames names = NodeNames.of(client, cluster);
     ObjectNode ends =
         JsonNodeFactory.instance

@@ -51,7 +51,7 @@ public final class Upgrade implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    ClusterInfo cluster = AdminJson.read(client.cluster(), ClusterInfo.class);
+    ClusterInfo cluster = client.clusterInfo();
     JsonNode answer = client.get(PATH);
     UpgradeInfo upgrade = AdminJson.read(answer, UpgradeInfo.class);
     commandEnvironment

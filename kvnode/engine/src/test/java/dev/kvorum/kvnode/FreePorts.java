@@ -61,7 +61,7 @@ public final class FreePorts {
       for (int i = 0; i < BLOCKS; i++) {
         var file =
             FileChannel.open(
-                folder.resolve("kvorum-test-ports-" + i),
+                folder.resolve("kvorum-test-ports-" + System.getProperty("user.name") + "-" + i),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
         if (file.tryLock() != null) {

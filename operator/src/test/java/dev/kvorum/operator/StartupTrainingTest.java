@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image's build fails unless the training run answers all requests of the operator. */
+@Tag("gate")
 class StartupTrainingTest {
 
   /** Machine code for the builder's processor crashes on an older one. */

@@ -25,10 +25,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnableKubernetesMockClient(https = false, crud = true)
+@Tag("gate")
 class ClusterCertificatesTest {
 
   private static final String OWN = "tls: {nodes: Required}";

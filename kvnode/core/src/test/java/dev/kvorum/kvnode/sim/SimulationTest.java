@@ -92,6 +92,7 @@ class SimulationTest {
 
   /** Sets and maps without a defined order have another one in each process. */
   @Test
+  @Tag("gate")
   void doesTheSameInAnotherProcess() throws Exception {
     Process other =
         JavaProcess.of(List.of("-Xmx1g"), Digests.class.getName(), List.of())

@@ -13,9 +13,11 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dmeta.seed=} repeats what a failed run has named. */
+@Tag("gate")
 class BalancerPropertyTest {
 
   private static final int SEEDS = Integer.getInteger("meta.seeds", 40);

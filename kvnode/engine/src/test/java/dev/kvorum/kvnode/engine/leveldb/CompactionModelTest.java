@@ -16,12 +16,14 @@ import java.util.TreeMap;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.impl.DbImpl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random compactions of one or two keys, with open views, don't change what gets and views read.
  */
+@Tag("gate")
 class CompactionModelTest {
 
   private static final int ROUNDS = 40;

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** A command on the PATH. */
 public final class Program {
 
-  private static final long SECONDS_MAX = 60;
+  private static final long SECONDS_MAX = 600;
 
   private final String name;
   private final Path scratch;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The classes that docs/internals/architecture.md names exist. */
 class ArchitecturePageTest {
 
-  private static final Path PAGE = Path.of("../docs/internals/architecture.md");
+  private static final Path PAGE = Checkout.file("docs/internals/architecture.md");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w+)(\\.\\w+)?`");
 
   @Test

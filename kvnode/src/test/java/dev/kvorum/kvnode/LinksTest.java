@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Links between the pages, and the pages that sources name, lead to a file and a heading. */
 class LinksTest {
 
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path ROOT = Checkout.file("").toAbsolutePath().normalize();
 
   /** What git, builds and {@code kv local} write into a checkout. */
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules", "data");

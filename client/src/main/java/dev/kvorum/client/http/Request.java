@@ -14,7 +14,15 @@ import java.util.Map;
 public record Request(String method, String target, Map<String, String> headers, byte[] body) {
 
   public static Request get(String target) {
-    return new Request("GET", target, Map.of(), new byte[0]);
+    return of("GET", target);
+  }
+
+  public static Request of(String method, String target) {
+    return of(method, target, new byte[0]);
+  }
+
+  public static Request of(String method, String target, byte[] body) {
+    return new Request(method, target, Map.of(), body);
   }
 
   /**

@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -79,10 +78,13 @@ public final class AdminClient {
     refusal = Optional.empty();
     failures.clear();
     Optional<JsonNode> newest = Optional.empty();
+    long newestVersion = -1;
     for (Endpoint endpoint : List.copyOf(endpoints)) {
       Optional<JsonNode> told = cluster(endpoint);
-      if (told.isPresent() && versionOf(told) > versionOf(newest)) {
+      long version = versionOf(told);
+      if (version > newestVersion) {
         newest = told;
+        newestVersion = version;
         endpoints.remove(endpoint);
         endpoints.addFirst(endpoint);
       }
@@ -155,12 +157,12 @@ public final class AdminClient {
   }
 
   JsonNode send(String method, String path) {
-    return send(new Request(method, path, Map.of(), new byte[0]));
+    return send(Request.of(method, path));
   }
 
   JsonNode send(String method, String path, JsonNode body) {
     byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
-    return send(new Request(method, path, Map.of(), bytes));
+    return send(Request.of(method, path, bytes));
   }
 
   JsonNode send(Request request) {

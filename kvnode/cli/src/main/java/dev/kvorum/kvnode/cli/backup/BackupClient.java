@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -59,16 +58,8 @@ final class BackupClient implements AutoCloseable {
                         "Write for example 30s."));
   }
 
-  static Request request(String method, String target, byte[] body) {
-    return new Request(method, target, Map.of(), body);
-  }
-
-  static Request request(String method, String target) {
-    return request(method, target, new byte[0]);
-  }
-
   static Request post(String target, JsonNode body) {
-    return request("POST", target, body.toString().getBytes(StandardCharsets.UTF_8));
+    return Request.of("POST", target, body.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   static <T> T json(byte[] body, Class<T> type) {
@@ -82,6 +73,15 @@ final class BackupClient implements AutoCloseable {
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */
   byte[] repeat(Request request) throws RequestFailedException {
     return send(request, RetryPolicies.backupRepeat(connectWait, nodes::wasAnswered));
+  }
+
+  /** As {@link #repeat}, for a request whose failure ends the command. */
+  byte[] repeatOrFail(Request request) {
+    try {
+      return repeat(request);
+    } catch (RequestFailedException failed) {
+      throw BackupFailures.of(failed);
+    }
   }
 
   /** Sends a request to the first node that takes a connection, and never again. */

@@ -131,7 +131,7 @@ final class ClusterCut implements CutSource {
     try {
       while (true) {
         Thread.sleep(RENEWAL);
-        tell(BackupClient.request("POST", path() + "/renew"), "renewed");
+        tell(Request.of("POST", path() + "/renew"), "renewed");
       }
     } catch (InterruptedException closed) {
       // The cut is being released.
@@ -140,7 +140,7 @@ final class ClusterCut implements CutSource {
 
   private void release() {
     renewer.interrupt();
-    tell(BackupClient.request("DELETE", path()), "released");
+    tell(Request.of("DELETE", path()), "released");
   }
 
   /** A failure ends no backup: the next page shows whether the cut is still there. */

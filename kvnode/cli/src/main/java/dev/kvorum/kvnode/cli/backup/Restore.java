@@ -158,7 +158,7 @@ record Restore(BackupClient admin, PrintStream err) {
   private void finish(String id) {
     err.println("opening it");
     try {
-      repeat(BackupClient.request("POST", ROOT + "/" + id + "/finish"));
+      admin.repeatOrFail(Request.of("POST", ROOT + "/" + id + "/finish"));
       awaitPhase(id, "active");
     } catch (CommandFailedException e) {
       throw new CommandFailedException(
@@ -173,7 +173,7 @@ record Restore(BackupClient admin, PrintStream err) {
 
   private void cancel(String id) {
     try {
-      admin.once(BackupClient.request("DELETE", ROOT + "/" + id));
+      admin.once(Request.of("DELETE", ROOT + "/" + id));
     } catch (RequestFailedException failed) {
       if (!failed.is("keyspace-not-found")) {
         err.println(
@@ -201,18 +201,10 @@ record Restore(BackupClient admin, PrintStream err) {
   }
 
   private KeyspaceList keyspaces() {
-    return read(repeat(Request.get("/admin/keyspaces")), KeyspaceList.class);
+    return read(admin.repeatOrFail(Request.get("/admin/keyspaces")), KeyspaceList.class);
   }
 
   private static <T extends Record> T read(byte[] answer, Class<T> type) {
     return AdminJson.read(BackupClient.json(answer, JsonNode.class), type);
-  }
-
-  private byte[] repeat(Request request) {
-    try {
-      return admin.repeat(request);
-    } catch (RequestFailedException failed) {
-      throw BackupFailures.of(failed);
-    }
   }
 }

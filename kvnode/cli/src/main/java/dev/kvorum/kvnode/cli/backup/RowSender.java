@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -65,11 +65,7 @@ final class RowSender implements AutoCloseable {
   }
 
   private RowChecksum load(List<BackupRow> rows) {
-    try {
-      admin.repeat(BackupClient.request("POST", path, RowPage.encodeRows(rows)));
-    } catch (RequestFailedException failed) {
-      throw BackupFailures.of(failed);
-    }
+    admin.repeatOrFail(Request.of("POST", path, RowPage.encodeRows(rows)));
     return RowChecksum.of(rows);
   }
 

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /** A request's bytes, made once; only the digits of the key change. Belongs to one connection. */
@@ -39,7 +38,7 @@ final class RequestTemplate {
   }
 
   static RequestTemplate put(BenchPlan.Load load, Endpoint endpoint, ByteBuffer value) {
-    Request request = new Request("PUT", target(load), Map.of(), new byte[value.remaining()]);
+    Request request = Request.of("PUT", target(load), new byte[value.remaining()]);
     byte[] whole = request.bytesFor(endpoint);
     byte[] head = Arrays.copyOf(whole, whole.length - value.remaining());
     return new RequestTemplate(head, value.duplicate());

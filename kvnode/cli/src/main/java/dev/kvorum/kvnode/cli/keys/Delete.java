@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +47,7 @@ public final class Delete implements Callable<Integer> {
     String target =
         QueryBuilder.append(
             KeyTarget.of(endpointOptions.keyspace(), key), writeOptions.parameters());
-    var delete = new Request("DELETE", target, Map.of(), new byte[0]);
+    var delete = Request.of("DELETE", target);
     RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
     try {
       nodes.send(writeOptions.on(delete), RetryPolicies.firstReady());

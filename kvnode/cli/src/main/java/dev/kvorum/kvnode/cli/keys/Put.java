@@ -18,7 +18,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -103,7 +102,7 @@ public final class Put implements Callable<Integer> {
   }
 
   private Request request(byte[] key, byte[] value) {
-    Request put = writeOptions.on(new Request("PUT", target(key), Map.of(), value));
+    Request put = writeOptions.on(Request.of("PUT", target(key), value));
     return ifAbsent ? put.with("If-None-Match", "*") : put;
   }
 

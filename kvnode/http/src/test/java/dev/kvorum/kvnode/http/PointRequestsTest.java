@@ -360,7 +360,7 @@ class PointRequestsTest {
   @ParameterizedTest
   @CsvSource({
     "POST, /kv/default/a, 'GET, HEAD, PUT, PATCH, DELETE, OPTIONS'",
-    "TRACE, /kv/default, 'GET, HEAD, POST, OPTIONS'",
+    "TRACE, /kv/default, 'GET, HEAD, POST, DELETE, OPTIONS'",
     "POST, /health/live, 'GET, HEAD, OPTIONS'"
   })
   void aMethodThatIsNotTakenIsAnsweredWithThoseThatAre(String method, String path, String allowed)

@@ -42,7 +42,7 @@ import java.util.Set;
 public final class KvService implements Gate.Guarded {
 
   private static final String KEY_METHODS = "GET, HEAD, PUT, PATCH, DELETE, OPTIONS";
-  private static final String KEYSPACE_METHODS = "GET, HEAD, POST, OPTIONS";
+  private static final String KEYSPACE_METHODS = "GET, HEAD, POST, DELETE, OPTIONS";
 
   private static final Set<String> READ_PARAMETERS =
       Set.of("key64", "consistency", "max-staleness", "r", "timeout", "explain");
@@ -55,6 +55,7 @@ public final class KvService implements Gate.Guarded {
   private final HttpLimits limits;
   private final ValueMemory bodies;
   private final ScanService scans;
+  private final RangeDeletionService ranges;
   private final BatchService batches;
 
   public KvService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
@@ -63,6 +64,7 @@ public final class KvService implements Gate.Guarded {
     this.limits = limits;
     bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
     scans = new ScanService(store, limits, memory);
+    ranges = new RangeDeletionService(store, limits, memory);
     batches = new BatchService(store, limits, memory);
   }
 
@@ -86,6 +88,7 @@ public final class KvService implements Gate.Guarded {
       case "GET", "HEAD" -> scans.answer(keyspace, request, caller);
       case "OPTIONS" -> AllowedMethods.options(KEYSPACE_METHODS);
       case "POST" -> batches.answer(keyspace, request, caller);
+      case "DELETE" -> ranges.answer(keyspace, request, caller);
       case String method when KEY_METHODS.contains(method) -> throw emptyKey();
       case String method -> Problems.methodNotAllowed(method, KEYSPACE_METHODS);
     };

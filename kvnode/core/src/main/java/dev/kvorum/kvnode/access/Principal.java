@@ -86,6 +86,16 @@ public final class Principal {
     return false;
   }
 
+  /** Whether one grant lets it read and write every key that the range could have. */
+  public boolean mayDelete(String keyspace, KeyRange range) {
+    return scopes.stream()
+        .anyMatch(
+            scope ->
+                scope.allows(Right.READ, keyspace)
+                    && scope.allows(Right.WRITE, keyspace)
+                    && scope.covers(range));
+  }
+
   public boolean mayAdminister(AdminLevel needed) {
     return admin.includes(needed);
   }

@@ -46,6 +46,9 @@ public final class FeatureLevel {
   /** Nodes report their free heap and disk, and refuse writes for lack of heap. */
   public static final int BUDGETS = 3;
 
+  /** Shards leave values, and all keys of a folder but one, out of the pages of a scan. */
+  public static final int PROJECTIONS = 3;
+
   /** Expiry rows are removed with their keys, and idle shards drop old idempotency records. */
   public static final int CLEANUPS = 3;
 

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.kv.BatchRun;
+import dev.kvorum.kvnode.http.kv.DeletionParameters;
 import dev.kvorum.kvnode.http.kv.ScanParameters;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.RealDisk;
@@ -71,10 +72,14 @@ class DocsTest {
   }
 
   @Test
-  void everyParameterOfAScanIsDocumented() {
-    for (String name : ScanParameters.KNOWN) {
-      assertTrue(docs.contains("`" + name + "`") || docs.contains("`" + name + "="), name);
-    }
+  void everyParameterOfARangeIsDocumented() throws IOException {
+    String page = Files.readString(Checkout.file("docs/ranges.md"));
+    Stream.concat(ScanParameters.KNOWN.stream(), DeletionParameters.KNOWN.stream())
+        .filter(name -> !name.equals("explain"))
+        .forEach(
+            name ->
+                assertTrue(
+                    page.contains("`" + name + "`") || page.contains("`" + name + "="), name));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.engine.Direction;
-import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
@@ -242,25 +241,22 @@ public final class FakeStore implements KeyValueStore {
     List<ScanResult.Row> page = new ArrayList<>();
     long bytes = 0;
     for (var row : (forward ? rows : rows.descendingMap()).entrySet()) {
-      if (!request.range().contains(row.getKey())) {
+      if (!request.range().contains(row.getKey())
+          || !page.isEmpty()
+              && request.projection().areInOneFolder(page.getLast().key(), row.getKey())) {
         continue;
       }
       if (page.size() == request.rowsMax() || bytes >= request.bytesMax()) {
-        byte[] last = page.getLast().key();
-        return new ScanResult.Page(
-            page,
-            Optional.of(
-                forward
-                    ? new KeyRange(Arrays.copyOf(last, last.length + 1), request.range().end())
-                    : new KeyRange(request.range().start(), last)));
+        return new ScanResult.Page(page, request.afterRow(page.getLast().key()));
       }
+      Row found = row.getValue();
       page.add(
-          new ScanResult.Row(
-              row.getKey(),
-              row.getValue().value(),
-              row.getValue().version(),
-              row.getValue().ttlMillis()));
-      bytes += row.getKey().length + row.getValue().value().length;
+          request
+              .projection()
+              .of(
+                  new ScanResult.Row(
+                      row.getKey(), found.value(), found.version(), found.ttlMillis())));
+      bytes += page.getLast().bytes();
     }
     return new ScanResult.Page(page, Optional.empty());
   }

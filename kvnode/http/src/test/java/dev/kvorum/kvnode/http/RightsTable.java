@@ -135,6 +135,9 @@ final class RightsTable {
     if (reads) {
       return role.may("read", keyspace, prefix -> isRangeUnder(call, prefix));
     }
+    if (call.method().equals("DELETE")) {
+      return role.may("read,write", keyspace, prefix -> isRangeUnder(call, prefix));
+    }
     return role.mayUse(keyspace)
         && (call.parameter("atomic").isEmpty() || !allowsLines(role, call).contains(false));
   }

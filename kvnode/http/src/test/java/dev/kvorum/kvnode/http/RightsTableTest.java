@@ -137,11 +137,18 @@ class RightsTableTest {
     String root = "/kv/" + keyspace;
     String method = pick(random, "GET", "HEAD", "PUT", "DELETE");
     String cursor = new ScanCursor(new KeyRange(low, end), Direction.FORWARD).text(keyspace);
+    String ofRange = pick(random, "GET", "DELETE");
     return switch (random.nextInt(5)) {
       case 0 -> call(method, root + "?key64=" + Base64Text.of(low));
-      case 1 -> call("GET", root + "?prefix64=" + Base64Text.of(key(random, "")));
+      case 1 -> {
+        byte[] prefix = key(random, "");
+        yield call(
+            prefix.length == 0 ? "GET" : ofRange, root + "?prefix64=" + Base64Text.of(prefix));
+      }
       case 2 ->
-          call("GET", root + "?start64=" + Base64Text.of(low) + "&end64=" + Base64Text.of(end));
+          call(
+              end.length == 0 ? "GET" : ofRange,
+              root + "?start64=" + Base64Text.of(low) + "&end64=" + Base64Text.of(end));
       case 3 -> call("GET", root + "?cursor=" + cursor);
       default -> call("GET", "/watch/" + keyspace + "?prefix64=" + Base64Text.of(key(random, "")));
     };
@@ -226,6 +233,7 @@ class RightsTableTest {
   private static List<Call> documented() throws IOException {
     String pages =
         Files.readString(Checkout.file("docs/http.md"))
+            + Files.readString(Checkout.file("docs/ranges.md"))
             + Files.readString(Checkout.file("docs/admin-api.md"))
             + Files.readString(Checkout.file("docs/metrics.md"));
     List<Call> calls =

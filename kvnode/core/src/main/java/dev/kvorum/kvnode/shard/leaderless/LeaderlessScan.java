@@ -66,7 +66,9 @@ record LeaderlessScan(
   /** Goes on until there is a row, or deleted keys have taken too long. */
   private ShardScan scan(ShardDescriptor shard, ScanRequest part, long deadlineNanos) {
     KeyRange rest = part.range();
-    ScanRequest batch = part.with(Math.max(part.rowsMax(), ROWS_MIN), part.bytesMax());
+    // A listing drops all rows of a folder but one.
+    int rowsMin = part.projection().hasFolders() ? 1 : ROWS_MIN;
+    ScanRequest batch = part.with(Math.max(part.rowsMax(), rowsMin), part.bytesMax());
     int deleted = 0;
     long scanUntil = context.attemptUntil(deadlineNanos);
     while (!rest.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -33,6 +34,9 @@ import java.util.function.Supplier;
  * </ol>
  */
 public final class EngineReader {
+
+  /** The engine reads values that a page leaves out, too: this bounds the time of a page. */
+  private static final int LEFT_OUT_BYTES_MAX = 16 << 20;
 
   private final StateMachine machine;
   private final LongSupplier nowMillis;
@@ -87,24 +91,40 @@ public final class EngineReader {
   private ShardScan rows(View view, ShardState shard, long stampMillis, ScanRequest request) {
     List<ScanResult.Row> rows = new ArrayList<>();
     long bytes = 0;
-    try (Cursor pairs = view.scan(EngineKeys.data(request.range()), request.direction())) {
-      while (pairs.hasNext()) {
-        KeyValue pair = pairs.next();
-        byte[] key = EngineKeys.userKeyOf(pair.key());
-        if (!shard.serves(PartitionKey.hash(key))
-            || StoredValue.isExpired(StoredValue.deadlineOf(pair.value()), stampMillis)) {
-          continue;
+    long leftOutBytes = 0;
+    Optional<KeyRange> rest = Optional.of(request.range());
+    while (rest.isPresent()) {
+      try (Cursor pairs = view.scan(EngineKeys.data(rest.get()), request.direction())) {
+        rest = Optional.empty();
+        while (pairs.hasNext()) {
+          KeyValue pair = pairs.next();
+          byte[] key = EngineKeys.userKeyOf(pair.key());
+          if (!shard.serves(PartitionKey.hash(key))
+              || StoredValue.isExpired(StoredValue.deadlineOf(pair.value()), stampMillis)) {
+            continue;
+          }
+          if (rows.size() >= request.rowsMax()
+              || bytes >= request.bytesMax()
+              || leftOutBytes >= LEFT_OUT_BYTES_MAX) {
+            return new ShardScan.Rows(shard.range(), rows, ShardScan.Rest.MORE);
+          }
+          ScanResult.Row row = request.projection().of(row(key, pair.value()));
+          rows.add(row);
+          int leftOut = row.valueBytes() - row.value().length;
+          bytes += pair.key().length + pair.value().length - leftOut;
+          leftOutBytes += leftOut;
+          if (request.projection().folderOf(key).isPresent()) {
+            rest = request.afterRow(key);
+            break;
+          }
         }
-        if (rows.size() >= request.rowsMax() || bytes >= request.bytesMax()) {
-          return new ShardScan.Rows(shard.range(), rows, ShardScan.Rest.MORE);
-        }
-        StoredValue storedValue = StoredValue.decode(pair.value());
-        rows.add(
-            new ScanResult.Row(
-                key, storedValue.value(), storedValue.version(), storedValue.ttlMillis(nowMillis)));
-        bytes += pair.key().length + pair.value().length;
       }
     }
     return new ShardScan.Rows(shard.range(), rows, ShardScan.Rest.NOTHING);
+  }
+
+  private ScanResult.Row row(byte[] key, byte[] stored) {
+    StoredValue value = StoredValue.decode(stored);
+    return new ScanResult.Row(key, value.value(), value.version(), value.ttlMillis(nowMillis));
   }
 }

@@ -23,15 +23,33 @@ public sealed interface ScanResult {
 
   /**
    * @param ttlMillis how long the key still lives, about; empty: for ever
+   * @param valueBytes the size of the key's value, also if the {@link Projection} leaves it out and
+   *     {@code value} is empty
    */
-  record Row(byte[] key, byte[] value, long version, OptionalLong ttlMillis) {
+  record Row(byte[] key, byte[] value, long version, OptionalLong ttlMillis, int valueBytes) {
+
+    private static final byte[] LEFT_OUT = {};
+
+    public Row {
+      if (valueBytes < 0 || value.length > 0 && value.length != valueBytes) {
+        throw new IllegalArgumentException(value.length + " bytes of a value of " + valueBytes);
+      }
+    }
+
+    public Row(byte[] key, byte[] value, long version, OptionalLong ttlMillis) {
+      this(key, value, version, ttlMillis, value.length);
+    }
 
     /** Of a key that doesn't expire. */
     public Row(byte[] key, byte[] value, long version) {
       this(key, value, version, OptionalLong.empty());
     }
 
-    /** Of key and value. */
+    public Row withoutValue() {
+      return new Row(key, LEFT_OUT, version, ttlMillis, valueBytes);
+    }
+
+    /** Of key and value, as far as the row has it. */
     public int bytes() {
       return key.length + value.length;
     }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ScanResult.Row;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Merges the answers of shards into one page in key order, a few shards at a time. It keeps no more
- * rows than the page can hold.
+ * rows than the page can hold. It applies the request's projection: a folder has keys in many
+ * shards, and only Raft shards at a high enough feature level apply it themselves.
  */
 final class PageBuilder {
 
@@ -48,7 +50,8 @@ final class PageBuilder {
     return last.map(
             key ->
                 switch (request.direction()) {
-                  case FORWARD -> new KeyRange(request.range().start(), justAfter(key));
+                  case FORWARD ->
+                      new KeyRange(request.range().start(), Arrays.copyOf(key, key.length + 1));
                   case REVERSE -> new KeyRange(key, request.range().end());
                 })
         .orElse(request.range());
@@ -61,10 +64,11 @@ final class PageBuilder {
   synchronized void merge(List<ShardScan.Page> answers) {
     Optional<byte[]> horizon = nearestEnd(answers);
     List<Row> certain =
-        Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))
-            .filter(row -> horizon.isEmpty() || inOrder.compare(row.key(), horizon.get()) <= 0)
-            .sorted((left, right) -> inOrder.compare(left.key(), right.key()))
-            .toList();
+        projected(
+            Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))
+                .filter(row -> horizon.isEmpty() || inOrder.compare(row.key(), horizon.get()) <= 0)
+                .sorted((left, right) -> inOrder.compare(left.key(), right.key()))
+                .toList());
     int fitting = countFitting(certain);
     rows = List.copyOf(certain.subList(0, fitting)); // a view would keep the others
     last = fitting == certain.size() ? horizon : Optional.of(rows.getLast().key());
@@ -83,6 +87,17 @@ final class PageBuilder {
         .min(inOrder);
   }
 
+  private List<Row> projected(List<Row> sorted) {
+    Projection projection = request.projection();
+    List<Row> kept = new ArrayList<>(sorted.size());
+    for (Row row : sorted) {
+      if (kept.isEmpty() || !projection.areInOneFolder(kept.getLast().key(), row.key())) {
+        kept.add(projection.of(row));
+      }
+    }
+    return kept;
+  }
+
   /** How many of the rows one page holds. */
   private int countFitting(List<Row> certain) {
     long bytes = 0;
@@ -93,16 +108,12 @@ final class PageBuilder {
     return count;
   }
 
+  /** A page may end among the deleted keys of a folder that has no row yet: that isn't skipped. */
   private Optional<KeyRange> nextRange() {
-    return last.map(
+    return last.flatMap(
         key ->
-            switch (request.direction()) {
-              case FORWARD -> new KeyRange(justAfter(key), request.range().end());
-              case REVERSE -> new KeyRange(request.range().start(), key);
-            });
-  }
-
-  private static byte[] justAfter(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
+            !rows.isEmpty() && request.projection().areInOneFolder(rows.getLast().key(), key)
+                ? request.afterRow(key)
+                : Optional.of(request.after(key)));
   }
 }

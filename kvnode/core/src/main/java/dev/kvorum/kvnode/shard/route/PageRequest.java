@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
@@ -14,10 +15,12 @@ import java.util.function.Supplier;
 /**
  * One page of a range, from all shards of its keyspace.
  *
+ * @param ofShards the projection that the shards apply themselves
  * @param withoutKeyspace the outcome if the map has no such keyspace
  */
 record PageRequest(
     ScanRequest request,
+    Projection ofShards,
     Scanner scanner,
     ReplicaSelector replicas,
     ClusterMapWaiters waiters,
@@ -40,7 +43,8 @@ record PageRequest(
             shards.owners(),
             shards.planned(),
             request,
-            (shard, part) -> scan(shard, attempt, shards.mapVersion(), part, deadlineNanos));
+            (shard, part) ->
+                scan(shard, attempt, shards.mapVersion(), part.with(ofShards), deadlineNanos));
     return page.<Attempt<ScanResult>>map(
             found ->
                 new Attempt.Done<>(

@@ -33,6 +33,7 @@ final class ReplyCodec {
   private static final int CHANGES = 70;
   private static final int HISTORY_GONE = 72;
   private static final int HISTORY_OFF = 73;
+  private static final int ROWS_WITH_SIZES = 74;
 
   private ReplyCodec() {}
 
@@ -108,18 +109,29 @@ final class ReplyCodec {
       case ShardScan.Deleted _ ->
           throw new IllegalArgumentException("a shard with a leader keeps no deleted keys");
       case ShardScan.Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) -> {
-        boolean expire = rows.stream().anyMatch(row -> row.ttlMillis().isPresent());
-        WireBuffer out = begin(expire ? ROWS_WITH_TTL : ROWS).hashes(covered);
+        int kind = kindOf(rows);
+        WireBuffer out = begin(kind).hashes(covered);
         out.u8(rest == Rest.MORE ? 1 : 0).u32(rows.size());
         for (ScanResult.Row row : rows) {
           out.bytes(row.key()).bytes(row.value()).u64(row.version());
-          if (expire) {
+          if (kind != ROWS) {
             out.optional(row.ttlMillis());
+          }
+          if (kind == ROWS_WITH_SIZES) {
+            out.u32(row.valueBytes());
           }
         }
         yield out.done();
       }
     };
+  }
+
+  /** The oldest kind that holds the rows. */
+  private static int kindOf(List<ScanResult.Row> rows) {
+    if (rows.stream().anyMatch(row -> row.valueBytes() != row.value().length)) {
+      return ROWS_WITH_SIZES;
+    }
+    return rows.stream().anyMatch(row -> row.ttlMillis().isPresent()) ? ROWS_WITH_TTL : ROWS;
   }
 
   static byte[] encode(ShardChanges changes) {
@@ -185,8 +197,7 @@ final class ReplyCodec {
         in -> {
           byte kind = in.get();
           return switch (kind) {
-            case ROWS -> rows(in, _ -> OptionalLong.empty());
-            case ROWS_WITH_TTL -> rows(in, WireBuffer::optional);
+            case ROWS, ROWS_WITH_TTL, ROWS_WITH_SIZES -> rows(kind, in);
             case MOVED -> new ShardScan.KeyNotInShard();
             default -> new ShardScan.Refused(outcome(kind, in, Outcome.Refusal.class));
           };
@@ -236,7 +247,7 @@ final class ReplyCodec {
     return WireBuffer.read(reply, "an answer", VERSION, shape);
   }
 
-  private static ShardScan rows(ByteBuffer in, Function<ByteBuffer, OptionalLong> ttl) {
+  private static ShardScan rows(byte kind, ByteBuffer in) {
     HashRange covered = WireBuffer.hashes(in);
     Rest rest = WireBuffer.flag(in) ? Rest.MORE : Rest.NOTHING;
     int count = in.getInt();
@@ -245,9 +256,12 @@ final class ReplyCodec {
     }
     List<ScanResult.Row> rows = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      rows.add(
-          new ScanResult.Row(
-              WireBuffer.bytes(in), WireBuffer.bytes(in), in.getLong(), ttl.apply(in)));
+      byte[] key = WireBuffer.bytes(in);
+      byte[] value = WireBuffer.bytes(in);
+      long version = in.getLong();
+      OptionalLong ttl = kind == ROWS ? OptionalLong.empty() : WireBuffer.optional(in);
+      int valueBytes = kind == ROWS_WITH_SIZES ? in.getInt() : value.length;
+      rows.add(new ScanResult.Row(key, value, version, ttl, valueBytes));
     }
     return new ShardScan.Rows(covered, rows, rest);
   }

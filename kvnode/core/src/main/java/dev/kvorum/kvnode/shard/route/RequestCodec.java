@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
@@ -22,6 +23,7 @@ final class RequestCodec {
 
   private static final byte VERSION = 1;
   private static final byte CHANGES = 6;
+  private static final byte PROJECTED_SCAN = 7;
 
   private RequestCodec() {}
 
@@ -39,6 +41,11 @@ final class RequestCodec {
       case Scan(long _, int _, ScanRequest scan) -> {
         out.range(scan.range()).u8(scan.direction() == Direction.FORWARD ? 0 : 1);
         out.consistency(scan.consistency()).u32(scan.rowsMax()).u32(scan.bytesMax());
+        Projection projection = scan.projection();
+        if (!projection.isAll()) {
+          out.u8(projection.content() == Projection.Content.VALUES ? 1 : 0);
+          out.u32(projection.prefixBytes()).bytes(projection.delimiter());
+        }
       }
       case Changes(long _, int _, ChangesRequest changes) -> {
         out.u32(changes.positions().size());
@@ -74,16 +81,8 @@ final class RequestCodec {
         yield new Write(shard, remaining, diskSpace, WireBuffer.bytes(in));
       }
       case 2 -> new Read(shard, remaining, WireBuffer.consistency(in), WireBuffer.bytes(in));
-      case 3 ->
-          new Scan(
-              shard,
-              remaining,
-              new ScanRequest(
-                  WireBuffer.range(in),
-                  WireBuffer.direction(in),
-                  WireBuffer.consistency(in),
-                  in.getInt(),
-                  in.getInt()));
+      case 3 -> new Scan(shard, remaining, scan(in));
+      case PROJECTED_SCAN -> new Scan(shard, remaining, scan(in).with(projection(in)));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
       case CHANGES ->
@@ -99,6 +98,27 @@ final class RequestCodec {
     };
   }
 
+  private static ScanRequest scan(ByteBuffer in) {
+    return new ScanRequest(
+        WireBuffer.range(in),
+        WireBuffer.direction(in),
+        WireBuffer.consistency(in),
+        in.getInt(),
+        in.getInt());
+  }
+
+  private static Projection projection(ByteBuffer in) {
+    var projection =
+        new Projection(
+            WireBuffer.flag(in) ? Projection.Content.VALUES : Projection.Content.SIZES,
+            in.getInt(),
+            WireBuffer.bytes(in));
+    if (projection.isAll()) {
+      throw new IllegalArgumentException("a projection that leaves nothing out");
+    }
+    return projection;
+  }
+
   private static WatchPosition position(ByteBuffer in) {
     return new WatchPosition(WireBuffer.hashes(in), in.getLong(), in.getLong());
   }
@@ -107,7 +127,7 @@ final class RequestCodec {
     return switch (request) {
       case Write _ -> 1;
       case Read _ -> 2;
-      case Scan _ -> 3;
+      case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;
       case Changes _ -> CHANGES;

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
@@ -124,9 +125,17 @@ public final class Router implements KeyValueStore {
 
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+    Projection ofShards =
+        map.allows(FeatureLevel.PROJECTIONS) ? request.projection() : Projection.ALL;
     var page =
         new PageRequest(
-            request, scanner, replicas, shared.waiters(), shared.clock(), () -> notFound(keyspace));
+            request,
+            ofShards,
+            scanner,
+            replicas,
+            shared.waiters(),
+            shared.clock(),
+            () -> notFound(keyspace));
     return RequestRetry.of(shared, () -> shards(keyspace)).run(page, deadlineNanos);
   }
 

@@ -26,6 +26,7 @@ import dev.kvorum.kvnode.shard.machine.DedupeRecord;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
@@ -54,6 +55,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -196,6 +198,14 @@ class CodecTest {
         new Kind("read-reply", readReplies(), bytes -> ReplyCodec.encode(ReplyCodec.read(bytes))),
         new Kind("scan-reply", scanReplies(), bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
         new Kind(
+            "projected-request",
+            projectedRequests(),
+            bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
+        new Kind(
+            "projected-reply",
+            projectedReplies(),
+            bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
+        new Kind(
             "changes-reply",
             changesReplies(),
             bytes -> ReplyCodec.encode(ReplyCodec.changes(bytes))),
@@ -307,6 +317,22 @@ class CodecTest {
                     10,
                     1 << 20)));
     return requests.stream().map(RequestCodec::encode).toList();
+  }
+
+  private static List<byte[]> projectedRequests() {
+    var range = new KeyRange(bytes("u/"), bytes("u0"));
+    var scan = new ScanRequest(range, Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20);
+    return Stream.of(Projection.KEYS, new Projection(Projection.Content.VALUES, 2, bytes("/")))
+        .map(projection -> new ForwardedRequest.Scan(3, 9, scan.with(projection)))
+        .map(RequestCodec::encode)
+        .toList();
+  }
+
+  private static List<byte[]> projectedReplies() {
+    var row = new ScanResult.Row(bytes("key"), bytes("value"), 3);
+    var expiring = new ScanResult.Row(bytes("key"), bytes("value"), 3, OptionalLong.of(30_000));
+    List<ScanResult.Row> rows = List.of(row, row.withoutValue(), expiring.withoutValue());
+    return List.of(ReplyCodec.encode(new ShardScan.Rows(HashRange.ALL, rows, ShardScan.Rest.MORE)));
   }
 
   private static List<byte[]> changesReplies() {

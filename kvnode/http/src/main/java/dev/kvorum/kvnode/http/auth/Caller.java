@@ -52,6 +52,15 @@ public final class Caller {
     }
   }
 
+  /** As {@link #requireRead}: the number of deleted keys tells what the range had. */
+  public void requireDelete(String keyspace, KeyRange range) {
+    if (!passes(principal.mayDelete(keyspace, range))) {
+      throw forbidden(
+              " The deletion of a range has to stay within one prefix that it may read and write.")
+          .asException();
+    }
+  }
+
   public void requireAdmin(AdminLevel needed) {
     if (!passes(principal.mayAdminister(needed))) {
       throw Problem.of(

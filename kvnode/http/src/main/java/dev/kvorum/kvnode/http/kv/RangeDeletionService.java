@@ -1,22 +1,108 @@
 package dev.kvorum.kvnode.http.kv;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.common.BodyReader;
+import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.IdempotencyHeader;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
+import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.RangeDeletion;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
 
-/** Answers a DELETE that names a keyspace and no key. */
+/**
+ * Deletes ranges of keys.
+ *
+ * <pre>{@code
+ * curl -X DELETE 'http://127.0.0.1:8081/kv/default?prefix=tmp/'
+ * {"deleted":1200}
+ * }</pre>
+ */
 final class RangeDeletionService {
 
-  RangeDeletionService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {}
+  private static final int PAGE_ROWS_MAX = 2048;
+
+  /** Two pages, the commands and messages for one of them, and their threads. */
+  private static final int DELETION_BYTES = 2 << 20;
+
+  private static final HttpResponse.Whole UNKNOWN =
+      Problems.answer(
+              ProblemType.OUTCOME_UNKNOWN,
+              "Some deletions were not confirmed in time, and a part of the range may be deleted."
+                  + " Send the same request again to delete the rest.")
+          .with(OutcomeResponses.OUTCOME_UNKNOWN);
+
+  private final HttpLimits limits;
+  private final ValueMemory deletions;
+  private final RangeDeletion deletion;
+
+  RangeDeletionService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+    this.limits = limits;
+    deletions = memory.stage(limits.requests().largeBytesMax(), 1);
+    var pages = new ScanPages(store, limits, memory);
+    deletion =
+        new RangeDeletion(
+            store,
+            (keyspace, request, deadlineNanos) ->
+                pages
+                    .read(keyspace, request, deadlineNanos)
+                    .orElseGet(() -> new ScanResult.Refused(new Outcome.Busy())),
+            task -> Thread.ofVirtual().name("kvorum-range-deletion").start(task),
+            Clock.SYSTEM,
+            PAGE_ROWS_MAX);
+  }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
-    return Problems.answer(
-        ProblemType.BAD_KEY,
-        "The key is empty. Keys are at /kv/{keyspace}/{key}; GET /kv/{keyspace} lists them.");
+    DeletionParameters parameters =
+        DeletionParameters.of(keyspace, request.prologue(), limits, caller);
+    if (request.headers().contains(HeaderNames.IF_MATCH)
+        || request.headers().contains(HeaderNames.IF_NONE_MATCH)
+        || IdempotencyHeader.isIn(request.headers())) {
+      return Problems.answer(
+          ProblemType.BAD_HEADER,
+          "The deletion of a range takes no If-Match, If-None-Match or Idempotency-Key: it is not"
+              + " atomic. Delete single keys, or send an atomic batch.");
+    }
+    BodyReader.discard(request, limits.valueBytesMax());
+    long deadlineNanos = System.nanoTime() + parameters.timeout().toNanos();
+    if (!deletions.reserve(DELETION_BYTES, deadlineNanos)) {
+      return Problems.answer(HeapProblems.REQUESTS);
+    }
+    try {
+      return response(keyspace, deletion.run(keyspace, parameters.rest(), deadlineNanos));
+    } catch (RuntimeException | Error e) {
+      throw new UnknownOutcomeException(e);
+    } finally {
+      deletions.release(DELETION_BYTES);
+    }
+  }
+
+  private static HttpResponse response(String keyspace, RangeDeletion.Result result) {
+    return switch (result) {
+      case RangeDeletion.Deleted(long keys, Optional<KeyRange> rest) -> {
+        ObjectNode body = Json.object().put("deleted", keys);
+        rest.ifPresent(
+            range -> body.put("cursor", new ScanCursor(range, Direction.FORWARD).text(keyspace)));
+        yield Json.answer(Status.OK_200, body);
+      }
+      case RangeDeletion.Refused(Outcome.Refusal why) -> OutcomeResponses.of(why);
+      case RangeDeletion.Unknown() -> UNKNOWN;
+    };
   }
 }

@@ -1,57 +1,52 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.engine.Direction;
-import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.HttpPrologue;
 import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The query parameters of a scan.
  *
- * @param rowsMax rows in the response
+ * @param rowsMax rows in the response; empty for a count
  */
-public record ScanParameters(ScanCursor from, int rowsMax, Consistency consistency) {
-
-  public static final Set<String> KNOWN =
-      Set.of(
-          "prefix",
-          "prefix64",
-          "start",
-          "start64",
-          "end",
-          "end64",
-          "limit",
-          "reverse",
-          "cursor",
-          "consistency",
-          "max-staleness",
-          "r",
-          "timeout",
-          "explain");
-
-  private static final String ROWS_DEFAULT = "1000";
-  private static final byte[] OPEN = {};
+public record ScanParameters(
+    ScanCursor from, OptionalInt rowsMax, Consistency consistency, Projection projection) {
 
   /** The parameters that a cursor replaces. */
-  private static final List<String> RANGE =
-      List.of("prefix", "prefix64", "start", "start64", "end", "end64", "reverse");
+  private static final Set<String> RANGE = with(RangeParameters.NAMES, "reverse");
 
-  /** Whether a query has parameters that only a scan takes. */
+  /** Those that no operation on a single key takes. */
+  private static final Set<String> OWN =
+      with(RANGE, "limit", "cursor", "values", "delimiter", "delimiter64", "count");
+
+  public static final Set<String> KNOWN =
+      with(OWN, "format", "consistency", "max-staleness", "r", "timeout", "explain");
+
+  private static final String ROWS_DEFAULT = "1000";
+
+  static Set<String> with(Collection<String> names, String... more) {
+    return Stream.concat(names.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Whether a query has parameters that only a range takes. */
   static boolean arePresentIn(HttpPrologue prologue) {
     return prologue.hasQuery()
         && Arrays.stream(prologue.query().rawValue().split("&"))
             .map(parameter -> parameter.split("=", 2)[0])
-            .anyMatch(
-                name -> RANGE.contains(name) || name.equals("limit") || name.equals("cursor"));
+            .anyMatch(OWN::contains);
   }
 
   /** Also checks the right to read the range, be it that of a cursor. */
@@ -61,55 +56,56 @@ public record ScanParameters(ScanCursor from, int rowsMax, Consistency consisten
       HttpLimits limits,
       KeyValueStore store,
       Caller caller) {
-    ScanCursor from = from(keyspace, queryParameters, limits);
+    RangeParameters range = RangeParameters.of(queryParameters, limits);
+    ScanCursor from = from(keyspace, queryParameters, range);
     caller.requireRead(keyspace, from.range());
-    return new ScanParameters(
-        from,
-        rowsMax(queryParameters, limits),
-        RequestOptions.consistency(queryParameters, store, keyspace));
+    Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
+    Projection projection = projection(queryParameters, range, limits);
+    if (!queryParameters.flag("count")) {
+      return new ScanParameters(
+          from, OptionalInt.of(rowsMax(queryParameters, limits)), consistency, projection);
+    }
+    if (queryParameters.has("limit") || projection.hasFolders()) {
+      throw QueryParameters.bad(
+          "count", "counts all keys of the range: leave out limit and delimiter.");
+    }
+    return new ScanParameters(from, OptionalInt.empty(), consistency, Projection.KEYS);
+  }
+
+  boolean isCount() {
+    return rowsMax.isEmpty();
   }
 
   private static ScanCursor from(
-      String keyspace, QueryParameters queryParameters, HttpLimits limits) {
-    var asked = new ScanCursor(range(queryParameters, limits), direction(queryParameters));
+      String keyspace, QueryParameters queryParameters, RangeParameters range) {
+    var asked =
+        new ScanCursor(
+            range.range(), queryParameters.flag("reverse") ? Direction.REVERSE : Direction.FORWARD);
     Optional<String> cursor = queryParameters.text("cursor");
     if (cursor.isEmpty()) {
       return asked;
     }
     ScanCursor rest = ScanCursor.parse(cursor.get(), keyspace);
-    if (RANGE.stream().anyMatch(queryParameters::has) && !rest.canContinue(asked)) {
-      throw QueryParameters.bad(
-          "cursor",
-          "belongs to another range than the other parameters: repeat prefix, start, end and"
-              + " reverse exactly as in the first request, or leave them all out.");
-    }
-    return rest;
+    return RANGE.stream().noneMatch(queryParameters::has)
+        ? rest
+        : RangeParameters.continuing(
+            asked,
+            rest,
+            "repeat prefix, start, end and reverse exactly as in the first request, or leave them"
+                + " all out.");
   }
 
-  private static KeyRange range(QueryParameters queryParameters, HttpLimits limits) {
-    byte[] start = bound(queryParameters, "start", limits);
-    byte[] end = bound(queryParameters, "end", limits);
-    if (end.length > 0 && Arrays.compareUnsigned(start, end) > 0) {
-      throw QueryParameters.bad(
-          "start", "is above end. A scan covers start <= key < end, also with reverse=true.");
+  private static Projection projection(
+      QueryParameters queryParameters, RangeParameters range, HttpLimits limits) {
+    if (RangeParameters.isEmpty(queryParameters, "delimiter")) {
+      throw QueryParameters.bad("delimiter", "is empty: give one, such as /, or leave it out.");
     }
-    return new KeyRange(start, end)
-        .intersect(KeyRange.prefix(bound(queryParameters, "prefix", limits)));
-  }
-
-  private static byte[] bound(QueryParameters queryParameters, String name, HttpLimits limits) {
-    byte[] bound = queryParameters.bytesOr64(name).orElse(OPEN);
-    if (bound.length > limits.keyBytesMax()) {
-      throw QueryParameters.bad(
-          name, "has " + bound.length + " bytes; keys have at most " + limits.keyBytesMax() + ".");
-    }
-    return bound;
-  }
-
-  private static Direction direction(QueryParameters queryParameters) {
-    return QueryParameters.isTrue("reverse", queryParameters.text("reverse").orElse("false"))
-        ? Direction.REVERSE
-        : Direction.FORWARD;
+    return new Projection(
+        QueryParameters.isTrue("values", queryParameters.text("values").orElse("true"))
+            ? Projection.Content.VALUES
+            : Projection.Content.SIZES,
+        range.prefix().length,
+        RangeParameters.bytes(queryParameters, "delimiter", limits));
   }
 
   private static int rowsMax(QueryParameters queryParameters, HttpLimits limits) {

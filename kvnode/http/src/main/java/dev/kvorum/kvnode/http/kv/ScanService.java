@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
@@ -47,8 +46,14 @@ final class ScanService {
   /** Keys and values per page; a single larger row still fits. */
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
-  /** Memory for a page while the rows of several shards are merged. */
-  private static final int GATHERED_BYTES = 6 << 20;
+  /** Per page of a count. */
+  private static final int COUNTED_ROWS_MAX = 2048;
+
+  /**
+   * A listing asks for so many rows for each that its last page had. A shard that doesn't skip
+   * folders itself then reads little of a large folder, and many small ones at once.
+   */
+  private static final int LISTING_GROWTH = 16;
 
   /** Of the objects of one row. */
   private static final int ROW_BYTES = 64;
@@ -58,13 +63,13 @@ final class ScanService {
 
   private final KeyValueStore store;
   private final HttpLimits limits;
-  private final ValueMemory gathering;
+  private final ScanPages reader;
   private final ValueMemory pages;
 
   ScanService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
-    gathering = memory.stage(limits.requests().gatheredBytesMax(), 1);
+    reader = new ScanPages(store, limits, memory);
     pages = memory.stage(limits.requests().largeBytesMax(), 1);
   }
 
@@ -76,6 +81,7 @@ final class ScanService {
     }
     long deadlineNanos =
         System.nanoTime() + RequestOptions.timeout(queryParameters, limits).toNanos();
+    LineFormat format = LineFormat.of(queryParameters);
     var pagedScan =
         new PagedScan(
             keyspace,
@@ -88,8 +94,8 @@ final class ScanService {
       case ScanResult.Page _ ->
           new HttpResponse.Streamed(
               Status.OK_200,
-              List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
-              pagedScan::write);
+              List.of(format.contentType(), CacheControl.NO_CACHE),
+              out -> pagedScan.write(format, out));
     };
   }
 
@@ -103,9 +109,10 @@ final class ScanService {
     private final String keyspace;
     private final ScanParameters parameters;
     private final long deadlineNanos;
-    private final ScanLines lines = new ScanLines();
     private KeyRange rest;
-    private int rowsLeft;
+    private int pageRowsMax;
+    private long rows;
+    private long valueBytes;
     private long written;
 
     /** The page that has been read and not yet written. */
@@ -116,62 +123,77 @@ final class ScanService {
       this.parameters = parameters;
       this.deadlineNanos = deadlineNanos;
       rest = parameters.from().range();
-      rowsLeft = parameters.rowsMax();
+      pageRowsMax = parameters.isCount() ? COUNTED_ROWS_MAX : PAGE_ROWS_MAX;
     }
 
     /** Reads the next page; empty if there is no memory for that in time. */
     Optional<ScanResult> read() {
-      int rows = Math.min(rowsLeft, PAGE_ROWS_MAX);
       var request =
           new ScanRequest(
-              rest, parameters.from().direction(), parameters.consistency(), rows, PAGE_BYTES_MAX);
-      // A small node gathers for one scan at a time, and that one may wait for an election.
-      if (!gathering.reserveUntil(GATHERED_BYTES, deadlineNanos)) {
-        return Optional.empty();
-      }
-      try {
-        ScanResult result = store.scan(keyspace, request, deadlineNanos);
-        due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
-        return Optional.of(result);
-      } finally {
-        gathering.release(GATHERED_BYTES);
-      }
+              rest,
+              parameters.from().direction(),
+              parameters.consistency(),
+              Math.min(rowsLeft(), pageRowsMax),
+              PAGE_BYTES_MAX,
+              parameters.projection());
+      Optional<ScanResult> result = reader.read(keyspace, request, deadlineNanos);
+      due = result.filter(ScanResult.Page.class::isInstance).map(ScanResult.Page.class::cast);
+      return result;
     }
 
-    void write(OutputStream out) throws IOException {
+    void write(LineFormat format, OutputStream out) throws IOException {
+      var lines = new ScanLines(format, parameters.projection(), out);
+      lines.begin();
+      Optional<KeyRange> more = Optional.of(rest);
       while (due.isPresent() && pages.tryReserve(heapBytes(due.get()))) {
-        Optional<KeyRange> more = writeDue(out);
-        if (more.isEmpty()) {
-          return;
-        }
-        rest = more.get();
-        if (!isEnough()) {
+        more = writeDue(lines, out);
+        if (more.isPresent() && !isEnough()) {
+          rest = more.get();
           read();
         }
       }
-      var cursor = new ScanCursor(rest, parameters.from().direction());
-      out.write(ScanLines.ofCursor(cursor.text(keyspace)));
+      if (parameters.isCount()) {
+        lines.count(rows, valueBytes);
+      }
+      lines.end(
+          more.map(range -> new ScanCursor(range, parameters.from().direction()).text(keyspace)));
     }
 
     /** Returns the rest of the range. The page is released before the next one is read. */
-    private Optional<KeyRange> writeDue(OutputStream out) throws IOException {
+    private Optional<KeyRange> writeDue(ScanLines lines, OutputStream out) throws IOException {
       ScanResult.Page page = due.orElseThrow();
       due = Optional.empty();
       try {
-        lines.write(page.rows(), out);
-        if (page.bytes() > ValueMemory.SMALL_BYTES_MAX) {
-          out.flush(); // Helidon buffers the first part of a response until there is a second
+        if (parameters.isCount()) {
+          valueBytes += page.rows().stream().mapToLong(ScanResult.Row::valueBytes).sum();
+        } else {
+          lines.rows(page.rows());
+          written += page.bytes();
+          if (page.bytes() > ValueMemory.SMALL_BYTES_MAX) {
+            out.flush(); // Helidon buffers the first part of a response until there is a second
+          }
         }
       } finally {
         pages.release(heapBytes(page));
       }
-      rowsLeft -= page.rows().size();
-      written += page.bytes();
+      rows += page.rows().size();
+      if (parameters.projection().hasFolders()) {
+        pageRowsMax =
+            Math.clamp((long) page.rows().size() * LISTING_GROWTH, LISTING_GROWTH, PAGE_ROWS_MAX);
+      }
       return page.more();
     }
 
+    private int rowsLeft() {
+      return parameters.isCount()
+          ? Integer.MAX_VALUE
+          : parameters.rowsMax().getAsInt() - (int) rows;
+    }
+
     private boolean isEnough() {
-      return rowsLeft == 0 || written >= ANSWER_BYTES_MAX || System.nanoTime() - deadlineNanos >= 0;
+      return rowsLeft() == 0
+          || written >= ANSWER_BYTES_MAX
+          || System.nanoTime() - deadlineNanos >= 0;
     }
   }
 }

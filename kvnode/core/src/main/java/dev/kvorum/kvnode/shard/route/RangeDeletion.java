@@ -1,0 +1,115 @@
+package dev.kvorum.kvnode.shard.route;
+
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Deletes the keys of a range page by page, and reads the next page meanwhile. It is not atomic: a
+ * key that is unchanged from beginning to end is gone, and one that is written after its page was
+ * read stays. Leaderless keyspaces have no conditions, so there such a write may go too.
+ *
+ * @param pages reads from {@code store}
+ * @param threads runs each task on a thread of its own
+ * @param pageRowsMax it holds two pages at a time
+ */
+public record RangeDeletion(
+    KeyValueStore store, Pages pages, Executor threads, Clock clock, int pageRowsMax) {
+
+  /** Of the keys of a page. */
+  public static final int PAGE_BYTES_MAX = 256 << 10;
+
+  /** For one page or one write, so that a shard without a leader doesn't take all of the time. */
+  private static final long CALL_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** Calls may end this long after the deadline. Otherwise it leaves the last writes unknown. */
+  private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** As {@link KeyValueStore#scan}. */
+  @FunctionalInterface
+  public interface Pages {
+    ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos);
+  }
+
+  /** How a deletion ended. */
+  public sealed interface Result {}
+
+  /**
+   * @param rest is left, as time ran out or a shard refused; empty if the range is done
+   */
+  public record Deleted(long keys, Optional<KeyRange> rest) implements Result {}
+
+  /** No key was deleted. */
+  public record Refused(Outcome.Refusal why) implements Result {}
+
+  /** Some keys may be deleted now, later or never. */
+  public record Unknown() implements Result {}
+
+  /** Returns when no deletion is under way any more. It gets on however near the deadline is. */
+  public Result run(String keyspace, KeyRange range, long deadlineNanos) {
+    var call = new Call(this, keyspace, deadlineNanos);
+    long deleted = 0;
+    KeyRange rest = range;
+    ScanResult read = read(call, rest);
+    while (read instanceof ScanResult.Page page) {
+      Optional<ScanResult> next;
+      var deletion = new PageDeletion(call, page.rows());
+      try (deletion) {
+        deletion.begin();
+        next = page.more().filter(_ -> !call.isOver()).map(more -> read(call, more));
+      }
+      deleted += deletion.deleted();
+      if (deletion.isUnknown()) {
+        return new Unknown();
+      }
+      Optional<KeyRange> left = deletion.firstLeft().map(key -> new KeyRange(key, range.end()));
+      if (deletion.refusal().isPresent()) {
+        return refused(deletion.refusal().get(), deleted, left.orElseThrow());
+      }
+      if (left.isPresent() || next.isEmpty() || call.isOver()) {
+        return new Deleted(deleted, left.or(page::more));
+      }
+      rest = page.more().orElseThrow();
+      read = next.get();
+    }
+    return refused(((ScanResult.Refused) read).why(), deleted, rest);
+  }
+
+  private ScanResult read(Call call, KeyRange range) {
+    var request =
+        new ScanRequest(
+            range,
+            Direction.FORWARD,
+            Consistency.LINEARIZABLE,
+            pageRowsMax,
+            PAGE_BYTES_MAX,
+            Projection.KEYS);
+    return pages.scan(call.keyspace(), request, call.untilNanos());
+  }
+
+  private static Result refused(Outcome.Refusal why, long deleted, KeyRange rest) {
+    return deleted == 0 ? new Refused(why) : new Deleted(deleted, Optional.of(rest));
+  }
+
+  /** One call of {@link #run}. */
+  record Call(RangeDeletion context, String keyspace, long deadlineNanos) {
+
+    boolean isOver() {
+      return context.clock.nanos() - deadlineNanos >= 0;
+    }
+
+    /** The deadline of a read or write that begins now. */
+    long untilNanos() {
+      long now = context.clock.nanos();
+      return now + Math.clamp(deadlineNanos + GRACE_NANOS - now, 0, CALL_NANOS);
+    }
+  }
+}

@@ -52,6 +52,12 @@ public final class FeatureLevel {
   /** Expiry rows are removed with their keys, and idle shards drop old idempotency records. */
   public static final int CLEANUPS = 3;
 
+  /** Writes with a writer, and the records that shards keep of writers. */
+  public static final int WRITERS = 3;
+
+  /** Atomic additions to a number. */
+  public static final int ADD = 3;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 3;
 

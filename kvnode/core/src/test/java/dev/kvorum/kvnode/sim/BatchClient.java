@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ final class BatchClient {
         new Transaction.Check(
             key(group, unchanged),
             version == 0 ? new Condition.Absent() : new Condition.VersionIs(version)));
-    Optional<IdempotencyKey> name =
+    Optional<RequestId> name =
         random.nextBoolean()
             ? Optional.of(new IdempotencyKey(SimClient.bytes(sender.client() + "-" + ++batches)))
             : Optional.empty();

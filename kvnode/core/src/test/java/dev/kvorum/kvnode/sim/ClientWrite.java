@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.util.ArrayList;
@@ -143,7 +144,7 @@ final class ClientWrite {
   }
 
   private Command command() {
-    Optional<IdempotencyKey> idempotencyKey =
+    Optional<RequestId> idempotencyKey =
         name.map(text -> new IdempotencyKey(SimClient.bytes(text)));
     return switch (input) {
       case Input.Put put ->
@@ -276,7 +277,12 @@ final class ClientWrite {
             ? Output.preconditionFailed(version.getAsLong())
             : Output.preconditionFailed();
       }
-      case Outcome.IdempotencyKeyReused _,
+      case Outcome.Added _,
+          Outcome.NotANumber _,
+          Outcome.OutOfRange _,
+          Outcome.Superseded _,
+          Outcome.TooManyWrites _,
+          Outcome.IdempotencyKeyReused _,
           Outcome.Unknown _,
           Outcome.Refusal _,
           Outcome.OfTransaction _,

@@ -133,7 +133,8 @@ final class KeyHistory {
     if (outcome instanceof Outcome.IdempotencyKeyReused || LockClient.isLock(command.key())) {
       return;
     }
-    if (command.idempotencyKey().isPresent() && isRepeat(command.idempotencyKey().get(), outcome)) {
+    if (command.requestId().orElse(null) instanceof IdempotencyKey name
+        && isRepeat(name, outcome)) {
       return;
     }
     switch (outcome) {
@@ -150,7 +151,14 @@ final class KeyHistory {
       case Outcome.Replaced(long version) -> changed(command, new Change(version, true));
       case Outcome.Deleted(long version) -> changed(command, new Change(version, false));
       case Outcome.NothingToDelete _, Outcome.PreconditionFailed _ -> {}
-      case Outcome.IdempotencyKeyReused _, Outcome.Unknown _, Outcome.Refusal _ ->
+      case Outcome.Added _,
+          Outcome.NotANumber _,
+          Outcome.OutOfRange _,
+          Outcome.Superseded _,
+          Outcome.TooManyWrites _,
+          Outcome.IdempotencyKeyReused _,
+          Outcome.Unknown _,
+          Outcome.Refusal _ ->
           throw new SimFailure("no applied write ends like this: " + outcome);
     }
   }

@@ -245,16 +245,13 @@ enum Mutant {
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_PARENT(
       Scenario.Kind.RESHAPED,
       Mutation.skips(
-          "shard.machine.ChildOrigin", "firstBatch", "engine.Cursor.forEachRemaining", _ -> {})),
+          "shard.machine.ChildOrigin", "copy", "engine.Cursor.forEachRemaining", _ -> {})),
 
   /** The receiver of a merge doesn't get the donor's idempotency keys (safety rules 21 and 25). */
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_DONOR(
       Scenario.Kind.RESHAPED,
       Mutation.skips(
-          "shard.machine.KeyValueMachine",
-          "takeOver",
-          "shard.machine.DedupeTable.absorb",
-          _ -> {})),
+          "shard.machine.RequestTables", "absorb", "shard.machine.DedupeTable.absorb", _ -> {})),
 
   /** The receiver of a merge ignores the donor's versions (safety rule 22). */
   KEEPS_ITS_VERSIONS_AT_AN_ABSORB(
@@ -344,7 +341,7 @@ enum Mutant {
   /** Followers store no deadline for keys with a TTL. */
   INDEXES_ONLY_WHERE_IT_ASKS(
       Mutation.replaces(
-          "shard.machine.KeyValueMachine",
+          "shard.machine.CommandProcessor",
           "apply",
           "shard.machine.VersionedValues.apply",
           (code, call) ->

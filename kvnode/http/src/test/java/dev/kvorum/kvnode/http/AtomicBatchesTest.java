@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.Transaction;
 import java.io.IOException;
@@ -109,7 +110,8 @@ class AtomicBatchesTest {
     var sent = (Transaction) SERVERS.store.lastCommand;
     assertEquals(
         "order-17",
-        new String(sent.idempotencyKey().orElseThrow().bytes(), StandardCharsets.UTF_8));
+        new String(
+            ((IdempotencyKey) sent.requestId().orElseThrow()).bytes(), StandardCharsets.UTF_8));
     assertEquals(400, batch("\r\nIf-Match: *", put).status());
   }
 

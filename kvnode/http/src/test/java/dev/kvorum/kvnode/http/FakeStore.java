@@ -170,6 +170,7 @@ public final class FakeStore implements KeyValueStore {
           rows.remove(delete.key()) == null
               ? new Outcome.NothingToDelete()
               : new Outcome.Deleted(++version);
+      case Command.Add _ -> throw new UnsupportedOperationException();
       case Command.Touch _ when row == null -> new Outcome.PreconditionFailed(OptionalLong.empty());
       case Command.Touch touch -> {
         rows.put(touch.key(), new Row(row.value(), row.version(), ttl(touch.ttlMillis())));

@@ -80,7 +80,7 @@ final class HeldStore implements KeyValueStore {
     String put =
         switch (command) {
           case Command.Put written -> text(written.key()) + "=" + text(written.value());
-          case Command.Delete _, Command.Touch _, Transaction _, WriteGroup _ ->
+          case Command.Delete _, Command.Touch _, Command.Add _, Transaction _, WriteGroup _ ->
               text(command.key());
         };
     this.deadlineNanos = deadlineNanos;

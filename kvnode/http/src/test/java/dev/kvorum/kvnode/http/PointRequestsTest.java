@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.io.IOException;
 import java.net.URI;
@@ -243,9 +244,10 @@ class PointRequestsTest {
     assertEquals(
         201, SERVERS.client("PUT /kv/default/a\r\nIdempotency-Key: " + most, "v").status());
     assertArrayEquals(
-        RawConnection.latin1(most), STORE.lastCommand.idempotencyKey().orElseThrow().bytes());
+        RawConnection.latin1(most),
+        ((IdempotencyKey) STORE.lastCommand.requestId().orElseThrow()).bytes());
     assertEquals(200, SERVERS.client("PUT /kv/default/a", "v").status());
-    assertTrue(STORE.lastCommand.idempotencyKey().isEmpty());
+    assertTrue(STORE.lastCommand.requestId().isEmpty());
   }
 
   @Test

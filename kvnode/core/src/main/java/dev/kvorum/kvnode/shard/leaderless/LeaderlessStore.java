@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.RequestRetry;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.Scanner;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * The keys of leaderless keyspaces. This node asks the replicas of a key itself. It refuses
- * whatever needs an order of writes: conditions, idempotency keys, a TTL, atomic batches and
+ * whatever needs an order of writes: conditions, request ids, a TTL, adds, atomic batches and
  * watches.
  */
 public final class LeaderlessStore implements KeyValueStore {
@@ -61,26 +62,35 @@ public final class LeaderlessStore implements KeyValueStore {
 
   private Outcome.OfWrite write(
       String keyspace, Command.Write command, ConsistencyLevel level, long deadlineNanos) {
-    if (needsRaft(command)) {
+    if (!(command.condition() instanceof Condition.Always) || command.requestId().isPresent()) {
       return new Outcome.NeedsRaft(keyspace);
     }
+    return switch (command) {
+      case Command.Put put when put.ttlMillis().orElse(0) == 0 ->
+          store(keyspace, put.key(), Optional.of(put.value()), level, deadlineNanos);
+      case Command.Delete delete ->
+          store(keyspace, delete.key(), Optional.empty(), level, deadlineNanos);
+      case Command.Put _, Command.Touch _, Command.Add _ -> new Outcome.NeedsRaft(keyspace);
+    };
+  }
+
+  /**
+   * @param value empty for a deletion
+   */
+  private Outcome.OfWrite store(
+      String keyspace,
+      byte[] key,
+      Optional<byte[]> value,
+      ConsistencyLevel level,
+      long deadlineNanos) {
     if (!map.allows(FeatureLevel.LEADERLESS)) {
       return new Outcome.Busy(); // the cluster uses it, so this node will soon be prepared
     }
-    Optional<byte[]> value =
-        command instanceof Command.Put put ? Optional.of(put.value()) : Optional.empty();
     if (value.isPresent() && map.isFull(keyspace)) {
       return new Outcome.QuotaExceeded();
     }
-    var request = new QuorumWrite(context, command.key(), value, level, withoutShard(keyspace));
-    return ofKey(keyspace, command.key()).run(request, deadlineNanos);
-  }
-
-  private static boolean needsRaft(Command.Write command) {
-    return !(command.condition() instanceof Condition.Always)
-        || command.idempotencyKey().isPresent()
-        || command instanceof Command.Touch
-        || command instanceof Command.Put put && put.ttlMillis().orElse(0) > 0;
+    var request = new QuorumWrite(context, key, value, level, withoutShard(keyspace));
+    return ofKey(keyspace, key).run(request, deadlineNanos);
   }
 
   private RequestRetry<ShardDescriptor> ofKey(String keyspace, byte[] key) {
@@ -107,7 +117,9 @@ public final class LeaderlessStore implements KeyValueStore {
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    return group.writes().stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
+    return group.writer().isPresent()
+        ? Collections.nCopies(group.writes().size(), new Outcome.NeedsRaft(keyspace))
+        : group.writes().stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -30,9 +31,9 @@ public record ChildOrigin(
   }
 
   /**
-   * The first state of a replica of the child, without its values: the range, the counters, and the
-   * idempotency keys used for that range. These are read from the parent's engine, which keeps them
-   * unchanged as of the split until it removes the child's keys.
+   * The first state of a replica of the child, without its values: the range, the counters, the
+   * idempotency keys used for that range, and the writers. These are read from the parent's engine,
+   * which keeps them unchanged as of the split until it removes the child's keys.
    *
    * @param index of the child's log that it begins at
    * @param parent the engine of the parent's replica, at the split or after it
@@ -41,11 +42,16 @@ public record ChildOrigin(
     Batch batch = new Batch(index);
     batch.put(EngineKeys.SHARD, child.firstState(settings).encode());
     batch.put(EngineKeys.COUNTERS, counters.encode());
+    copy(parent, EngineKeys.dedupe(child.range()), batch);
+    copy(parent, EngineKeys.writers(child.range().from()), batch);
+    return batch;
+  }
+
+  private static void copy(Engine parent, KeyRange range, Batch batch) {
     try (View view = parent.view();
-        Cursor records = view.scan(EngineKeys.dedupe(child.range()), Direction.FORWARD)) {
+        Cursor records = view.scan(range, Direction.FORWARD)) {
       records.forEachRemaining(record -> batch.put(record.key(), record.value()));
     }
-    return batch;
   }
 
   void encode(WireBuffer out, boolean withSettings) {

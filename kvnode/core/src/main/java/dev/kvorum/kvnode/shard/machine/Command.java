@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -10,14 +11,33 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
   /** The key that decides which shard applies it. */
   byte[] key();
 
-  Optional<IdempotencyKey> idempotencyKey();
+  Optional<RequestId> requestId();
 
   /** The feature level from which on all nodes know it. */
-  int featureLevel();
+  default int featureLevel() {
+    int level =
+        switch (this) {
+          case Put put -> put.ttlMillis().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.TTL;
+          case Delete _ -> FeatureLevel.FIRST;
+          case Touch _ -> FeatureLevel.TTL;
+          case Add _ -> FeatureLevel.ADD;
+          case Transaction transaction ->
+              hasAdd(transaction.operations()) ? FeatureLevel.ADD : FeatureLevel.TRANSACTIONS;
+          case WriteGroup group ->
+              hasAdd(group.writes()) ? FeatureLevel.ADD : FeatureLevel.WRITE_GROUPS;
+        };
+    return requestId().orElse(null) instanceof WriterRequest
+        ? Math.max(level, FeatureLevel.WRITERS)
+        : level;
+  }
+
+  private static boolean hasAdd(List<? extends Transaction.Op> operations) {
+    return operations.stream().anyMatch(Add.class::isInstance);
+  }
 
   /** Whether a repeat is applied once and gets the same outcome as the first. */
   default boolean isRepeatable() {
-    return idempotencyKey().isPresent();
+    return requestId().isPresent();
   }
 
   /** Whether it may add data, and is refused above a quota. */
@@ -27,12 +47,17 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
 
   default long putCount() {
     return switch (this) {
-      case Put _ -> 1;
+      case Put _, Add _ -> 1;
       case Touch _, Delete _ -> 0;
-      case Transaction transaction ->
-          transaction.operations().stream().filter(Put.class::isInstance).count();
-      case WriteGroup group -> group.writes().stream().filter(Put.class::isInstance).count();
+      case Transaction transaction -> putCount(transaction.operations());
+      case WriteGroup group -> putCount(group.writes());
     };
+  }
+
+  private static long putCount(List<? extends Transaction.Op> operations) {
+    return operations.stream()
+        .filter(each -> each instanceof Write write && write.hasPut())
+        .count();
   }
 
   /** A write of one key. */
@@ -42,15 +67,6 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
 
     /** The same write on another condition. */
     Write on(Condition other);
-
-    @Override
-    default int featureLevel() {
-      return switch (this) {
-        case Put put -> put.ttlMillis().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.TTL;
-        case Delete _ -> FeatureLevel.FIRST;
-        case Touch _ -> FeatureLevel.TTL;
-      };
-    }
   }
 
   /**
@@ -61,27 +77,25 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
       byte[] value,
       OptionalLong ttlMillis,
       Condition condition,
-      Optional<IdempotencyKey> idempotencyKey)
+      Optional<RequestId> requestId)
       implements Write {
 
     /** Of a key that lives as long as its keyspace says. */
-    public Put(
-        byte[] key, byte[] value, Condition condition, Optional<IdempotencyKey> idempotencyKey) {
-      this(key, value, OptionalLong.empty(), condition, idempotencyKey);
+    public Put(byte[] key, byte[] value, Condition condition, Optional<RequestId> requestId) {
+      this(key, value, OptionalLong.empty(), condition, requestId);
     }
 
     @Override
     public Write on(Condition other) {
-      return new Put(key, value, ttlMillis, other, idempotencyKey);
+      return new Put(key, value, ttlMillis, other, requestId);
     }
   }
 
-  record Delete(byte[] key, Condition condition, Optional<IdempotencyKey> idempotencyKey)
-      implements Write {
+  record Delete(byte[] key, Condition condition, Optional<RequestId> requestId) implements Write {
 
     @Override
     public Write on(Condition other) {
-      return new Delete(key, other, idempotencyKey);
+      return new Delete(key, other, requestId);
     }
   }
 
@@ -90,13 +104,35 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
    *
    * @param ttlMillis how long from now on; 0: for ever
    */
-  record Touch(
-      byte[] key, long ttlMillis, Condition condition, Optional<IdempotencyKey> idempotencyKey)
+  record Touch(byte[] key, long ttlMillis, Condition condition, Optional<RequestId> requestId)
       implements Write {
 
     @Override
     public Write on(Condition other) {
-      return new Touch(key, ttlMillis, other, idempotencyKey);
+      return new Touch(key, ttlMillis, other, requestId);
+    }
+  }
+
+  /**
+   * Adds to the decimal number that a key has; a missing key counts as 0. A living key keeps its
+   * deadline.
+   *
+   * @param min the lowest result that is allowed
+   * @param max the highest
+   * @param ttlMillis as for a put, if the key is made
+   */
+  record Add(
+      byte[] key,
+      long by,
+      long min,
+      long max,
+      OptionalLong ttlMillis,
+      Condition condition,
+      Optional<RequestId> requestId)
+      implements Write {
+    @Override
+    public Write on(Condition other) {
+      return new Add(key, by, min, max, ttlMillis, other, requestId);
     }
   }
 }

@@ -6,16 +6,15 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
  * A command as the bytes of a log entry, little-endian: u8 version, i64 stamp, u8 operation, u8
- * condition, u64 its version, u8 length of the idempotency key and the key, u16 length of the key
- * and the key; a put with a TTL and a touch have u64 milliseconds, 0 for ever; the rest is the
- * value, or the operations of a transaction or a group, which have no key before them.
+ * condition, u64 its version, the {@link RequestIdCodec request id}, u16 length of the key and the
+ * key; a put with a TTL and a touch have u64 milliseconds, 0 for ever; the rest is the value, the
+ * fields of an add, or the operations of a transaction or a group, which have no key before them.
  *
  * <p>The leader fills in the stamp when it proposes the command, so that the client's thread can
  * encode all else.
@@ -32,29 +31,32 @@ public final class CommandCodec {
   private static final byte LOAD = 7;
   private static final byte GROUP = 8;
   private static final byte CLEAN_UP = 9;
+  static final byte ADD = 10;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
-  private static final int IDEMPOTENCY_KEY_AT = OPERATION_AT + 2 + Long.BYTES;
+  private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
   private static final int KEY_BYTES_MAX = 0xffff;
   private static final int FIXED_BYTES = 1 + Long.BYTES + 1 + 1 + Long.BYTES + 1 + Short.BYTES;
 
   private CommandCodec() {}
 
   public static byte[] encode(Command command) {
-    byte[] idempotencyKey = command.idempotencyKey().map(IdempotencyKey::bytes).orElse(NOTHING);
+    byte[] requestId = RequestIdCodec.encode(command.requestId());
     byte[] key = command instanceof Command.Write write ? write.key() : NOTHING;
     byte[] rest =
         switch (command) {
           case Command.Put put -> put.value();
           case Command.Delete _, Command.Touch _ -> NOTHING;
+          case Command.Add add -> TransactionCodec.addFields(add, new WireBuffer()).done();
           case Transaction transaction -> TransactionCodec.encode(transaction.operations());
           case WriteGroup group -> TransactionCodec.encode(group.writes());
         };
     byte operation = operation(command);
     Invariant.check(key.length <= KEY_BYTES_MAX, "a key's length fits its field");
     int size =
-        FIXED_BYTES
-            + idempotencyKey.length
+        REQUEST_ID_AT
+            + requestId.length
+            + Short.BYTES
             + key.length
             + (hasTtl(operation) ? Long.BYTES : 0)
             + rest.length;
@@ -63,7 +65,7 @@ public final class CommandCodec {
     Condition condition =
         command instanceof Command.Write write ? write.condition() : Condition.ALWAYS;
     out.put(ConditionCodec.kind(condition)).putLong(ConditionCodec.version(condition));
-    out.put((byte) idempotencyKey.length).put(idempotencyKey);
+    out.put(requestId);
     out.putShort((short) key.length).put(key);
     if (hasTtl(operation)) {
       out.putLong(ttlMillis(command));
@@ -87,7 +89,7 @@ public final class CommandCodec {
   }
 
   /**
-   * As {@link #expire}, from feature level 3 on. It also drops expired idempotency records, and
+   * As {@link #expire}, from feature level 3 on. It also drops expired records of requests, and
    * takes a step of the {@link ExpiryIndexUpgrade}.
    */
   public static byte[] cleanUp(int rowsMax) {
@@ -104,19 +106,17 @@ public final class CommandCodec {
   /** How many values a command stores at most. */
   static long putCount(byte[] encoded) {
     return switch (encoded[OPERATION_AT]) {
-      case PUT, PUT_WITH_TTL -> 1;
+      case PUT, PUT_WITH_TTL, ADD -> 1;
       case LOAD -> loadedRows(encoded).size();
       case TRANSACTION, GROUP -> decode(encoded).putCount();
       default -> 0;
     };
   }
 
-  static Optional<IdempotencyKey> idempotencyKeyOf(byte[] encoded) {
-    int length = isLoad(encoded) ? 0 : Byte.toUnsignedInt(encoded[IDEMPOTENCY_KEY_AT]);
-    int from = IDEMPOTENCY_KEY_AT + 1;
-    return length == 0
+  static Optional<RequestId> requestIdOf(byte[] encoded) {
+    return isLoad(encoded) || encoded[REQUEST_ID_AT] == 0
         ? Optional.empty()
-        : Optional.of(new IdempotencyKey(Arrays.copyOfRange(encoded, from, from + length)));
+        : RequestIdCodec.decode(littleEndian(encoded).position(REQUEST_ID_AT));
   }
 
   /** A command that only logs the shard's time. A shard without deadlines jumps to a later one. */
@@ -201,15 +201,7 @@ public final class CommandCodec {
     in.getLong();
     byte operation = in.get();
     Condition condition = ConditionCodec.decode(in);
-    byte[] idempotencyKey = bytes(in, Byte.toUnsignedInt(in.get()));
-    if (idempotencyKey.length > IdempotencyKey.BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "an idempotency key of " + idempotencyKey.length + " bytes");
-    }
-    Optional<IdempotencyKey> named =
-        idempotencyKey.length == 0
-            ? Optional.empty()
-            : Optional.of(new IdempotencyKey(idempotencyKey));
+    Optional<RequestId> named = RequestIdCodec.decode(in);
     byte[] key = bytes(in, Short.toUnsignedInt(in.getShort()));
     return switch (operation) {
       case PUT -> new Command.Put(key, bytes(in, in.remaining()), condition, named);
@@ -219,23 +211,31 @@ public final class CommandCodec {
         yield new Command.Put(key, bytes(in, in.remaining()), ttl, condition, named);
       }
       case TOUCH -> new Command.Touch(key, ttlMillis(in), condition, named);
+      case ADD -> TransactionCodec.add(key, condition, named, in);
       case TRANSACTION, GROUP -> {
         if (key.length > 0 || condition != Condition.ALWAYS) {
           throw new IllegalArgumentException("a transaction with a key or condition of its own");
         }
         List<Transaction.Op> operations = TransactionCodec.decode(in);
-        yield operation == TRANSACTION ? new Transaction(operations, named) : group(operations);
+        yield operation == TRANSACTION
+            ? new Transaction(operations, named)
+            : group(operations, named);
       }
       default ->
           throw new IllegalArgumentException("command " + operation + ": from a newer version");
     };
   }
 
-  private static WriteGroup group(List<Transaction.Op> operations) {
+  private static WriteGroup group(List<Transaction.Op> operations, Optional<RequestId> named) {
     if (!operations.stream().allMatch(Command.Write.class::isInstance)) {
       throw new IllegalArgumentException("a group of writes that has others");
     }
-    return new WriteGroup(operations.stream().map(Command.Write.class::cast).toList());
+    if (named.filter(IdempotencyKey.class::isInstance).isPresent()) {
+      throw new IllegalArgumentException("a group of writes with an idempotency key");
+    }
+    return new WriteGroup(
+        operations.stream().map(Command.Write.class::cast).toList(),
+        named.map(WriterRequest.class::cast));
   }
 
   /** Feeds an encoded command without its stamp to a digest. */
@@ -252,6 +252,7 @@ public final class CommandCodec {
       case Command.Put put -> put.ttlMillis().isPresent() ? PUT_WITH_TTL : PUT;
       case Command.Delete _ -> DELETE;
       case Command.Touch _ -> TOUCH;
+      case Command.Add _ -> ADD;
       case Transaction _ -> TRANSACTION;
       case WriteGroup _ -> GROUP;
     };
@@ -266,14 +267,17 @@ public final class CommandCodec {
     return switch (command) {
       case Command.Put put -> put.ttlMillis().orElseThrow();
       case Command.Touch touch -> touch.ttlMillis();
-      case Command.Delete _, Transaction _, WriteGroup _ ->
+      case Command.Delete _, Command.Add _, Transaction _, WriteGroup _ ->
           throw new Invariant.Broken("no TTL belongs to this command");
     };
   }
 
   /** 0 stands for ever. */
   static long ttlMillis(ByteBuffer in) {
-    long millis = in.getLong();
+    return checkedTtl(in.getLong());
+  }
+
+  static long checkedTtl(long millis) {
     if (millis < 0) {
       throw new IllegalArgumentException("a TTL of " + millis + " ms");
     }

@@ -28,7 +28,9 @@ public final class EngineKeys {
   private static final byte DEDUPE = 2;
   private static final byte EXPIRY = 3;
   private static final byte CHANGE = 4;
+  private static final byte WRITER = 5;
   private static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
+  private static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
 
   static final KeyRange ALL_DATA = KeyRange.prefix(new byte[] {DATA});
   static final KeyRange ALL_DEDUPE = KeyRange.prefix(new byte[] {DEDUPE});
@@ -113,7 +115,7 @@ public final class EngineKeys {
   public static boolean belongsTo(HashRange range, byte[] engineKey) {
     return switch (engineKey[0]) {
       case DATA -> range.contains(PartitionKey.hash(userKeyOf(engineKey)));
-      case DEDUPE -> range.contains(ByteBuffer.wrap(engineKey).getInt(1));
+      case DEDUPE, WRITER -> range.contains(ByteBuffer.wrap(engineKey).getInt(1));
       case EXPIRY -> range.contains(PartitionKey.hash(userKeyOfExpiry(engineKey)));
       case CHANGE -> range.contains(hashOfChange(engineKey));
       default -> true;
@@ -131,9 +133,12 @@ public final class EngineKeys {
     };
   }
 
-  /** Whether an engine key is ever looked up by itself; rows of an index are found by scans. */
+  /**
+   * Whether an engine key is ever looked up by itself; rows of an index and writers are found by
+   * scans.
+   */
   public static boolean isReadByKey(byte[] engineKey) {
-    return engineKey[0] != EXPIRY && engineKey[0] != CHANGE;
+    return engineKey[0] != EXPIRY && engineKey[0] != CHANGE && engineKey[0] != WRITER;
   }
 
   /** The idempotency key of an engine key of the dedupe space. */
@@ -145,6 +150,27 @@ public final class EngineKeys {
   static KeyRange dedupe(HashRange range) {
     byte[] end = range.to() == HashRange.END ? ALL_DEDUPE.end() : beginningWith(range.to());
     return new KeyRange(beginningWith(range.from()), end);
+  }
+
+  /** A writer's id after the first hash of the shard that keeps its record, all big-endian. */
+  static byte[] writer(long firstHash, WriterId writer) {
+    return ByteBuffer.allocate(WRITER_PREFIX_BYTES + 2 * Long.BYTES)
+        .put(WRITER)
+        .putInt((int) firstHash)
+        .putLong(writer.high())
+        .putLong(writer.low())
+        .array();
+  }
+
+  /** The engine keys of all writers of the shard that begins at a hash. */
+  static KeyRange writers(long firstHash) {
+    return KeyRange.prefix(
+        ByteBuffer.allocate(WRITER_PREFIX_BYTES).put(WRITER).putInt((int) firstHash).array());
+  }
+
+  static WriterId writerOf(byte[] writerKey) {
+    ByteBuffer in = ByteBuffer.wrap(writerKey).position(WRITER_PREFIX_BYTES);
+    return new WriterId(in.getLong(), in.getLong());
   }
 
   /** The user's key of an engine key of the data space. */

@@ -19,12 +19,17 @@ public interface Footprint {
     return 0;
   }
 
-  /** 0 for a command without an idempotency key, and for a repeat. */
+  /** 0 for a command without a request id, and for a repeat. */
   default long addedIdempotencyBytes(byte[] command) {
     return 0;
   }
 
-  /** Whether a write with an idempotency key and this stamp would drop old records. */
+  /** The records that a shard command copies: a split gives the writers to both sides. */
+  default long copiedIdempotencyBytes(byte[] shardCommand) {
+    return 0;
+  }
+
+  /** Whether a write with a request id and this stamp would drop old records. */
   default boolean hasExpiredRecords(long stampMillis) {
     return false;
   }

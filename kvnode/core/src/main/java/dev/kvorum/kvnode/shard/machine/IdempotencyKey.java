@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.raft.Invariant;
  * A client's name for one write, 1 to 64 bytes: a repeated request with the same key is applied
  * once.
  */
-public record IdempotencyKey(byte[] bytes) {
+public record IdempotencyKey(byte[] bytes) implements RequestId {
 
   public static final int BYTES_MAX = 64;
 

@@ -1,34 +1,56 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import java.util.Optional;
+import java.util.List;
 
 /** The footprint of a {@link KeyValueMachine}. */
-record KeyValueFootprint(DedupeTable table) implements Footprint {
+record KeyValueFootprint(RequestTables tables) implements Footprint {
   @Override
   public long addedRowBytes(byte[] command) {
     long rows = CommandCodec.putCount(command);
-    boolean addsNothing =
-        rows == 0 || CommandCodec.idempotencyKeyOf(command).filter(this::isKnown).isPresent();
-    return addsNothing ? 0 : command.length + rows * ROW_BYTES;
+    return rows == 0 || isRepeat(command) ? 0 : command.length + rows * ROW_BYTES;
   }
 
   @Override
   public long idempotencyBytes() {
-    return table.heapBytes();
+    return tables.heapBytes();
   }
 
   @Override
   public long addedIdempotencyBytes(byte[] command) {
-    Optional<IdempotencyKey> key = CommandCodec.idempotencyKeyOf(command);
-    return key.isEmpty() || isKnown(key.get()) ? 0 : DedupeTable.RECORD_BYTES;
+    return switch (CommandCodec.requestIdOf(command).orElse(null)) {
+      case null -> 0;
+      case IdempotencyKey _ -> isRepeat(command) ? 0 : DedupeTable.RECORD_BYTES;
+      case WriterRequest request ->
+          tables.writers().addedBytes(request, newWrites(request, command));
+    };
+  }
+
+  @Override
+  public long copiedIdempotencyBytes(byte[] shardCommand) {
+    return ShardCommandCodec.decode(shardCommand) instanceof ShardCommand.Split
+        ? tables.writers().heapBytes()
+        : 0;
   }
 
   @Override
   public boolean hasExpiredRecords(long stampMillis) {
-    return table.nextExpiryMillis() <= stampMillis;
+    return tables.nextExpiryMillis() <= stampMillis;
   }
 
-  private boolean isKnown(IdempotencyKey key) {
-    return !table.find(key).isEmpty();
+  /** Whether the command would be answered from a record alone. */
+  private boolean isRepeat(byte[] command) {
+    return switch (CommandCodec.requestIdOf(command).orElse(null)) {
+      case null -> false;
+      case IdempotencyKey key -> !tables.keys().find(key).isEmpty();
+      case WriterRequest request -> newWrites(request, command).isEmpty();
+    };
+  }
+
+  private List<? extends Command> newWrites(WriterRequest request, byte[] encoded) {
+    Command command = CommandCodec.decode(encoded);
+    return tables
+        .writers()
+        .newWrites(
+            request, command instanceof WriteGroup group ? group.writes() : List.of(command));
   }
 }

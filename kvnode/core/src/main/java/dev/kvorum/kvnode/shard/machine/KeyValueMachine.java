@@ -10,13 +10,12 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The state machine of a shard: its range of hashes, the keys in it with values and versions,
- * conditions, and the outcomes of writes with idempotency keys.
+ * conditions, and the outcomes of writes with request ids.
  *
  * <p>Whether the shard owns a key is decided when a command is applied, not when it is proposed
  * (safety rule 19). A command for a hash that it doesn't own changes nothing, not even the stamp.
@@ -37,12 +36,11 @@ public final class KeyValueMachine implements StateMachine {
   private final ShardLineage shardLineage;
   private final Optional<ShardState> founding;
   private final VersionedValues versionedValues;
-  private final TransactionProcessor transactions;
   private final ExpiryIndex expiryIndex;
   private final ExpiryIndexUpgrade expiryUpgrade;
   private final ChangeIndex changeIndex;
   private final ChangeReader changeReader;
-  private final DedupeTable dedupeTable = new DedupeTable();
+  private final RequestTables requestTables = new RequestTables();
   private Counters counters = Counters.ZERO;
   private Optional<ShardState> state = Optional.empty();
   private ChangeListener changeListener = ChangeListener.NONE;
@@ -73,7 +71,6 @@ public final class KeyValueMachine implements StateMachine {
     changeIndex = new ChangeIndex(engine);
     changeReader = new ChangeReader(this, changeIndex);
     versionedValues = new VersionedValues(engine, changeIndex, this::nextVersion);
-    transactions = new TransactionProcessor(versionedValues);
     expiryIndex = new ExpiryIndex(engine, versionedValues);
     expiryUpgrade = new ExpiryIndexUpgrade(engine, expiryIndex, versionedValues);
     reload();
@@ -114,12 +111,12 @@ public final class KeyValueMachine implements StateMachine {
     if (published.filter(ShardState::isServing).isEmpty()) {
       return StoredValue.NEVER;
     }
-    return hasDeadlines() && !expiryUpgrade.isFinished() ? 0 : dedupeTable.nextExpiryMillis();
+    return hasDeadlines() && !expiryUpgrade.isFinished() ? 0 : requestTables.nextExpiryMillis();
   }
 
   @Override
   public Footprint footprint() {
-    return new KeyValueFootprint(dedupeTable);
+    return new KeyValueFootprint(requestTables);
   }
 
   @Override
@@ -194,7 +191,7 @@ public final class KeyValueMachine implements StateMachine {
     setState(engine.get(EngineKeys.SHARD).map(ShardState::decode));
     counters = Counters.decode(engine.get(EngineKeys.COUNTERS));
     expiryUpgrade.reload();
-    dedupeTable.reload(engine, state.map(ShardState::range).orElse(HashRange.ALL));
+    requestTables.reload(engine, state.map(ShardState::range).orElse(HashRange.ALL));
     findNextRemoval();
     publishCounters();
     published = state;
@@ -329,7 +326,7 @@ public final class KeyValueMachine implements StateMachine {
     expiryIndex.expire(own.get(), counters.stampMillis(), rowsMax, batch);
     if (CommandCodec.isCleanUp(entry.data())) {
       expiryUpgrade.step(own.get(), counters.stampMillis(), rowsMax, batch);
-      dedupeTable.expire(counters.stampMillis(), batch);
+      requestTables.expire(counters.stampMillis(), batch);
     }
     changeIndex.trim(
         own.get(), counters.version(), counters.stampMillis(), TRIMMED_FOR_EACH * rowsMax, batch);
@@ -359,10 +356,10 @@ public final class KeyValueMachine implements StateMachine {
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
 
-  /** Jumps to a later time if that shortens no life. Idempotency keys keep their age. */
+  /** Jumps to a later time if that shortens no life. Records of requests keep their age. */
   private void catchUp(long millis, Batch batch) {
     if (millis > counters.stampMillis() && !hasExpiryRows()) {
-      dedupeTable.shift(millis - counters.stampMillis(), batch);
+      requestTables.shift(millis - counters.stampMillis(), batch);
       counters = counters.at(millis);
     }
   }
@@ -410,7 +407,7 @@ public final class KeyValueMachine implements StateMachine {
     published = Optional.empty();
     switch (command) {
       case ShardCommand.Split(long _, ChildShard child) -> {
-        dedupeTable.keepOnly(next.get().range());
+        requestTables.split(next.get().range(), child.range(), batch);
         changeIndex.splitAt(child.range().from(), batch);
         shardLineage.split(engine, batch);
       }
@@ -428,8 +425,11 @@ public final class KeyValueMachine implements StateMachine {
         }
         engine.apply(batch.put(EngineKeys.COUNTERS, counters.encode()));
       }
-      case ShardCommand.Begin _, ShardCommand.Freeze _, ShardCommand.Unfreeze _ ->
-          engine.apply(batch);
+      case ShardCommand.Begin _ -> {
+        engine.apply(batch);
+        requestTables.reload(engine, next.get().range());
+      }
+      case ShardCommand.Freeze _, ShardCommand.Unfreeze _ -> engine.apply(batch);
     }
     setState(next);
     findNextRemoval();
@@ -475,8 +475,8 @@ public final class KeyValueMachine implements StateMachine {
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);
     donor.changeIndex.jump(
         donor.state.orElseThrow().range(), donor.counters.version(), merged, batch);
-    dedupeTable.absorb(
-        donor.dedupeTable,
+    requestTables.absorb(
+        donor.requestTables,
         counters.stampMillis() - before.stampMillis(),
         counters.stampMillis() - donor.counters.stampMillis(),
         batch);
@@ -485,90 +485,30 @@ public final class KeyValueMachine implements StateMachine {
   private WriteResult apply(Entry entry, Batch batch, boolean wantsOutcome) {
     Command command = CommandCodec.decode(entry.data());
     if (command instanceof WriteGroup group) {
-      return apply(group, entry, batch, wantsOutcome);
+      List<Command.Write> served = group.writes().stream().filter(this::serves).toList();
+      return served.isEmpty()
+          ? new WriteResult.KeyNotInShard()
+          : new WriteResult.Ended(processor(entry, batch, wantsOutcome).apply(group, served));
     }
-    if (!serves(command)) {
-      return new WriteResult.KeyNotInShard();
-    }
-    advanceStamp(entry);
-    return new WriteResult.Ended(
-        command.idempotencyKey().isEmpty()
-            ? apply(command, batch, wantsOutcome)
-            : applyOnce(command, entry, batch, wantsOutcome));
+    return serves(command)
+        ? new WriteResult.Ended(processor(entry, batch, wantsOutcome).apply(command, entry))
+        : new WriteResult.KeyNotInShard();
   }
 
-  private WriteResult apply(WriteGroup group, Entry entry, Batch batch, boolean wantsOutcome) {
-    if (group.writes().stream().noneMatch(this::serves)) {
-      return new WriteResult.KeyNotInShard();
-    }
+  /** Moves the shard's time on to the entry. */
+  private CommandProcessor processor(Entry entry, Batch batch, boolean wantsOutcome) {
     advanceStamp(entry);
-    List<Outcome> outcomes = new ArrayList<>(group.writes().size());
-    for (Command.Write write : group.writes()) {
-      outcomes.add(serves(write) ? apply(write, batch, wantsOutcome) : Outcome.NOT_DONE);
-    }
-    return new WriteResult.Ended(new Outcome.GroupWritten(outcomes));
+    return new CommandProcessor(
+        versionedValues, requestTables, counters.stampMillis(), batch, wantsOutcome);
   }
 
   private boolean serves(Command command) {
     return state.isPresent() && state.get().serves(PartitionKey.hash(command.key()));
   }
 
-  private Outcome.OfWrite apply(Command command, Batch batch, boolean wantsOutcome) {
-    return switch (command) {
-      case Command.Write write ->
-          versionedValues.apply(write, counters.stampMillis(), batch, wantsOutcome);
-      case Transaction transaction ->
-          transactions.apply(transaction, counters.stampMillis(), batch, wantsOutcome);
-      case WriteGroup _ -> throw new Invariant.Broken("a group is applied write by write");
-    };
-  }
-
   private void advanceStamp(Entry entry) {
     long stamp = StampClock.after(counters.stampMillis(), CommandCodec.stampOf(entry.data()));
     counters = counters.at(stamp);
-  }
-
-  /**
-   * A repeated request gets the first outcome. Another request with the same key is refused, and so
-   * is a new key when the table is full (safety rule 25).
-   */
-  private Outcome.OfWrite applyOnce(
-      Command command, Entry entry, Batch batch, boolean wantsOutcome) {
-    IdempotencyKey key = command.idempotencyKey().orElseThrow();
-    dedupeTable.expire(counters.stampMillis(), batch);
-    byte[] digest = DedupeRecord.digestOf(entry.data());
-    List<DedupeRecord> before = dedupeTable.find(key);
-    for (DedupeRecord known : before) {
-      if (known.isOfRequest(digest)) {
-        return repeat(command, known.outcome(), wantsOutcome);
-      }
-    }
-    if (!before.isEmpty()) {
-      return new Outcome.IdempotencyKeyReused();
-    }
-    if (dedupeTable.isFull()) {
-      return new Outcome.IdempotencyTableFull();
-    }
-    // A repeat returns it; only what a transaction has read is read again.
-    boolean wantsExact = wantsOutcome || command instanceof Command.Write;
-    Outcome.OfWrite outcome = apply(command, batch, wantsExact);
-    dedupeTable.remember(
-        key,
-        new DedupeRecord(
-            entry.index(),
-            counters.stampMillis(),
-            PartitionKey.hash(command.key()),
-            digest,
-            DedupeRecord.withoutReads(outcome)),
-        batch);
-    return outcome;
-  }
-
-  private Outcome.OfWrite repeat(Command command, Outcome.OfWrite first, boolean wantsOutcome) {
-    return command instanceof Transaction transaction
-            && first instanceof Outcome.OfTransaction judged
-        ? transactions.repeat(transaction, judged, counters.stampMillis(), wantsOutcome)
-        : first;
   }
 
   private long nextVersion() {

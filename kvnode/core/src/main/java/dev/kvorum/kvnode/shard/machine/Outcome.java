@@ -35,6 +35,22 @@ public sealed interface Outcome {
    */
   record Deleted(long version) implements OfWrite {}
 
+  /**
+   * @param value the number that the key has now
+   * @param created whether the key didn't exist
+   */
+  record Added(long version, long value, boolean created) implements OfWrite {}
+
+  /** Nothing was added: the key's value is no decimal number of 64 bits. */
+  record NotANumber() implements OfWrite {}
+
+  /**
+   * Nothing was added: the result would be beyond the bounds, or beyond 64 bits.
+   *
+   * @param current the number that the key has
+   */
+  record OutOfRange(long current) implements OfWrite {}
+
   /** There was nothing to delete. */
   record NothingToDelete() implements OfWrite {}
 
@@ -45,6 +61,15 @@ public sealed interface Outcome {
 
   /** The idempotency key was already used for another request. */
   record IdempotencyKeyReused() implements OfWrite {}
+
+  /**
+   * The writer has sent a later request since. This copy did nothing; whether an earlier one was
+   * applied is no longer known.
+   */
+  record Superseded() implements OfWrite {}
+
+  /** Nothing was done: the writer's request would have more than its number of writes. */
+  record TooManyWrites() implements OfWrite {}
 
   /** The write was proposed and its outcome isn't known: it may be applied now, later or never. */
   record Unknown() implements OfWrite {}
@@ -139,6 +164,6 @@ public sealed interface Outcome {
   /** Disk space is short: only deletions are accepted. */
   record DiskFull() implements Refusal {}
 
-  /** The shard or a node has no room for another idempotency key; none is dropped early. */
+  /** The shard or a node has no room to remember another request; none is dropped early. */
   record IdempotencyTableFull() implements Refusal {}
 }

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -14,12 +13,11 @@ import java.util.Set;
  *
  * @param operations each key is written at most once
  */
-public record Transaction(List<Op> operations, Optional<IdempotencyKey> idempotencyKey)
-    implements Command {
+public record Transaction(List<Op> operations, Optional<RequestId> requestId) implements Command {
 
   public static final int OPERATIONS_MAX = 512;
 
-  /** A {@link Command.Write} without an idempotency key, a read or a check. */
+  /** A {@link Command.Write} without a request id, a read or a check. */
   public sealed interface Op permits Command.Write, Get, Check {
     byte[] key();
   }
@@ -85,15 +83,10 @@ public record Transaction(List<Op> operations, Optional<IdempotencyKey> idempote
   /** Not if it reads: a repeat after its own writes would find what they have left. */
   @Override
   public boolean isRepeatable() {
-    return idempotencyKey.isPresent() && !hasReads();
+    return requestId.isPresent() && !hasReads();
   }
 
   public boolean hasReads() {
     return operations.stream().anyMatch(Get.class::isInstance);
-  }
-
-  @Override
-  public int featureLevel() {
-    return FeatureLevel.TRANSACTIONS;
   }
 }

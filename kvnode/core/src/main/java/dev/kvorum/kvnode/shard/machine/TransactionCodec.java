@@ -21,22 +21,53 @@ final class TransactionCodec {
   static byte[] encode(List<? extends Op> operations) {
     var out = new WireBuffer().u32(operations.size());
     for (Op operation : operations) {
-      switch (operation) {
-        case Command.Write write -> {
-          byte kind = CommandCodec.operation(write);
-          head(out, kind, write.condition(), write.key());
-          if (CommandCodec.hasTtl(kind)) {
-            out.u64(CommandCodec.ttlMillis(write));
-          }
-          if (write instanceof Command.Put put) {
-            out.bytes(put.value());
-          }
-        }
-        case Transaction.Get(byte[] key) -> head(out, GET, Condition.ALWAYS, key);
-        case Transaction.Check(byte[] key, Condition condition) -> head(out, CHECK, condition, key);
+      encodeWithoutValue(operation, out);
+      if (operation instanceof Command.Put put) {
+        out.raw(put.value());
       }
     }
     return out.done();
+  }
+
+  /** All of an operation but the bytes of a put's value, which follow. */
+  static WireBuffer encodeWithoutValue(Op operation, WireBuffer out) {
+    switch (operation) {
+      case Command.Write write -> {
+        byte kind = CommandCodec.operation(write);
+        head(out, kind, write.condition(), write.key());
+        if (CommandCodec.hasTtl(kind)) {
+          out.u64(CommandCodec.ttlMillis(write));
+        }
+        switch (write) {
+          case Command.Put put -> out.u32(put.value().length);
+          case Command.Add add -> addFields(add, out);
+          case Command.Delete _, Command.Touch _ -> {}
+        }
+      }
+      case Transaction.Get(byte[] key) -> head(out, GET, Condition.ALWAYS, key);
+      case Transaction.Check(byte[] key, Condition condition) -> head(out, CHECK, condition, key);
+    }
+    return out;
+  }
+
+  /** An i64 each for the amount and the two bounds, and an optional TTL. */
+  static WireBuffer addFields(Command.Add add, WireBuffer out) {
+    return out.u64(add.by()).u64(add.min()).u64(add.max()).optional(add.ttlMillis());
+  }
+
+  static Command.Add add(
+      byte[] key, Condition condition, Optional<RequestId> requestId, ByteBuffer in) {
+    var add =
+        new Command.Add(
+            key,
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            WireBuffer.optional(in),
+            condition,
+            requestId);
+    add.ttlMillis().ifPresent(CommandCodec::checkedTtl);
+    return add;
   }
 
   private static void head(WireBuffer out, byte kind, Condition condition, byte[] key) {
@@ -75,6 +106,7 @@ final class TransactionCodec {
       case CommandCodec.DELETE -> new Command.Delete(key, condition, Optional.empty());
       case CommandCodec.TOUCH ->
           new Command.Touch(key, ttl.orElseThrow(), condition, Optional.empty());
+      case CommandCodec.ADD -> add(key, condition, Optional.empty(), in);
       default -> throw new IllegalArgumentException("operation " + kind + ": from a newer version");
     };
   }

@@ -113,6 +113,8 @@ final class TransactionProcessor {
       return new Outcome.PreconditionFailed(current);
     }
     return switch (operation) {
+      case Command.Add add when Addition.of(add, live) instanceof Addition.Failed failed ->
+          failed.outcome();
       case Command.Write _ -> Outcome.NOT_DONE;
       case Transaction.Check _ -> new Outcome.ConditionHeld(current);
       case Transaction.Get _ -> wantsOutcome ? found(live, nowMillis) : Outcome.NOT_DONE;
@@ -125,8 +127,7 @@ final class TransactionProcessor {
       case Transaction.Check check -> VersionedValues.holds(check.condition(), current);
       case Command.Touch touch ->
           current.isPresent() && VersionedValues.holds(touch.condition(), current);
-      case Command.Put put -> VersionedValues.holds(put.condition(), current);
-      case Command.Delete delete -> VersionedValues.holds(delete.condition(), current);
+      case Command.Write write -> VersionedValues.holds(write.condition(), current);
     };
   }
 
@@ -141,7 +142,9 @@ final class TransactionProcessor {
 
   private static boolean isFailure(Outcome outcome) {
     return outcome instanceof Outcome.PreconditionFailed
-        || outcome instanceof Outcome.ValuesTooLarge;
+        || outcome instanceof Outcome.ValuesTooLarge
+        || outcome instanceof Outcome.NotANumber
+        || outcome instanceof Outcome.OutOfRange;
   }
 
   /** The remainder of {@link #VALUE_BYTES_MAX}. */

@@ -69,7 +69,8 @@ final class VersionedValues {
         && command instanceof Command.Put put
         && ttlMillis(put) == 0
         && put.condition() instanceof Condition.Always) {
-      return new Outcome.Replaced(put(put, StoredValue.NEVER, StoredValue.NEVER, nowMillis, batch));
+      return new Outcome.Replaced(
+          put(put.key(), put.value(), StoredValue.NEVER, StoredValue.NEVER, nowMillis, batch));
     }
     return apply(command, find(EngineKeys.data(command.key())), nowMillis, batch);
   }
@@ -88,7 +89,7 @@ final class VersionedValues {
       case Command.Put put -> {
         long deadline = deadline(ttlMillis(put), nowMillis);
         long indexed = index(put.key(), deadline, stored, nowMillis, batch);
-        long version = put(put, deadline, indexed, nowMillis, batch);
+        long version = put(put.key(), put.value(), deadline, indexed, nowMillis, batch);
         yield current.isPresent() ? new Outcome.Replaced(version) : new Outcome.Created(version);
       }
       case Command.Delete _ -> {
@@ -111,7 +112,23 @@ final class VersionedValues {
             batch);
         yield new Outcome.Replaced(before.version());
       }
+      case Command.Add add ->
+          switch (Addition.of(add, live)) {
+            case Addition.Failed(Outcome.OfWrite outcome) -> outcome;
+            case Addition.Sum sum -> {
+              long deadline = deadlineAfter(add, live, nowMillis);
+              long indexed = index(add.key(), deadline, stored, nowMillis, batch);
+              long version = put(add.key(), sum.text(), deadline, indexed, nowMillis, batch);
+              yield new Outcome.Added(version, sum.value(), live.isEmpty());
+            }
+          };
     };
+  }
+
+  private long deadlineAfter(Command.Add add, Optional<byte[]> live, long nowMillis) {
+    return live.isPresent()
+        ? StoredValue.deadlineOf(live.get())
+        : deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
   }
 
   /** Deletes a key and returns the version of the deletion. */
@@ -183,9 +200,10 @@ final class VersionedValues {
   }
 
   /** Returns the version. */
-  private long put(Command.Put put, long deadline, long indexed, long nowMillis, Batch batch) {
-    long version = changed(put.key(), KeyChange.Type.PUT, nowMillis, batch);
-    write(put.key(), new StoredValue(version, deadline, indexed, put.value()), batch);
+  private long put(
+      byte[] key, byte[] value, long deadline, long indexed, long nowMillis, Batch batch) {
+    long version = changed(key, KeyChange.Type.PUT, nowMillis, batch);
+    write(key, new StoredValue(version, deadline, indexed, value), batch);
     return version;
   }
 

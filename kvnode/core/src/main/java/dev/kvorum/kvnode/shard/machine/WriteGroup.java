@@ -1,24 +1,29 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts or deletions that share an entry of the log and a message between nodes, to cost less. Each
- * is judged and carried out for itself; those whose keys another shard owns by then are left out.
+ * Puts, adds or deletions that share an entry of the log and a message between nodes, to cost less.
+ * Each is judged and carried out for itself; those whose keys another shard owns by then are left
+ * out.
+ *
+ * @param writer the request that all writes belong to
  */
-public record WriteGroup(List<Write> writes) implements Command {
-
+public record WriteGroup(List<Write> writes, Optional<WriterRequest> writer) implements Command {
   /** Throws {@link IllegalArgumentException} for writes that need an entry of their own. */
   public WriteGroup {
     writes = List.copyOf(writes);
     boolean fit =
-        writes.stream()
-            .noneMatch(write -> write instanceof Touch || write.idempotencyKey().isPresent());
+        writes.stream().noneMatch(write -> write instanceof Touch || write.requestId().isPresent());
     if (writes.isEmpty() || !fit) {
-      throw new IllegalArgumentException("a group has puts and deletions without idempotency keys");
+      throw new IllegalArgumentException(
+          "a group has puts, adds and deletions without request ids");
     }
+  }
+
+  public WriteGroup(List<Write> writes) {
+    this(writes, Optional.empty());
   }
 
   @Override
@@ -27,12 +32,7 @@ public record WriteGroup(List<Write> writes) implements Command {
   }
 
   @Override
-  public Optional<IdempotencyKey> idempotencyKey() {
-    return Optional.empty();
-  }
-
-  @Override
-  public int featureLevel() {
-    return FeatureLevel.WRITE_GROUPS;
+  public Optional<RequestId> requestId() {
+    return writer.map(RequestId.class::cast);
   }
 }

@@ -27,7 +27,7 @@ public final class PendingWrite implements ReplicaInput {
 
     public static DiskSpace of(Command command) {
       return switch (command) {
-        case Command.Put _, Command.Touch _ -> USED;
+        case Command.Put _, Command.Touch _, Command.Add _ -> USED;
         case Command.Delete _ -> FREED;
         case Transaction transaction ->
             transaction.operations().stream().allMatch(Command.Delete.class::isInstance)

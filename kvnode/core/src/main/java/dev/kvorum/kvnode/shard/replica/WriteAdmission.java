@@ -46,7 +46,7 @@ final class WriteAdmission {
 
   Cost cost(PendingWrite write) {
     return write.isOfShard()
-        ? new Cost(0, 0)
+        ? new Cost(0, footprint.copiedIdempotencyBytes(write.command()))
         : new Cost(
             isInMemory ? footprint.addedRowBytes(write.command()) : 0,
             footprint.addedIdempotencyBytes(write.command()));
@@ -62,14 +62,16 @@ final class WriteAdmission {
       return Optional.of(new Outcome.DiskFull());
     }
     Optional<Outcome.Refusal> refusal = check(rows, cost.rowBytes(), new Outcome.MemoryFull());
-    return refusal.isPresent() || cost.recordBytes() == 0 || freesRecords(stampMillis)
+    return refusal.isPresent() || cost.recordBytes() == 0 || freesRecords(write, stampMillis)
         ? refusal
         : check(records, cost.recordBytes(), new Outcome.IdempotencyTableFull());
   }
 
   /** Below feature level 3 only a write with an idempotency key drops the expired records. */
-  private boolean freesRecords(LongSupplier stampMillis) {
-    return !records.hasReservations() && footprint.hasExpiredRecords(stampMillis.getAsLong());
+  private boolean freesRecords(PendingWrite write, LongSupplier stampMillis) {
+    return !write.isOfShard()
+        && !records.hasReservations()
+        && footprint.hasExpiredRecords(stampMillis.getAsLong());
   }
 
   private Optional<Outcome.Refusal> check(

@@ -91,6 +91,12 @@ final class ReplyCodec {
       case Outcome.KeyspaceNotReady _ -> out.u8(24);
       case Outcome.QuotaExceeded _ -> out.u8(25);
       case Outcome.MemoryFull _ -> out.u8(26);
+      case Outcome.Added added ->
+          out.u8(27).u64(added.version()).u64(added.value()).u8(added.created() ? 1 : 0);
+      case Outcome.NotANumber _ -> out.u8(28);
+      case Outcome.OutOfRange(long current) -> out.u8(29).u64(current);
+      case Outcome.Superseded _ -> out.u8(30);
+      case Outcome.TooManyWrites _ -> out.u8(31);
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
           throw new IllegalArgumentException("no replica with a leader answers " + outcome);
     };
@@ -318,6 +324,11 @@ final class ReplyCodec {
       case 24 -> new Outcome.KeyspaceNotReady();
       case 25 -> new Outcome.QuotaExceeded();
       case 26 -> new Outcome.MemoryFull();
+      case 27 -> new Outcome.Added(in.getLong(), in.getLong(), WireBuffer.flag(in));
+      case 28 -> new Outcome.NotANumber();
+      case 29 -> new Outcome.OutOfRange(in.getLong());
+      case 30 -> new Outcome.Superseded();
+      case 31 -> new Outcome.TooManyWrites();
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

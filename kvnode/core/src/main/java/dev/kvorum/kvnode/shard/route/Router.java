@@ -56,6 +56,20 @@ public final class Router implements KeyValueStore {
 
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    return send(keyspace, command, writeRequest(keyspace, command), deadlineNanos);
+  }
+
+  private WriteRequest writeRequest(String keyspace, Command command) {
+    return new WriteRequest(
+        () -> CommandCodec.encode(command),
+        PendingWrite.DiskSpace.of(command),
+        command.isRepeatable(),
+        replicas,
+        () -> notFound(keyspace));
+  }
+
+  private Outcome.OfWrite send(
+      String keyspace, Command command, WriteRequest request, long deadlineNanos) {
     // Otherwise nodes of an older version halt when they apply the command.
     if (!map.allows(command.featureLevel())) {
       return notAllowed(command.featureLevel());
@@ -63,13 +77,6 @@ public final class Router implements KeyValueStore {
     if (command.hasPut() && map.isFull(keyspace)) {
       return new Outcome.QuotaExceeded();
     }
-    var request =
-        new WriteRequest(
-            () -> CommandCodec.encode(command),
-            PendingWrite.DiskSpace.of(command),
-            command.isRepeatable(),
-            replicas,
-            () -> notFound(keyspace));
     Outcome.OfWrite outcome =
         RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(command.key()))
             .run(request, deadlineNanos);
@@ -87,7 +94,8 @@ public final class Router implements KeyValueStore {
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    Outcome.OfWrite outcome = write(keyspace, group, deadlineNanos);
+    WriteRequest request = writeRequest(keyspace, group);
+    Outcome.OfWrite outcome = send(keyspace, group, request, deadlineNanos);
     if (!(outcome instanceof Outcome.GroupWritten(List<Outcome> writes))) {
       return Collections.nCopies(group.writes().size(), outcome);
     }
@@ -100,9 +108,10 @@ public final class Router implements KeyValueStore {
     Iterator<Outcome.OfWrite> others =
         moved.isEmpty()
             ? Collections.emptyIterator()
-            : writeGroup(keyspace, new WriteGroup(moved), deadlineNanos).iterator();
+            : writeGroup(keyspace, new WriteGroup(moved, group.writer()), deadlineNanos).iterator();
     return writes.stream()
         .map(each -> each instanceof Outcome.OfWrite written ? written : others.next())
+        .map(each -> request.isRefusedRepeat(each) ? new Outcome.Unknown() : each)
         .toList();
   }
 

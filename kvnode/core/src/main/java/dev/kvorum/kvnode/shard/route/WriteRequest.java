@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /**
  * A write on its way to its shard's leader. It is sent again only after {@link
  * WriteResult.NotLeader} and {@link WriteResult.KeyNotInShard}, which say that it was not applied
- * and never will be. A write with an idempotency key is also sent again after a lost answer, as a
- * repeat gets the outcome of the first: its client need not notice that a leader has died.
+ * and never will be. A write with a request id is also sent again after a lost answer, as a repeat
+ * gets the outcome of the first: its client need not notice that a leader has died.
  */
 final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcome.OfWrite> {
 
@@ -71,6 +71,11 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     return mayBeApplied ? new Outcome.Unknown() : withoutShard.get();
   }
 
+  /** A refused repeat proves nothing about an earlier attempt, which may be applied. */
+  boolean isRefusedRepeat(Outcome.OfWrite outcome) {
+    return mayBeApplied && outcome instanceof Outcome.Refusal;
+  }
+
   private boolean isIdempotent() {
     return idempotent;
   }
@@ -79,9 +84,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     boolean lost = outcome instanceof Outcome.Unknown;
     boolean noLeader = outcome instanceof Outcome.NoLeader;
     mayBeApplied |= lost;
-    // A refused repeat proves nothing about the first attempt, which may be applied.
-    boolean refusedRepeat = mayBeApplied && outcome instanceof Outcome.Refusal;
-    if (isIdempotent() && (lost || noLeader || refusedRepeat)) {
+    if (isIdempotent() && (lost || noLeader || isRefusedRepeat(outcome))) {
       replicas.forget(shard);
       return new Attempt.NoLeader<>();
     }

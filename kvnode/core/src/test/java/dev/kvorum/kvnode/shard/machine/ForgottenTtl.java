@@ -17,7 +17,7 @@ public final class ForgottenTtl {
     return values.apply(
         !wantsOutcome && write instanceof Command.Put put
             ? new Command.Put(
-                put.key(), put.value(), OptionalLong.of(0), put.condition(), put.idempotencyKey())
+                put.key(), put.value(), OptionalLong.of(0), put.condition(), put.requestId())
             : write,
         nowMillis,
         batch,

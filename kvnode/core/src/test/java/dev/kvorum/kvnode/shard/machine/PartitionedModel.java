@@ -61,7 +61,8 @@ final class PartitionedModel {
   /** Whether a write with this idempotency key was applied and has not expired. */
   boolean isRepeat(Command.Write command, long nowMillis) {
     return command
-        .idempotencyKey()
+        .requestId()
+        .map(IdempotencyKey.class::cast)
         .map(name -> answers.get(text(name.bytes())))
         .filter(known -> nowMillis - known.atMillis() < DedupeTable.KEPT_MILLIS)
         .isPresent();
@@ -70,7 +71,8 @@ final class PartitionedModel {
   /** Checks the outcome of a command and applies it to the model. */
   void check(Command.Write command, long nowMillis, Outcome.OfWrite outcome) {
     if (isRepeat(command, nowMillis)) {
-      Answer first = answers.get(text(command.idempotencyKey().orElseThrow().bytes()));
+      Answer first =
+          answers.get(text(((IdempotencyKey) command.requestId().orElseThrow()).bytes()));
       assertTrue(Arrays.equals(first.request(), CommandCodec.encode(command)));
       assertEquals(first.outcome(), outcome, "a repeat gets the first answer");
       return;
@@ -80,7 +82,8 @@ final class PartitionedModel {
     }
     apply(command, outcome);
     command
-        .idempotencyKey()
+        .requestId()
+        .map(IdempotencyKey.class::cast)
         .ifPresent(
             name ->
                 answers.put(
@@ -91,7 +94,8 @@ final class PartitionedModel {
   /** In a merge, idempotency keys keep the age that they had at the last write to their shard. */
   private boolean isRememberedLonger(Command.Write command, Outcome.OfWrite outcome) {
     return command
-        .idempotencyKey()
+        .requestId()
+        .map(IdempotencyKey.class::cast)
         .map(name -> answers.get(text(name.bytes())))
         .filter(known -> known.outcome().equals(outcome))
         .isPresent();
@@ -106,7 +110,7 @@ final class PartitionedModel {
       return;
     }
     switch (command) {
-      case Command.Touch _ -> throw new IllegalArgumentException("not modelled");
+      case Command.Touch _, Command.Add _ -> throw new IllegalArgumentException("not modelled");
       case Command.Put put -> {
         long version =
             now == null

@@ -54,8 +54,15 @@ public final class ScriptedLog {
   }
 
   public static Command.Write named(String name, Command.Write command) {
-    Optional<IdempotencyKey> key = Optional.of(new IdempotencyKey(bytes(name)));
+    return with(new IdempotencyKey(bytes(name)), command);
+  }
+
+  public static Command.Write with(RequestId id, Command.Write command) {
+    Optional<RequestId> key = Optional.of(id);
     return switch (command) {
+      case Command.Add add ->
+          new Command.Add(
+              add.key(), add.by(), add.min(), add.max(), add.ttlMillis(), add.condition(), key);
       case Command.Put put ->
           new Command.Put(put.key(), put.value(), put.ttlMillis(), put.condition(), key);
       case Command.Delete delete -> new Command.Delete(delete.key(), delete.condition(), key);

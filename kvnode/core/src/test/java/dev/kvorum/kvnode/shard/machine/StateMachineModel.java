@@ -33,11 +33,11 @@ final class StateMachineModel {
     }
     Command command = CommandCodec.decode(entry.data());
     stampMillis = Math.max(stampMillis, CommandCodec.stampOf(entry.data()));
-    if (command.idempotencyKey().isEmpty()) {
+    if (command.requestId().isEmpty()) {
       return apply(command);
     }
     names.values().removeIf(known -> stampMillis - known.stampMillis() >= 10 * 60 * 1000);
-    String name = text(command.idempotencyKey().get().bytes());
+    String name = text(((IdempotencyKey) command.requestId().get()).bytes());
     byte[] request = entry.data().clone();
     CommandCodec.stamp(request, 0);
     Remembered known = names.get(name);
@@ -173,6 +173,7 @@ final class StateMachineModel {
         values.remove(key);
         yield new Outcome.Deleted(++version);
       }
+      case Command.Add _ -> throw new IllegalArgumentException("not modelled");
       case Command.Touch _ when now == null -> new Outcome.PreconditionFailed(current);
       case Command.Touch touch -> {
         values.put(key, new Value(now.text(), now.version(), deadline(touch.ttlMillis())));

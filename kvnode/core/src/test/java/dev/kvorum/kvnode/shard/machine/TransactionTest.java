@@ -93,7 +93,7 @@ class TransactionTest {
 
   @Test
   void aRepeatGetsTheFirstVersionsAndReadsAnew() {
-    var name = Optional.of(new IdempotencyKey(bytes("name")));
+    Optional<RequestId> name = Optional.of(new IdempotencyKey(bytes("name")));
     var repeated = new Transaction(List.of(put("{t}a", "new"), new Get(bytes("{t}b"))), name);
     List<Outcome> first = committed(repeated);
     log.apply(put("{t}b", "later"));

@@ -27,6 +27,7 @@ import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.Projection;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
@@ -224,7 +225,7 @@ class CodecTest {
   }
 
   private static List<byte[]> commands() {
-    var name = Optional.of(new IdempotencyKey(bytes("name")));
+    Optional<RequestId> name = Optional.of(new IdempotencyKey(bytes("name")));
     List<Command> commands =
         List.of(
             ScriptedLog.put("key", "value"),

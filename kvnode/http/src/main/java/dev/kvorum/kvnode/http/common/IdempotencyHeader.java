@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.ServerRequestHeaders;
@@ -25,7 +26,7 @@ public final class IdempotencyHeader {
     return headers.contains(NAME);
   }
 
-  public static Optional<IdempotencyKey> of(ServerRequestHeaders headers) {
+  public static Optional<RequestId> of(ServerRequestHeaders headers) {
     if (!isIn(headers)) {
       return Optional.empty();
     }

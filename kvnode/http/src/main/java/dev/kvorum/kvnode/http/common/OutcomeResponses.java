@@ -148,6 +148,12 @@ public final class OutcomeResponses {
       case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
       case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
+      case Outcome.Added _,
+          Outcome.NotANumber _,
+          Outcome.OutOfRange _,
+          Outcome.Superseded _,
+          Outcome.TooManyWrites _ ->
+          throw new IllegalArgumentException("no request over HTTP ends as " + outcome);
       case Outcome.OfTransaction _, Outcome.GroupWritten _ ->
           throw new IllegalArgumentException("a batch is answered line by line");
       case Outcome.ConditionHeld(OptionalLong current) ->

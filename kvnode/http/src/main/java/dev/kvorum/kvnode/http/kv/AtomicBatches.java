@@ -16,8 +16,8 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.Transaction;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.Status;
@@ -64,7 +64,7 @@ final class AtomicBatches {
 
   HttpResponse answer(
       String keyspace, QueryParameters queryParameters, ServerRequest request, Caller caller) {
-    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     long readUntil = System.nanoTime() + timeout.toNanos();
     try (var body =
@@ -130,7 +130,7 @@ final class AtomicBatches {
   }
 
   private static Transaction transaction(
-      List<BatchLine> lines, Optional<IdempotencyKey> idempotencyKey, byte[] body) {
+      List<BatchLine> lines, Optional<RequestId> idempotencyKey, byte[] body) {
     List<Transaction.Op> operations = new ArrayList<>();
     for (BatchLine line : lines) {
       operations.add(operation(line, operations.size(), body));

@@ -19,8 +19,8 @@ import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
@@ -127,7 +127,7 @@ public final class KvService implements Gate.Guarded {
     caller.require(Right.WRITE, keyspace, key);
     OptionalLong ttl = TimeToLive.of(queryParameters);
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
@@ -152,7 +152,7 @@ public final class KvService implements Gate.Guarded {
     }
     long ttl = TimeToLive.of(queryParameters).orElseThrow();
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     if (BodyReader.discard(request, limits.valueBytesMax()) > 0) {
       throw Problem.of(
@@ -170,7 +170,7 @@ public final class KvService implements Gate.Guarded {
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
     Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<IdempotencyKey> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // A body has no meaning here (RFC 9110 §9.3.5), but a request after a malformed one must not

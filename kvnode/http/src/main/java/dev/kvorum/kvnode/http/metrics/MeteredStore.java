@@ -39,6 +39,7 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
       case Command.Put _ -> RequestKind.PUT;
       case Command.Delete _ -> RequestKind.DELETE;
       case Command.Touch _ -> RequestKind.TOUCH;
+      case Command.Add _ -> RequestKind.ADD;
       default -> RequestKind.BATCH;
     };
   }

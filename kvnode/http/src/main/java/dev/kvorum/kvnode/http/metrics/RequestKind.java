@@ -6,6 +6,7 @@ public enum RequestKind {
   PUT("put"),
   DELETE("delete"),
   TOUCH("touch"),
+  ADD("add"),
   SCAN("scan"),
   BATCH("batch"),
   OTHER("other");

@@ -1,0 +1,51 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Judges a {@link Command.Add}. A number is stored as decimal text without a plus or leading zeros.
+ */
+sealed interface Addition {
+  /** The length of the lowest number. */
+  int TEXT_BYTES_MAX = 20;
+
+  record Sum(long value) implements Addition {
+    byte[] text() {
+      return Long.toString(value).getBytes(StandardCharsets.US_ASCII);
+    }
+  }
+
+  record Failed(Outcome.OfWrite outcome) implements Addition {}
+
+  /**
+   * @param live the stored value of the key, unless it is missing or has expired
+   */
+  static Addition of(Command.Add add, Optional<byte[]> live) {
+    OptionalLong number =
+        live.isEmpty() ? OptionalLong.of(0) : parse(StoredValue.decode(live.get()).value());
+    if (number.isEmpty()) {
+      return new Failed(new Outcome.NotANumber());
+    }
+    long current = number.getAsLong();
+    long sum = current + add.by();
+    boolean overflows = add.by() >= 0 ? sum < current : sum > current;
+    return overflows || sum < add.min() || sum > add.max()
+        ? new Failed(new Outcome.OutOfRange(current))
+        : new Sum(sum);
+  }
+
+  private static OptionalLong parse(byte[] value) {
+    if (value.length > TEXT_BYTES_MAX) {
+      return OptionalLong.empty();
+    }
+    var text = new String(value, StandardCharsets.US_ASCII);
+    try {
+      long number = Long.parseLong(text);
+      return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();
+    } catch (NumberFormatException _) {
+      return OptionalLong.empty();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.access.Sha256;
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.meta.HashRange;
+import java.security.MessageDigest;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * The latest request of each writer, as part of the replicated state (safety rule 26). It is held
+ * in memory, and each change is also in the engine's batch.
+ *
+ * <p>A writer's late copy may be for any key, so a record belongs to the whole shard and not to a
+ * partition. In the engine it lies under the shard's first hash.
+ */
+final class WriterTable {
+  /** A full table refuses new records and growth. After a merge it may be larger. */
+  static final long BYTES_MAX = (long) DedupeTable.KEYS_MAX * DedupeTable.RECORD_BYTES;
+
+  private final MessageDigest sha256 = Sha256.newDigest();
+
+  /** Ordered by stamps, which never decrease. */
+  private SequencedMap<WriterId, WriterRecord> oldestFirst = new LinkedHashMap<>();
+
+  private long heapBytes;
+  private long firstHash;
+
+  void reload(Engine engine, HashRange range) {
+    firstHash = range.from();
+    Map<WriterId, WriterRecord> found = new HashMap<>();
+    try (View view = engine.view();
+        Cursor pairs = view.scan(EngineKeys.writers(firstHash), Direction.FORWARD)) {
+      pairs.forEachRemaining(
+          pair -> found.put(EngineKeys.writerOf(pair.key()), WriterRecord.decode(pair.value())));
+    }
+    rebuild(found);
+  }
+
+  /** Whether the writer has sent a later request than this one. */
+  boolean isSuperseded(WriterRequest request) {
+    WriterRecord record = oldestFirst.get(request.writer());
+    return record != null && request.sequence() < record.sequence();
+  }
+
+  /** The record of this very request. */
+  Optional<WriterRecord> find(WriterRequest request) {
+    return Optional.ofNullable(oldestFirst.get(request.writer()))
+        .filter(record -> record.sequence() == request.sequence());
+  }
+
+  WriteDigest digestOf(Command write) {
+    return WriteDigest.of(write, sha256);
+  }
+
+  /** Those writes of a request that would be applied now. */
+  List<? extends Command> newWrites(WriterRequest request, List<? extends Command> writes) {
+    Optional<WriterRecord> record = find(request);
+    if (record.isEmpty()) {
+      return isSuperseded(request) ? List.of() : writes;
+    }
+    return writes.stream()
+        .filter(each -> record.get().outcomeOf(digestOf(each)).isEmpty())
+        .toList();
+  }
+
+  /** How much the table grows by the {@link #newWrites} of a request. */
+  long addedBytes(WriterRequest request, List<? extends Command> newWrites) {
+    long bytes = 0;
+    for (Command write : newWrites) {
+      bytes += WriterRecord.heapBytes(write);
+    }
+    WriterRecord before = oldestFirst.get(request.writer());
+    if (before == null) {
+      return WriterRecord.BYTES + bytes;
+    }
+    return request.sequence() > before.sequence()
+        ? Math.max(0, WriterRecord.BYTES + bytes - before.heapBytes())
+        : bytes;
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  boolean isFull() {
+    return heapBytes >= BYTES_MAX;
+  }
+
+  /** The stamp at which the oldest record expires. */
+  long nextExpiryMillis() {
+    return oldestFirst.isEmpty()
+        ? StoredValue.NEVER
+        : oldestFirst.firstEntry().getValue().stampMillis() + DedupeTable.KEPT_MILLIS;
+  }
+
+  void remember(WriterId writer, WriterRecord record, Batch batch) {
+    WriterRecord before = oldestFirst.putLast(writer, record);
+    heapBytes += record.heapBytes() - (before == null ? 0 : before.heapBytes());
+    batch.put(EngineKeys.writer(firstHash, writer), record.encode());
+  }
+
+  /** Drops expired records, judged by the stamp of the entry that is being applied. */
+  void expire(long stampMillis, Batch batch) {
+    while (nextExpiryMillis() <= stampMillis) {
+      Map.Entry<WriterId, WriterRecord> oldest = oldestFirst.pollFirstEntry();
+      heapBytes -= oldest.getValue().heapBytes();
+      batch.delete(EngineKeys.writer(firstHash, oldest.getKey()));
+      if (oldestFirst.isEmpty()) {
+        rebuild(Map.of()); // a map never shrinks
+      }
+    }
+  }
+
+  /**
+   * Writes all records under another first hash. For the child of a split, these copies stay as
+   * they are while this shard's own records change.
+   */
+  void copyTo(long otherFirstHash, Batch batch) {
+    oldestFirst.forEach(
+        (writer, record) -> batch.put(EngineKeys.writer(otherFirstHash, writer), record.encode()));
+  }
+
+  /**
+   * Takes over the records of a neighbour. All keep their age, as in {@link DedupeTable#absorb}.
+   *
+   * @param ownMillis how far this shard's time is moved forward now
+   * @param donorMillis how far the neighbour's time is moved forward; negative if back
+   */
+  void absorb(WriterTable donor, long ownMillis, long donorMillis, Batch batch) {
+    Map<WriterId, WriterRecord> all = later(ownMillis);
+    donor.later(donorMillis).forEach((id, record) -> all.merge(id, record, WriterRecord::merge));
+    if (donor.firstHash < firstHash) {
+      oldestFirst.keySet().forEach(id -> batch.delete(EngineKeys.writer(firstHash, id)));
+      firstHash = donor.firstHash;
+    }
+    rebuild(all);
+    copyTo(firstHash, batch);
+  }
+
+  /** The shard's time jumps forward; all records keep their age. */
+  void shift(long millis, Batch batch) {
+    rebuild(later(millis));
+    copyTo(firstHash, batch);
+  }
+
+  private Map<WriterId, WriterRecord> later(long millis) {
+    Map<WriterId, WriterRecord> later = new HashMap<>();
+    oldestFirst.forEach((writer, record) -> later.put(writer, record.later(millis)));
+    return later;
+  }
+
+  private void rebuild(Map<WriterId, WriterRecord> all) {
+    oldestFirst = new LinkedHashMap<>();
+    all.entrySet().stream()
+        .sorted(Comparator.comparingLong(entry -> entry.getValue().stampMillis()))
+        .forEachOrdered(entry -> oldestFirst.put(entry.getKey(), entry.getValue()));
+    heapBytes = all.values().stream().mapToLong(record -> record.heapBytes()).sum();
+  }
+}

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public final class AnswerJudge {
 
-  private static final String TYPE_PREFIX = "urn:kvorum:problem:";
+  public static final String TYPE_PREFIX = "urn:kvorum:problem:";
   static final int PROBLEM_BYTES_MAX = 64 << 10;
   private static final int SHOWN_CHARS_MAX = 300;
 

@@ -71,10 +71,9 @@ final class Connections {
       Response response = connection.exchange(request);
       Optional<ProblemDetail> problem = response.problem();
       if (problem.isPresent()) {
-        byte[] body = response.start(AnswerJudge.PROBLEM_BYTES_MAX);
+        Failure answered = response.failure(problem.get());
         wasAnswered = true;
-        return Attempt.failed(
-            new Failure.Answered(connection.endpoint(), problem.get(), response.version(), body));
+        return Attempt.failed(answered);
       }
       T value = reader.read(response);
       wasAnswered = true;

@@ -16,6 +16,10 @@ import java.util.regex.Pattern;
  */
 public record Endpoint(String host, int port, boolean isSecure, Credentials credentials) {
 
+  /** The client ports of {@code kv local}. */
+  public static final String LOCAL =
+      "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083";
+
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
   private static final int PORT_MAX = 65_535;

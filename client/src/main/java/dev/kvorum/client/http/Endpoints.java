@@ -64,7 +64,7 @@ public record Endpoints(List<Endpoint> all, Duration timeout, int turn) {
 
     private final transient List<ConnectFailedException> failures;
 
-    NoneReachable(List<ConnectFailedException> failures) {
+    public NoneReachable(List<ConnectFailedException> failures) {
       super(failures.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
       this.failures = List.copyOf(failures);
     }

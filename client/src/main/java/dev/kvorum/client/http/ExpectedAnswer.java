@@ -1,5 +1,6 @@
 package dev.kvorum.client.http;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -10,7 +11,12 @@ public enum ExpectedAnswer {
   VALUE,
   KEY_WRITTEN,
   KEY_DELETED,
+  /** The new number, after an add. */
+  NUMBER,
+  RANGE_DELETED("deleted"),
   JSON_LINES,
+  /** A result for each line of an atomic batch, also if one of them has failed. */
+  ATOMIC_RESULTS,
   EVENTS,
   BACKUP_ROWS,
   NO_CONTENT,
@@ -25,6 +31,8 @@ public enum ExpectedAnswer {
   RESOURCE("id", "name", "operation", "removed");
 
   private static final String BINARY = "application/octet-stream";
+  private static final String NDJSON = "application/x-ndjson";
+  private static final int NUMBER_BYTES_MAX = 20;
   private static final int DOCUMENT_BYTES_MAX = 64 << 20;
 
   /** A JSON document of this kind has at least one of them. */
@@ -41,13 +49,21 @@ public enum ExpectedAnswer {
       return path.startsWith("/watch/") ? EVENTS : toAdminRequest(path);
     }
     if (!KeyTarget.hasKey(request.target())) {
-      return JSON_LINES;
+      if (request.method().equals("DELETE")) {
+        return RANGE_DELETED;
+      }
+      return hasParameter(request, "atomic=true") ? ATOMIC_RESULTS : JSON_LINES;
     }
     return switch (request.method()) {
       case "GET" -> VALUE;
       case "DELETE" -> KEY_DELETED;
-      default -> KEY_WRITTEN;
+      default -> hasParameter(request, "add=") ? NUMBER : KEY_WRITTEN;
     };
+  }
+
+  private static boolean hasParameter(Request request, String start) {
+    String target = request.target();
+    return target.contains("?".concat(start)) || target.contains("&".concat(start));
   }
 
   private static ExpectedAnswer toAdminRequest(String path) {
@@ -74,6 +90,9 @@ public enum ExpectedAnswer {
     if (this == KEY_WRITTEN) {
       return 1;
     }
+    if (this == NUMBER) {
+      return NUMBER_BYTES_MAX + 1;
+    }
     return members.isEmpty() ? 0 : DOCUMENT_BYTES_MAX;
   }
 
@@ -84,13 +103,33 @@ public enum ExpectedAnswer {
       // Not by its type: Apache httpd guesses one from a key such as index.html.
       case KEY_WRITTEN -> (status == 200 || status == 201) && body.length == 0 && isAboutKey(head);
       case KEY_DELETED -> status == 204 && isAboutKey(head);
-      case JSON_LINES -> status == 200 && head.hasType("application/x-ndjson");
+      case NUMBER -> (status == 200 || status == 201) && isNumber(body) && isAboutKey(head);
+      case JSON_LINES -> status == 200 && head.hasType(NDJSON);
+      case ATOMIC_RESULTS ->
+          (status == 200 || status == 409 || status == 412) && head.hasType(NDJSON);
       case EVENTS -> status == 200 && head.hasType("text/event-stream");
       case BACKUP_ROWS -> status == 200 && head.hasType(BINARY);
       case NO_CONTENT -> status == 204;
-      case STATUS, CLUSTER, KEYSPACES, USERS, OPERATIONS, UPGRADE, LEADER_ZONES, RESOURCE ->
+      case RANGE_DELETED,
+          STATUS,
+          CLUSTER,
+          KEYSPACES,
+          USERS,
+          OPERATIONS,
+          UPGRADE,
+          LEADER_ZONES,
+          RESOURCE ->
           status / 100 == 2 && members.stream().anyMatch(JsonTexts.orNone(body)::containsKey);
     };
+  }
+
+  private static boolean isNumber(byte[] body) {
+    try {
+      Long.parseLong(new String(body, StandardCharsets.ISO_8859_1));
+      return true;
+    } catch (NumberFormatException other) {
+      return false;
+    }
   }
 
   /** Some proxies remove ETags. Then the node's {@code Cache-Control} must be there, unchanged. */

@@ -5,24 +5,24 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /**
  * One connection, used by one thread: it sends a request, reads its response to the end, then takes
  * the next request. It never repeats one.
  */
-final class HttpConnection implements Closeable {
-
+public final class HttpConnection implements Closeable {
   private static final int CONTINUES_BELOW = 200;
 
   private final Endpoint endpoint;
-  private final Socket socket;
+  private final TimedSocket socket;
   private final SocketInput input;
 
-  private HttpConnection(Endpoint endpoint, Socket socket) throws IOException {
+  private HttpConnection(Endpoint endpoint, TimedSocket socket) {
     this.endpoint = endpoint;
     this.socket = socket;
-    this.input = new SocketInput(socket.getInputStream());
+    this.input = new SocketInput(socket);
   }
 
   /**
@@ -39,22 +39,33 @@ final class HttpConnection implements Closeable {
   static HttpConnection open(Endpoint endpoint, Duration timeout, int turn)
       throws ConnectFailedException {
     try {
-      Socket socket = connect(endpoint, turn, System.nanoTime() + timeout.toNanos());
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-      return new HttpConnection(endpoint, secured(endpoint, socket));
+      return over(
+          connectToAny(endpoint, turn, System.nanoTime() + timeout.toNanos()), endpoint, timeout);
     } catch (IOException failed) {
       throw new ConnectFailedException(endpoint, failed);
     }
   }
 
-  private static Socket secured(Endpoint endpoint, Socket socket) throws IOException {
+  /** Connects to one address of the endpoint. */
+  public static HttpConnection open(Endpoint endpoint, InetSocketAddress address, Duration timeout)
+      throws ConnectFailedException {
     try {
-      return endpoint.isSecure()
-          ? endpoint.tls().orElseThrow().connect(socket, endpoint.host())
-          : socket;
+      return over(connect(address, timeout), endpoint, timeout);
     } catch (IOException failed) {
-      closeQuietly(socket);
+      throw new ConnectFailedException(endpoint, failed);
+    }
+  }
+
+  private static HttpConnection over(Socket tcp, Endpoint endpoint, Duration timeout)
+      throws IOException {
+    try {
+      tcp.setTcpNoDelay(true);
+      tcp.setSoTimeout(millis(timeout));
+      Socket socket =
+          endpoint.isSecure() ? endpoint.tls().orElseThrow().connect(tcp, endpoint.host()) : tcp;
+      return new HttpConnection(endpoint, new TimedSocket(tcp, socket, timeout));
+    } catch (IOException failed) {
+      TimedSocket.closeQuietly(tcp);
       throw failed;
     }
   }
@@ -62,20 +73,16 @@ final class HttpConnection implements Closeable {
   /**
    * A name may have several addresses, and some may not answer: each gets its share of the timeout.
    */
-  private static Socket connect(Endpoint endpoint, int turn, long deadlineNanos)
+  private static Socket connectToAny(Endpoint endpoint, int turn, long deadlineNanos)
       throws IOException {
     InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
     for (int tried = 0; ; tried++) {
-      Duration share =
-          Duration.ofNanos(deadlineNanos - System.nanoTime()).dividedBy(addresses.length - tried);
-      Socket socket = new Socket();
       try {
-        socket.connect(
+        return connect(
             new InetSocketAddress(addresses[(turn + tried) % addresses.length], endpoint.port()),
-            (int) Math.max(1, Math.min(share.toMillis(), Integer.MAX_VALUE)));
-        return socket;
+            Duration.ofNanos(deadlineNanos - System.nanoTime())
+                .dividedBy(addresses.length - tried));
       } catch (IOException failed) {
-        closeQuietly(socket);
         if (tried == addresses.length - 1) {
           throw failed;
         }
@@ -83,39 +90,76 @@ final class HttpConnection implements Closeable {
     }
   }
 
-  Endpoint endpoint() {
+  private static Socket connect(InetSocketAddress address, Duration timeout) throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(address, millis(timeout));
+      return socket;
+    } catch (IOException failed) {
+      TimedSocket.closeQuietly(socket);
+      throw failed;
+    }
+  }
+
+  /** At least 1: to a socket, 0 means no limit. */
+  private static int millis(Duration timeout) {
+    return (int) Math.max(1, Math.min(timeout.toMillis(), Integer.MAX_VALUE));
+  }
+
+  public Endpoint endpoint() {
     return endpoint;
   }
 
+  /** From now on, sending and reading fail after this time without progress. */
+  public void limit(Duration silence) {
+    socket.limit(silence);
+  }
+
+  /** The same, and they fail at the deadline, a time of {@link System#nanoTime}. */
+  public void limit(Duration silence, long deadlineNanos) {
+    socket.limit(silence, deadlineNanos);
+  }
+
   /** The body of the last response must have been read. */
-  Response exchange(Request request) throws NoResponseException {
+  public Response exchange(Request request) throws NoResponseException {
     try {
-      socket.getOutputStream().write(request.bytesFor(endpoint));
+      socket.write(request.bytesFor(endpoint));
       ResponseHead head = input.readHead();
       while (head.status() < CONTINUES_BELOW) {
         head = input.readHead();
       }
-      return new Response(endpoint, request, head, ResponseBody.of(request.method(), head, input));
+      return new Response(this, request, head, ResponseBody.of(request.method(), head, input));
     } catch (IOException broken) {
       throw new NoResponseException(endpoint, broken);
     }
   }
 
   /** Whether another request may follow the answer. */
-  boolean reusableAfter(Response response) {
+  public boolean reusableAfter(Response response) {
     return response.leavesConnectionUsable();
+  }
+
+  /**
+   * Whether the other side has neither closed this idle connection nor sent anything. Takes a
+   * millisecond, and replaces the limits.
+   */
+  public boolean probe() {
+    try {
+      socket.limit(Duration.ZERO);
+      socket.read();
+      return false;
+    } catch (IOException silentOrBroken) {
+      return silentOrBroken instanceof SocketTimeoutException;
+    }
+  }
+
+  /** Closes without blocking. Any thread may call it; a blocked read or send then fails. */
+  public void abort() {
+    socket.abort();
   }
 
   @Override
   public void close() {
-    closeQuietly(socket);
-  }
-
-  private static void closeQuietly(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException alreadyGone) {
-      // The response was read, or its absence was reported.
-    }
+    socket.close();
   }
 }

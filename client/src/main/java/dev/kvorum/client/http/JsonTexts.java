@@ -9,11 +9,12 @@ import java.util.Map;
 
 /**
  * Reads the members of a JSON object as text; that of an object, an array or null is empty. Only
- * this class uses Jackson, so a get or put that succeeds starts faster without it.
+ * this class and {@link JsonLines} use Jackson, so a get or put that succeeds starts faster without
+ * it.
  */
 final class JsonTexts {
 
-  private static final JsonFactory JSON = new JsonFactory();
+  static final JsonFactory JSON = new JsonFactory();
 
   private JsonTexts() {}
 
@@ -27,14 +28,18 @@ final class JsonTexts {
   }
 
   static Map<String, String> read(byte[] document) throws IOException {
-    Map<String, String> members = new HashMap<>();
     try (JsonParser json = JSON.createParser(document)) {
-      if (json.nextToken() == JsonToken.START_OBJECT) {
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-          json.nextToken();
-          members.put(name, json.getValueAsString(""));
-          json.skipChildren();
-        }
+      return readNext(json);
+    }
+  }
+
+  static Map<String, String> readNext(JsonParser json) throws IOException {
+    Map<String, String> members = new HashMap<>();
+    if (json.nextToken() == JsonToken.START_OBJECT) {
+      for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        json.nextToken();
+        members.put(name, json.getValueAsString(""));
+        json.skipChildren();
       }
     }
     return members;

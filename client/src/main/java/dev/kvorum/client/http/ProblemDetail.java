@@ -32,7 +32,14 @@ public record ProblemDetail(
 
   /** Whether a node has carried out the request, and this is what it has found. */
   public boolean isResult() {
-    return isMissingKey() || isFailedCondition();
+    return isResult(type);
+  }
+
+  public static boolean isResult(String problemType) {
+    return switch (problemType) {
+      case "key-not-found", "precondition-failed", "not-a-number", "out-of-range" -> true;
+      default -> false;
+    };
   }
 
   /** Whether the client lacks a credential or a right, or asks a port that doesn't serve it. */

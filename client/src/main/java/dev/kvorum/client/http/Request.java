@@ -3,6 +3,7 @@ package dev.kvorum.client.http;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -30,12 +31,21 @@ public record Request(String method, String target, Map<String, String> headers,
    *     line
    */
   public Request with(String header, String value) {
-    if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
-      throw new IllegalArgumentException(header + " may only have printable ASCII characters");
+    for (int i = 0; i < value.length(); i++) {
+      if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
+        throw new IllegalArgumentException(header + " may only have printable ASCII characters");
+      }
     }
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(header, value);
     return new Request(method, target, more, body);
+  }
+
+  /**
+   * @param parameter {@code name=value}, encoded
+   */
+  public Request withParameter(String parameter) {
+    return new Request(method, QueryBuilder.append(target, List.of(parameter)), headers, body);
   }
 
   /** Head and body as they go over the wire, in one piece so that they leave in one write. */

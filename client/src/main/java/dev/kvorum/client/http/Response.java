@@ -8,14 +8,17 @@ import java.util.Optional;
 /** A response whose body is still to be read, by the thread that sent the request. */
 public final class Response {
 
+  private final HttpConnection connection;
   private final Endpoint endpoint;
   private final Request request;
   private final ResponseHead head;
   private final ResponseBody responseBody;
   private final BufferedInputStream body;
 
-  Response(Endpoint endpoint, Request request, ResponseHead head, ResponseBody responseBody) {
-    this.endpoint = endpoint;
+  Response(
+      HttpConnection connection, Request request, ResponseHead head, ResponseBody responseBody) {
+    this.connection = connection;
+    this.endpoint = connection.endpoint();
     this.request = request;
     this.head = head;
     this.responseBody = responseBody;
@@ -23,8 +26,13 @@ public final class Response {
   }
 
   /** Empty only for a node's success. Call it before the body is read. */
-  Optional<ProblemDetail> problem() throws NoResponseException {
+  public Optional<ProblemDetail> problem() throws NoResponseException {
     return AnswerJudge.judge(request, this);
+  }
+
+  /** The failure that a response with this problem is. */
+  public Failure.Answered failure(ProblemDetail problem) throws NoResponseException {
+    return new Failure.Answered(endpoint, problem, version(), start(AnswerJudge.PROBLEM_BYTES_MAX));
   }
 
   /** The version of the key, from the ETag. */
@@ -42,6 +50,10 @@ public final class Response {
 
   public Endpoint endpoint() {
     return endpoint;
+  }
+
+  public HttpConnection connection() {
+    return connection;
   }
 
   public InputStream body() {

@@ -1,0 +1,40 @@
+package dev.kvorum.client.call;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** The pauses between the attempts of one call: random, and growing from 20 ms to 1 s. */
+public final class Backoff {
+  private static final long FIRST_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long LONGEST_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** An attempt with less time would only turn a refusal into an unknown outcome. */
+  private static final long ATTEMPT_NANOS_MIN = Duration.ofMillis(50).toNanos();
+
+  private final long deadlineNanos;
+  private long nextNanos = FIRST_NANOS;
+
+  public Backoff(long deadlineNanos) {
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Returns false if no time is left for an attempt, or the thread is interrupted. */
+  public boolean pause() {
+    long nanos = ThreadLocalRandom.current().nextLong(nextNanos / 2, nextNanos);
+    nextNanos = Math.min(2 * nextNanos, LONGEST_NANOS);
+    return pause(nanos);
+  }
+
+  boolean pause(long nanos) {
+    if (deadlineNanos - System.nanoTime() - nanos < ATTEMPT_NANOS_MIN) {
+      return false;
+    }
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return !Thread.currentThread().isInterrupted();
+  }
+}

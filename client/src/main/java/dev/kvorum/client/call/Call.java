@@ -1,0 +1,117 @@
+package dev.kvorum.client.call;
+
+import dev.kvorum.client.call.RetryRules.Step;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RetryLoop.AnswerReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request with all its attempts. It holds a slot of its {@link Transport}, and perhaps a
+ * writer, until it is closed. One thread uses it.
+ */
+public final class Call implements AutoCloseable {
+  private final Transport transport;
+  private final Backoff backoff;
+  private final Exchanges exchanges;
+  private WriterPool.@Nullable Writer writer;
+  private String requestId = "";
+
+  Call(Transport transport, long deadlineNanos) {
+    this.transport = transport;
+    backoff = new Backoff(deadlineNanos);
+    exchanges = new Exchanges(transport.settings, transport.pool, backoff, deadlineNanos);
+  }
+
+  /**
+   * Sends the request until a node's result comes or the {@link RetryRules} give up. It adds the
+   * parameters {@code timeout} and {@code writer}.
+   *
+   * @return an attempt whose end is {@code RESULT}
+   */
+  public <T> Attempt<T> send(
+      String keyspace, Request request, Repetition wanted, AnswerReader<T> reader)
+      throws CallFailedException {
+    Repetition first = transport.writers().usable(wanted, keyspace);
+    var rules = new RetryRules(first);
+    while (true) {
+      Request next =
+          wanted == Repetition.WRITER_OR_KEY && !rules.hasWriter()
+              ? request.with("Idempotency-Key", requestId())
+              : request;
+      Attempt<T> attempt = attempt(next, rules.hasWriter(), rules.isRepeatable(), reader);
+      if (isResult(attempt, rules)) {
+        if (first.hasWriter() && !rules.hasWriter()) {
+          transport.writers().refusedIn(keyspace);
+        }
+        return attempt;
+      }
+    }
+  }
+
+  Response open(Request request) throws CallFailedException {
+    var rules = new RetryRules(Repetition.ALWAYS);
+    Attempt<Response> attempt;
+    do {
+      attempt = exchanges.attempt(request, Exchanges.Mode.STREAM, response -> response);
+    } while (!isResult(attempt, rules));
+    if (attempt.value().isEmpty()) {
+      throw new CallFailedException(attempt.failure().orElseThrow(), Step.NOT_DONE);
+    }
+    return attempt.value().get();
+  }
+
+  /** Returns false when it is time for the next attempt. */
+  private boolean isResult(Attempt<?> attempt, RetryRules rules) throws CallFailedException {
+    Step step = rules.after(attempt.end());
+    if (step == Step.RESULT || step == Step.AGAIN_WITHOUT_WRITER) {
+      return step == Step.RESULT;
+    }
+    Failure failure = attempt.failure().orElseThrow();
+    if (step == Step.AGAIN && pauseAfter(failure)) {
+      return false;
+    }
+    throw new CallFailedException(failure, rules.giveUp());
+  }
+
+  /**
+   * One attempt, for a caller that applies the rules itself. All attempts with a writer have the
+   * same {@code ID.N}.
+   */
+  public <T> Attempt<T> attempt(
+      Request request, boolean hasWriter, boolean isRepeatable, AnswerReader<T> reader) {
+    Request sent = hasWriter ? request.withParameter("writer=" + requestId()) : request;
+    return exchanges.attempt(
+        sent, isRepeatable ? Exchanges.Mode.REPEATABLE : Exchanges.Mode.ONCE, reader);
+  }
+
+  /** Returns false if the call must end: its time is over, or it is interrupted or closed. */
+  public boolean pauseAfter(Failure failure) {
+    boolean goesOn = backoff.pause() && !transport.isClosed();
+    if (goesOn) {
+      ClientLog.debug("Retrying after: " + failure.reason());
+    }
+    return goesOn;
+  }
+
+  public int attempts() {
+    return exchanges.count();
+  }
+
+  private String requestId() {
+    if (writer == null) {
+      writer = transport.writers().borrow();
+      requestId = writer.next();
+    }
+    return requestId;
+  }
+
+  @Override
+  public void close() {
+    if (writer != null) {
+      transport.writers().giveBack(writer);
+    }
+    transport.end();
+  }
+}

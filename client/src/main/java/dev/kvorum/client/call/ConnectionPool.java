@@ -1,0 +1,146 @@
+package dev.kvorum.client.call;
+
+import dev.kvorum.client.http.ConnectFailedException;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.HttpConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends connections. New ones go to the endpoints in turn, and to the addresses of each in turn. An
+ * address that has failed lately is used only if no other takes a connection. Thread-safe.
+ */
+final class ConnectionPool {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration AVOID_BROKEN = Duration.ofSeconds(10);
+
+  private final List<Endpoint> endpoints;
+  private final LongSupplier clock;
+  private final IdleConnections idle;
+  private final AtomicInteger turns = new AtomicInteger();
+
+  private record Target(Endpoint endpoint, InetSocketAddress address) {}
+
+  /**
+   * @param clock for the age of connections, in nanoseconds
+   */
+  ConnectionPool(List<Endpoint> endpoints, int connectionsMax, LongSupplier clock) {
+    this.endpoints = endpoints;
+    this.clock = clock;
+    idle = new IdleConnections(connectionsMax);
+  }
+
+  /** The caller must end the loan by {@link #giveBack} or {@link #discard}. */
+  Connection borrow(long deadlineNanos) throws Endpoints.NoneReachable {
+    Connection kept = idle.takePreferred(clock.getAsLong());
+    if (kept != null) {
+      return kept;
+    }
+    int turn = turns.getAndIncrement() & (Integer.MAX_VALUE >> 1);
+    Map<String, ConnectFailedException> failures = new LinkedHashMap<>();
+    List<Target> avoided = new ArrayList<>();
+    for (int i = turn; i < turn + endpoints.size(); i++) {
+      Endpoint endpoint = endpoints.get(i % endpoints.size());
+      for (Target target : resolve(endpoint, turn / endpoints.size(), failures)) {
+        if (idle.avoidedNanos(target.address(), clock.getAsLong()) > 0) {
+          avoided.add(target);
+          continue;
+        }
+        Connection opened = open(target, deadlineNanos, failures);
+        if (opened != null) {
+          return opened;
+        }
+      }
+    }
+    return borrowAvoided(avoided, deadlineNanos, failures);
+  }
+
+  private Connection borrowAvoided(
+      List<Target> targets, long deadlineNanos, Map<String, ConnectFailedException> failures)
+      throws Endpoints.NoneReachable {
+    long now = clock.getAsLong();
+    Map<Target, Long> avoidedNanos = new LinkedHashMap<>();
+    targets.forEach(target -> avoidedNanos.put(target, idle.avoidedNanos(target.address(), now)));
+    for (var next :
+        avoidedNanos.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
+      Connection kept = idle.takeTo(next.getKey().address(), now);
+      Connection connection = kept != null ? kept : open(next.getKey(), deadlineNanos, failures);
+      if (connection != null) {
+        return connection;
+      }
+    }
+    throw new Endpoints.NoneReachable(List.copyOf(failures.values()));
+  }
+
+  private static List<Target> resolve(
+      Endpoint endpoint, int turn, Map<String, ConnectFailedException> failures) {
+    List<Target> targets = new ArrayList<>();
+    try {
+      InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
+      for (int i = turn; i < turn + addresses.length; i++) {
+        InetAddress address = addresses[i % addresses.length];
+        targets.add(new Target(endpoint, new InetSocketAddress(address, endpoint.port())));
+      }
+    } catch (UnknownHostException unknown) {
+      failures.put(endpoint.toString(), new ConnectFailedException(endpoint, unknown));
+    }
+    return targets;
+  }
+
+  private @Nullable Connection open(
+      Target target, long deadlineNanos, Map<String, ConnectFailedException> failures) {
+    // An address that is silent must leave time for the next one.
+    long nanos = Math.min(CONNECT_TIMEOUT.toNanos(), (deadlineNanos - System.nanoTime()) / 2);
+    try {
+      var http = HttpConnection.open(target.endpoint(), target.address(), Duration.ofNanos(nanos));
+      idle.opened();
+      return new Connection(http, target.address(), clock.getAsLong());
+    } catch (ConnectFailedException nothingSent) {
+      failures.put(target.endpoint().toString(), nothingSent);
+      avoid(target.address(), AVOID_BROKEN);
+      if (nothingSent.isOfTls()
+          && target.endpoint().credentials().tls().orElseThrow()
+              instanceof ReloadingCredential<?> files) {
+        files.reload();
+      }
+      return null;
+    }
+  }
+
+  void giveBack(Connection connection) {
+    idle.add(connection, clock.getAsLong());
+  }
+
+  void discard(Connection connection) {
+    idle.discard(connection);
+  }
+
+  /** Ends the pool's count of a connection that its borrower keeps. */
+  void detach() {
+    idle.closed();
+  }
+
+  /** The other connections to an address that has lost a request are likely to lose theirs. */
+  void lostAt(InetSocketAddress address) {
+    avoid(address, AVOID_BROKEN);
+    idle.discardAllTo(address);
+  }
+
+  void avoid(InetSocketAddress address, Duration time) {
+    idle.avoid(address, clock.getAsLong(), time.toNanos());
+  }
+
+  void close() {
+    idle.close();
+  }
+}

@@ -1,0 +1,163 @@
+package dev.kvorum.client.call;
+
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.RetryLoop.AnswerReader;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
+final class Exchanges {
+  private static final int UNAUTHORIZED = 401;
+  private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
+  private static final long RETRY_AFTER_SECONDS_MAX = 60;
+
+  private final TransportSettings settings;
+  private final ConnectionPool pool;
+  private final Backoff backoff;
+  private final long deadlineNanos;
+
+  /**
+   * {@code Retry-After} holds back only this call: behind one address there may be other nodes, and
+   * other calls are for other shards.
+   */
+  private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
+
+  private int count;
+
+  private record Hold(long untilNanos, Failure failure) {}
+
+  Exchanges(TransportSettings settings, ConnectionPool pool, Backoff backoff, long deadlineNanos) {
+    this.settings = settings;
+    this.pool = pool;
+    this.backoff = backoff;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  int count() {
+    return count;
+  }
+
+  /** How an attempt uses its connection. */
+  enum Mode {
+    /** A silent node is given up early, for another attempt. */
+    REPEATABLE,
+    /** It waits for the answer until the deadline. */
+    ONCE,
+    /** As {@code REPEATABLE}, but without {@code timeout}; a success keeps the connection. */
+    STREAM
+  }
+
+  <T> Attempt<T> attempt(Request request, Mode mode, AnswerReader<T> reader) {
+    count++;
+    try {
+      while (true) {
+        Connection connection = pool.borrow(deadlineNanos);
+        Hold hold = holds.remove(connection.address);
+        if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
+          return exchange(connection, request, mode, reader);
+        }
+        pool.giveBack(connection);
+        if (!backoff.pause(hold.untilNanos() - System.nanoTime())) {
+          return Attempt.failed(AttemptEnd.REJECTED, hold.failure());
+        }
+      }
+    } catch (Endpoints.NoneReachable nothingSent) {
+      return Attempt.failed(
+          settings.failsWhenUnreachable() ? AttemptEnd.REJECTED : AttemptEnd.REFUSED,
+          new Failure.Unreachable(nothingSent));
+    }
+  }
+
+  private <T> Attempt<T> exchange(
+      Connection connection, Request request, Mode mode, AnswerReader<T> reader) {
+    boolean isReusable = false;
+    boolean isDetached = false;
+    try {
+      String token = settings.token().isPresent() ? settings.token().get().get() : "";
+      Request timed = limit(connection, request, mode);
+      Response response =
+          connection.http.exchange(
+              token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token));
+      Optional<ProblemDetail> problem = response.problem();
+      Attempt<T> attempt =
+          problem.isPresent()
+              ? answered(connection.address, response, response.failure(problem.get()), token)
+              : Attempt.succeeded(reader.read(response));
+      isDetached = mode == Mode.STREAM && problem.isEmpty();
+      isReusable = connection.http.reusableAfter(response);
+      return attempt;
+    } catch (IOException lost) {
+      pool.lostAt(connection.address);
+      return Attempt.failed(AttemptEnd.LOST, new Failure.Lost(connection.http.endpoint(), lost));
+    } finally {
+      if (isDetached) {
+        pool.detach();
+      } else if (isReusable) {
+        pool.giveBack(connection);
+      } else {
+        pool.discard(connection);
+      }
+    }
+  }
+
+  /** Tells the node to give up shortly before the client would, so that its answer arrives. */
+  private Request limit(Connection connection, Request request, Mode mode) {
+    long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+    long attemptNanos = Math.min(leftNanos, settings.attemptTime().toNanos());
+    connection.http.limit(
+        Duration.ofNanos(mode == Mode.ONCE ? leftNanos : attemptNanos), deadlineNanos);
+    if (mode == Mode.STREAM) {
+      return request;
+    }
+    long nodeNanos = attemptNanos - Math.min(ANSWER_NANOS, attemptNanos / 4);
+    if (mode == Mode.ONCE) {
+      // A node without a leader refuses when this is over: half the time is left for another.
+      nodeNanos = Math.max(nodeNanos, leftNanos / 2);
+    }
+    return request.withParameter("timeout=" + Math.max(1, nodeNanos / 1_000_000) + "ms");
+  }
+
+  private <T> Attempt<T> answered(
+      InetSocketAddress address, Response response, Failure.Answered failure, String token) {
+    AttemptEnd end = AttemptEnd.of(failure.detail());
+    if (response.status() == UNAUTHORIZED && hasOtherToken(token)) {
+      return Attempt.failed(AttemptEnd.REFUSED, failure);
+    }
+    if (end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) {
+      Optional<Duration> retryAfter = retryAfter(response);
+      if (retryAfter.isPresent()) {
+        holds.put(address, new Hold(System.nanoTime() + retryAfter.get().toNanos(), failure));
+      }
+      pool.avoid(address, retryAfter.orElse(AVOID_REFUSING));
+    }
+    return Attempt.failed(end, failure);
+  }
+
+  private boolean hasOtherToken(String sent) {
+    if (settings.token().isEmpty()) {
+      return false;
+    }
+    Supplier<String> token = settings.token().get();
+    if (token instanceof ReloadingCredential<?> file) {
+      file.reload();
+    }
+    return !token.get().equals(sent);
+  }
+
+  private static Optional<Duration> retryAfter(Response response) {
+    return response
+        .header("Retry-After")
+        .filter(seconds -> seconds.matches("[1-9][0-9]{0,8}"))
+        .map(text -> Duration.ofSeconds(Math.min(Long.parseLong(text), RETRY_AFTER_SECONDS_MAX)));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.kvorum.client.call;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections that wait for a request, the last used one first, and the addresses to avoid.
+ * Thread-safe; it probes and closes connections outside its lock.
+ */
+final class IdleConnections {
+  private final int openMax;
+  private final Deque<Connection> idle = new ArrayDeque<>();
+  private final Map<InetSocketAddress, Long> avoidedUntilNanos = new HashMap<>();
+
+  /** Lent and idle ones. */
+  private int open;
+
+  private boolean isClosed;
+
+  IdleConnections(int openMax) {
+    this.openMax = openMax;
+  }
+
+  /** Takes one to an address that is not avoided. */
+  @Nullable Connection takePreferred(long nowNanos) {
+    return takeTo(null, nowNanos);
+  }
+
+  @Nullable Connection takeTo(@Nullable InetSocketAddress address, long nowNanos) {
+    Connection next = poll(address, nowNanos);
+    while (next != null && !next.isUsable(nowNanos)) {
+      discard(next);
+      next = poll(address, nowNanos);
+    }
+    return next;
+  }
+
+  private synchronized @Nullable Connection poll(
+      @Nullable InetSocketAddress address, long nowNanos) {
+    if (!idle.isEmpty() && idle.getLast().isExpired(nowNanos)) {
+      return idle.removeLast(); // to be discarded: under a light load nothing else reaches it
+    }
+    for (Iterator<Connection> all = idle.iterator(); all.hasNext(); ) {
+      Connection next = all.next();
+      if (address == null
+          ? avoidedNanos(next.address, nowNanos) <= 0
+          : address.equals(next.address)) {
+        all.remove();
+        return next;
+      }
+    }
+    return null;
+  }
+
+  void add(Connection connection, long nowNanos) {
+    connection.becomeIdle(nowNanos);
+    synchronized (this) {
+      if (!isClosed) {
+        idle.push(connection);
+        return;
+      }
+    }
+    discard(connection);
+  }
+
+  /** Counts a new connection. At the limit it replaces an idle one, whose address is avoided. */
+  void opened() {
+    Connection surplus;
+    synchronized (this) {
+      surplus = ++open > openMax ? idle.pollLast() : null;
+    }
+    if (surplus != null) {
+      discard(surplus);
+    }
+  }
+
+  synchronized void closed() {
+    open--;
+  }
+
+  void discard(Connection connection) {
+    closed();
+    connection.http.abort();
+  }
+
+  void discardAllTo(InetSocketAddress address) {
+    for (Connection next : snapshot()) {
+      if (next.address.equals(address) && remove(next)) {
+        discard(next);
+      }
+    }
+  }
+
+  synchronized void avoid(InetSocketAddress address, long nowNanos, long nanos) {
+    avoidedUntilNanos.values().removeIf(until -> until - nowNanos <= 0);
+    avoidedUntilNanos.put(address, nowNanos + nanos);
+  }
+
+  /** For how long the address is still avoided; not above 0 if it isn't. */
+  synchronized long avoidedNanos(InetSocketAddress address, long nowNanos) {
+    Long until = avoidedUntilNanos.get(address);
+    return until == null ? 0 : until - nowNanos;
+  }
+
+  /** Lent connections are closed when they come back. */
+  void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    for (Connection next : snapshot()) {
+      if (remove(next)) {
+        discard(next);
+      }
+    }
+  }
+
+  private synchronized Connection[] snapshot() {
+    return idle.toArray(new Connection[0]);
+  }
+
+  private synchronized boolean remove(Connection connection) {
+    return idle.remove(connection);
+  }
+}

@@ -1,0 +1,136 @@
+package dev.kvorum.client.call;
+
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** What the calls of one client share. Making one opens nothing. Thread-safe. */
+public final class Transport implements AutoCloseable {
+  public static final String CLOSED = "the client is closed";
+
+  final TransportSettings settings;
+  final ConnectionPool pool;
+  private final WriterPool writers;
+
+  /** One for each call under way. So they bound connections and writers. */
+  private final Semaphore slots;
+
+  private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosing;
+  private volatile boolean isClosed;
+
+  public Transport(TransportSettings settings) {
+    this(settings, new WriterPool(), System::nanoTime);
+  }
+
+  Transport(TransportSettings settings, WriterPool writers, LongSupplier poolClock) {
+    this.settings = settings;
+    this.writers = writers;
+    pool = new ConnectionPool(settings.endpoints(), settings.connectionsMax(), poolClock);
+    slots = new Semaphore(settings.connectionsMax(), true);
+  }
+
+  /**
+   * Another transport with one connection of its own, which other calls can't hold up. Its owner
+   * closes it.
+   *
+   * @param attemptTime after which a silent node is given up for the next
+   */
+  public Transport dedicated(Duration attemptTime) {
+    return new Transport(
+        new TransportSettings(
+            settings.endpoints(),
+            settings.token(),
+            1,
+            attemptTime,
+            settings.failsWhenUnreachable()),
+        writers,
+        System::nanoTime);
+  }
+
+  /**
+   * Waits until fewer calls are under way than there may be connections.
+   *
+   * @param deadlineNanos of the call, a time of {@link System#nanoTime}
+   */
+  public Call begin(long deadlineNanos) throws CallFailedException {
+    if (isClosed) {
+      throw new CallFailedException(CLOSED);
+    }
+    try {
+      long nanos = deadlineNanos - System.nanoTime();
+      if (nanos <= 0 || !slots.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+        throw new CallFailedException("the timeout has passed before a connection was free");
+      }
+      return new Call(this, deadlineNanos);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new CallFailedException("the thread is interrupted");
+    }
+  }
+
+  void end() {
+    slots.release();
+  }
+
+  /**
+   * Sends a read whose answer goes on, and repeats it as any read until the answer begins. The
+   * connection then leaves the pool.
+   *
+   * @param timeout until the answer begins
+   * @param silence after which a read of the body fails
+   */
+  public OpenResponse open(Request request, Duration timeout, Duration silence)
+      throws CallFailedException {
+    try (Call call = begin(System.nanoTime() + timeout.toNanos())) {
+      Response response = call.open(request);
+      response.connection().limit(silence);
+      return new OpenResponse(response);
+    }
+  }
+
+  public WriterPool writers() {
+    return writers;
+  }
+
+  /**
+   * Has {@link #close} run the action, while calls still work.
+   *
+   * @return false if it is too late for that
+   */
+  public boolean onClose(Runnable action) {
+    closeActions.add(action);
+    return !isClosing || !closeActions.remove(action);
+  }
+
+  /** Takes back {@link #onClose}. */
+  public void forget(Runnable action) {
+    closeActions.remove(action);
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Calls that are under way end with their present attempt. */
+  @Override
+  public void close() {
+    isClosing = true;
+    try {
+      for (Runnable action : List.copyOf(closeActions)) {
+        if (closeActions.remove(action)) {
+          action.run();
+        }
+      }
+    } finally {
+      isClosed = true;
+      pool.close();
+    }
+  }
+}

@@ -1,0 +1,214 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.Condition.always;
+import static dev.kvorum.client.Operation.utf8;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * The keys of one keyspace. Thread-safe.
+ *
+ * <p>Each call blocks until a node has its result, and is repeated at other nodes meanwhile without
+ * being applied twice. A call that fails throws {@link NotDoneException}; a write may throw {@link
+ * OutcomeUnknownException} instead. An interrupt ends a call after its present attempt, and leaves
+ * the thread's flag set.
+ *
+ * <p>A key has 1 to 1024 bytes, and a value up to 1 MiB. Conditions, TTLs, adds and atomic batches
+ * need a keyspace with Raft, as {@code default} is.
+ */
+public final class Keyspace {
+  private final KeyspaceCalls calls;
+
+  Keyspace(KeyspaceCalls calls) {
+    this.calls = calls;
+  }
+
+  /** Returns the name of the keyspace. */
+  public String name() {
+    return calls.keyspace();
+  }
+
+  /**
+   * Reads a key.
+   *
+   * @param options {@link Option#consistency}, {@link Option#maxStaleness}, {@link Option#r},
+   *     {@link Option#timeout}
+   * @return empty only if a node says that there is no such key
+   */
+  public Optional<Entry> get(String key, Option... options) {
+    return get(utf8(key), options);
+  }
+
+  /** As {@link #get(String, Option...)}. */
+  public Optional<Entry> get(byte[] key, Option... options) {
+    Operation get = Operation.get(key, options);
+    return calls.run(get).entry(get.key());
+  }
+
+  /**
+   * Writes a key. When it returns, a majority of the replicas has the write on disk.
+   *
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#w}, {@link
+   *     Option#timeout}, {@link Option#idempotencyKey}, {@link Option#atLeastOnce}
+   * @return the new version
+   */
+  public Version put(String key, String value, Option... options) {
+    return put(utf8(key), utf8(value), options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public Version put(String key, byte[] value, Option... options) {
+    return put(utf8(key), value, options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public Version put(byte[] key, byte[] value, Option... options) {
+    return calls.run(Operation.put(key, value, always(), options)).newVersion();
+  }
+
+  /**
+   * Writes a key if the condition holds: compare-and-set.
+   *
+   * @param options those of a {@link #put(String, String, Option...) put}
+   */
+  public WriteResult putIf(String key, String value, Condition condition, Option... options) {
+    return putIf(utf8(key), utf8(value), condition, options);
+  }
+
+  /** As {@link #putIf(String, String, Condition, Option...)}. */
+  public WriteResult putIf(String key, byte[] value, Condition condition, Option... options) {
+    return putIf(utf8(key), value, condition, options);
+  }
+
+  /** As {@link #putIf(String, String, Condition, Option...)}. */
+  public WriteResult putIf(byte[] key, byte[] value, Condition condition, Option... options) {
+    return calls.run(Operation.put(key, value, condition, options)).writeResult();
+  }
+
+  /**
+   * Replaces a value by a function of it. If another client changes the key in between, it reads
+   * and calls the function again, until the timeout.
+   *
+   * @param next gets the value, or nothing if there is no such key. It may run several times; an
+   *     exception of it ends the call.
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#timeout}. As with a put,
+   *     an earlier TTL doesn't stay.
+   * @return what was written, without its TTL
+   */
+  public Entry update(String key, Function<Optional<String>, String> next, Option... options) {
+    return UpdateLoop.run(calls, utf8(key), old -> utf8(next.apply(old.map(Entry::text))), options);
+  }
+
+  /** As {@link #update(String, Function, Option...)}. */
+  public Entry update(byte[] key, Function<Optional<byte[]>, byte[]> next, Option... options) {
+    return UpdateLoop.run(calls, key, old -> next.apply(old.map(Entry::value)), options);
+  }
+
+  /**
+   * Deletes a key.
+   *
+   * @param options {@link Option#w}, {@link Option#timeout}, {@link Option#idempotencyKey}, {@link
+   *     Option#atLeastOnce}
+   * @return whether there was one; always true in a leaderless keyspace
+   */
+  public boolean delete(String key, Option... options) {
+    return delete(utf8(key), options);
+  }
+
+  /** As {@link #delete(String, Option...)}. */
+  public boolean delete(byte[] key, Option... options) {
+    return deleteIf(key, always(), options).isWritten();
+  }
+
+  /**
+   * Deletes a key if it exists and the condition holds.
+   *
+   * @param options those of a {@link #delete(String, Option...) delete}
+   */
+  public WriteResult deleteIf(String key, Condition condition, Option... options) {
+    return deleteIf(utf8(key), condition, options);
+  }
+
+  /** As {@link #deleteIf(String, Condition, Option...)}. */
+  public WriteResult deleteIf(byte[] key, Condition condition, Option... options) {
+    return calls.run(Operation.delete(key, condition, options)).writeResult();
+  }
+
+  /**
+   * Makes a key expire after this time from now. Its value and its version stay.
+   *
+   * @param options those of a {@link #delete(String, Option...) delete}
+   * @return false if there is no such key
+   */
+  public boolean touch(String key, Duration ttl, Option... options) {
+    return touch(utf8(key), ttl, options);
+  }
+
+  /** As {@link #touch(String, Duration, Option...)}. */
+  public boolean touch(byte[] key, Duration ttl, Option... options) {
+    return touchIf(key, ttl, always(), options).isWritten();
+  }
+
+  /** Does a {@link #touch(String, Duration, Option...) touch} if the condition holds. */
+  public WriteResult touchIf(String key, Duration ttl, Condition condition, Option... options) {
+    return touchIf(utf8(key), ttl, condition, options);
+  }
+
+  /** As {@link #touchIf(String, Duration, Condition, Option...)}. */
+  public WriteResult touchIf(byte[] key, Duration ttl, Condition condition, Option... options) {
+    return calls.run(Operation.touch(key, Option.ttl(ttl), condition, options)).writeResult();
+  }
+
+  /**
+   * Adds to a counter: a key whose value is a decimal number. A missing key counts as 0, and a
+   * living key keeps its time of expiry.
+   *
+   * @param by may be negative
+   * @param options {@link Option#min}, {@link Option#max}, {@link Option#ttl}, {@link
+   *     Option#noTtl}, {@link Option#timeout}, {@link Option#idempotencyKey}
+   * @return the new number
+   * @throws NotDoneException also with the problem {@code not-a-number}, and with {@code
+   *     out-of-range} if the result would be beyond a bound or beyond 64 bits
+   */
+  public long add(String key, long by, Option... options) {
+    return add(utf8(key), by, options);
+  }
+
+  /** As {@link #add(String, long, Option...)}. */
+  public long add(byte[] key, long by, Option... options) {
+    return calls.run(Operation.add(key, by, always(), options)).number();
+  }
+
+  /**
+   * Does an {@link #add(String, long, Option...) add} whose bounds are expected to stop it, as in a
+   * rate limit.
+   *
+   * @return the new number; empty if it would be out of range, and nothing was changed
+   */
+  public OptionalLong tryAdd(String key, long by, Option... options) {
+    return tryAdd(utf8(key), by, options);
+  }
+
+  /** As {@link #tryAdd(String, long, Option...)}. */
+  public OptionalLong tryAdd(byte[] key, long by, Option... options) {
+    return calls.run(Operation.add(key, by, always(), options)).numberInRange();
+  }
+
+  /**
+   * Does an {@link #add(String, long, Option...) add} if the condition holds.
+   *
+   * @return the new number and version; empty if the condition has failed
+   */
+  public Optional<Entry> addIf(String key, long by, Condition condition, Option... options) {
+    return addIf(utf8(key), by, condition, options);
+  }
+
+  /** As {@link #addIf(String, long, Condition, Option...)}. */
+  public Optional<Entry> addIf(byte[] key, long by, Condition condition, Option... options) {
+    Operation add = Operation.add(key, by, condition, options);
+    return calls.run(add).entry(add.key());
+  }
+}

@@ -1,0 +1,191 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.call.ClientLog;
+import dev.kvorum.client.call.CredentialFiles;
+import dev.kvorum.client.call.Transport;
+import dev.kvorum.client.call.TransportSettings;
+import dev.kvorum.client.http.Credentials;
+import dev.kvorum.client.http.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Collects the settings of a {@link Kvorum}. Where two methods set one thing, the later counts. */
+public final class KvorumBuilder {
+  private static final String ENDPOINTS = "KVORUM_ENDPOINTS";
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+
+  private final Map<String, String> variables = new HashMap<>();
+  private Optional<Supplier<String>> token = Optional.empty();
+  private Duration timeout = Duration.ofSeconds(10);
+  private int connectionsMax = 64;
+  private boolean failsWhenUnreachable;
+  private Optional<CallListener> listener = Optional.empty();
+  private Optional<Executor> executor = Optional.empty();
+  private Consumer<String> warnings = ClientLog::warn;
+
+  KvorumBuilder() {
+    variables.put(ENDPOINTS, Endpoint.LOCAL);
+  }
+
+  /**
+   * Takes the settings that these variables have, unless they are blank.
+   *
+   * <ul>
+   *   <li>{@code KVORUM_ENDPOINTS}: {@link #endpoints}, separated by commas
+   *   <li>{@code KVORUM_TOKEN_FILE}: {@link #tokenFile}
+   *   <li>{@code KVORUM_CA}: {@link #caFile}
+   *   <li>{@code KVORUM_TLS_NAME}: {@link #tlsName}
+   *   <li>{@code KVORUM_CERT} and {@code KVORUM_KEY}: {@link #certificate}
+   * </ul>
+   *
+   * @param environment such as {@link System#getenv()}
+   */
+  public KvorumBuilder environment(Map<String, String> environment) {
+    for (Map.Entry<String, String> variable : environment.entrySet()) {
+      if (variable.getKey().startsWith("KVORUM_") && !variable.getValue().isBlank()) {
+        set(variable.getKey(), variable.getValue());
+      }
+    }
+    return this;
+  }
+
+  /**
+   * Sets the client ports of nodes, or of load balancers before them. The client uses all addresses
+   * of a name, so a headless Service is enough. The default is the three nodes of {@code kv local}.
+   *
+   * @param urls each as {@code https://host:8443}, or several with commas between them
+   */
+  public KvorumBuilder endpoints(String... urls) {
+    return set(ENDPOINTS, String.join(",", urls));
+  }
+
+  /**
+   * Sets the file with the user's token. It is read again after 10 s, and when a node rejects the
+   * token. While it is missing or incomplete, the last token stays in use.
+   */
+  public KvorumBuilder tokenFile(Path file) {
+    return set(CredentialFiles.TOKEN_FILE, file.toString());
+  }
+
+  /**
+   * Sets a source of the user's token, in place of a file.
+   *
+   * @param source is asked for each request, by many threads; it must neither block nor throw
+   */
+  public KvorumBuilder token(Supplier<String> source) {
+    variables.remove(CredentialFiles.TOKEN_FILE);
+    token = Optional.of(source);
+    return this;
+  }
+
+  /**
+   * Sets the PEM file of the CAs that sign the nodes' certificates; the default is the CAs of the
+   * Java runtime. It is read again for a new connection after 10 s, and after a failed handshake.
+   */
+  public KvorumBuilder caFile(Path file) {
+    return set(CredentialFiles.CA, file.toString());
+  }
+
+  /** Sets the name that a node's certificate must have. The default is the endpoint's host. */
+  public KvorumBuilder tlsName(String name) {
+    return set(CredentialFiles.TLS_NAME, name);
+  }
+
+  /** Sets the PEM files of the client's own certificate. They are read again as the CAs are. */
+  public KvorumBuilder certificate(Path certificateFile, Path keyFile) {
+    return set(CredentialFiles.CERT, certificateFile.toString())
+        .set(CredentialFiles.KEY, keyFile.toString());
+  }
+
+  /**
+   * Sets how long a call may take, with all its waiting and its attempts: 10 s by default, at most
+   * 60 s. {@link Option#timeout} sets it for one call.
+   */
+  public KvorumBuilder timeout(Duration timeout) {
+    this.timeout = CallSettings.checkTimeout(timeout);
+    return this;
+  }
+
+  /**
+   * Sets how many connections the client opens, to all nodes together: 64 by default. Further calls
+   * wait. Each watch and each lock has a connection beside these.
+   */
+  public KvorumBuilder maxConnections(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("a client needs at least 1 connection, not " + count);
+    }
+    connectionsMax = count;
+    return this;
+  }
+
+  /**
+   * Makes a call fail as soon as no endpoint takes a connection, as suits a command line. By
+   * default it keeps trying until its timeout.
+   */
+  public KvorumBuilder failWhenUnreachable() {
+    failsWhenUnreachable = true;
+    return this;
+  }
+
+  /** Sets the listener that is told of each call, for metrics. */
+  public KvorumBuilder listener(CallListener listener) {
+    this.listener = Optional.of(listener);
+    return this;
+  }
+
+  /**
+   * Sets the executor that completes the futures of asynchronous calls, and so runs what is chained
+   * to them. The default is a pool of daemon threads that all clients share.
+   */
+  public KvorumBuilder executor(Executor executor) {
+    this.executor = Optional.of(executor);
+    return this;
+  }
+
+  /**
+   * Sets who is told when a file of credentials has become unusable. The default is the {@link
+   * System.Logger} {@code dev.kvorum.client}.
+   */
+  public KvorumBuilder warnings(Consumer<String> warnings) {
+    this.warnings = Objects.requireNonNull(warnings);
+    return this;
+  }
+
+  /**
+   * Reads the files of credentials and makes the client. It doesn't connect.
+   *
+   * @throws IllegalArgumentException if an endpoint is no URL, or a file is unusable
+   */
+  public Kvorum build() {
+    List<Endpoint> endpoints = Endpoint.parseList(variables.getOrDefault(ENDPOINTS, ""));
+    Credentials files =
+        new CredentialFiles(Map.copyOf(variables)).load(endpoints, RELOAD_INTERVAL, warnings);
+    List<Endpoint> withTls = new ArrayList<>();
+    for (Endpoint endpoint : endpoints) {
+      withTls.add(endpoint.with(new Credentials(files.tls(), Optional.empty())));
+    }
+    return new Kvorum(
+        new Transport(
+            new TransportSettings(
+                withTls,
+                files.token().isPresent() ? files.token() : token,
+                connectionsMax,
+                TransportSettings.ATTEMPT_TIME,
+                failsWhenUnreachable)),
+        new CallSettings(timeout, listener, executor));
+  }
+
+  private KvorumBuilder set(String variable, String value) {
+    variables.put(variable, Objects.requireNonNull(value));
+    return this;
+  }
+}

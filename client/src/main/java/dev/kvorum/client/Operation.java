@@ -1,0 +1,127 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.Option.Kind.AT_LEAST_ONCE;
+import static dev.kvorum.client.Option.Kind.IDEMPOTENCY_KEY;
+import static dev.kvorum.client.Option.Kind.KEY_WITHOUT_WRITER;
+import static dev.kvorum.client.Option.Kind.MAX;
+import static dev.kvorum.client.Option.Kind.MIN;
+import static dev.kvorum.client.Option.Kind.TIMEOUT;
+import static dev.kvorum.client.Option.Kind.TTL;
+import static dev.kvorum.client.Option.Kind.W;
+
+import dev.kvorum.client.call.Repetition;
+import dev.kvorum.client.http.KeyTarget;
+import dev.kvorum.client.http.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What a call does to one key, whether it goes as a request or as a line of a batch.
+ *
+ * @param value empty but for a put
+ * @param by 0 but for an add
+ */
+record Operation(
+    Type type, byte[] key, byte[] value, long by, Condition condition, CallOptions options) {
+  private static final byte[] NO_VALUE = new byte[0];
+
+  enum Type {
+    GET("get", "GET", CallOptions.OF_READ),
+    PUT("put", "PUT", List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
+    DELETE(
+        "delete",
+        "DELETE",
+        List.of(W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
+    TOUCH(
+        "touch",
+        "PATCH",
+        List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
+    ADD("add", "PATCH", List.of(TTL, MIN, MAX, TIMEOUT, IDEMPOTENCY_KEY)),
+    /** Only in a batch. */
+    CHECK("check", "", List.of());
+
+    /** As {@code op} in a batch. */
+    final String word;
+
+    private final String method;
+    private final List<Option.Kind> options;
+
+    Type(String word, String method, List<Option.Kind> options) {
+      this.word = word;
+      this.method = method;
+      this.options = options;
+    }
+  }
+
+  Operation {
+    // The repeat of a write that was applied would report that its condition has failed.
+    if (options.has(AT_LEAST_ONCE) && condition != Condition.always()) {
+      throw new IllegalArgumentException("a write with a condition can't be 'at least once'");
+    }
+  }
+
+  static Operation get(byte[] key, Option... options) {
+    return of(Type.GET, key, NO_VALUE, 0, Condition.always(), options);
+  }
+
+  static Operation put(byte[] key, byte[] value, Condition condition, Option... options) {
+    return of(Type.PUT, key, value, 0, condition, options);
+  }
+
+  static Operation delete(byte[] key, Condition condition, Option... options) {
+    return of(Type.DELETE, key, NO_VALUE, 0, condition, options);
+  }
+
+  static Operation touch(byte[] key, Option ttl, Condition condition, Option... options) {
+    Option[] all = Arrays.copyOf(options, options.length + 1);
+    all[options.length] = ttl;
+    return of(Type.TOUCH, key, NO_VALUE, 0, condition, all);
+  }
+
+  static Operation add(byte[] key, long by, Condition condition, Option... options) {
+    return of(Type.ADD, key, NO_VALUE, by, condition, options);
+  }
+
+  static Operation check(byte[] key, Condition condition) {
+    return of(Type.CHECK, key, NO_VALUE, 0, condition);
+  }
+
+  /** Copies the arrays: a repeat must be the same request, whatever the caller does to them. */
+  private static Operation of(
+      Type type, byte[] key, byte[] value, long by, Condition condition, Option... options) {
+    return new Operation(
+        type,
+        key.clone(),
+        value.clone(),
+        by,
+        condition,
+        CallOptions.of(type.word, type.options, options));
+  }
+
+  static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  boolean isWrite() {
+    return type != Type.GET && type != Type.CHECK;
+  }
+
+  Repetition repetition() {
+    if (!isWrite()) {
+      return Repetition.ALWAYS;
+    }
+    return condition.isSimple() ? options.repetition() : options.repetition().withoutWriter();
+  }
+
+  Request request(String keyspace) {
+    Request request = Request.of(type.method, KeyTarget.of(keyspace, key), value);
+    if (type == Type.ADD) {
+      request = request.withParameter("add=" + by);
+    }
+    if (condition.ifMatch.isPresent()) {
+      request = request.with("If-Match", condition.ifMatch.get());
+    }
+    return options.addTo(condition.isAbsent ? request.with("If-None-Match", "*") : request);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.kvorum.client;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * A setting of one call, as in {@code shop.put("a", "x", ttl(ofMinutes(5)))}. A call throws {@link
+ * IllegalArgumentException} for an option that doesn't apply to it, or that it gets twice.
+ * Immutable.
+ */
+public final class Option {
+  final Kind kind;
+
+  /** As it is sent. */
+  final String text;
+
+  /** Those with a parameter are sent as one. */
+  enum Kind {
+    TTL("ttl"),
+    MIN("min"),
+    MAX("max"),
+    CONSISTENCY("consistency"),
+    MAX_STALENESS("max-staleness"),
+    R("r"),
+    W("w"),
+    TIMEOUT(""),
+    IDEMPOTENCY_KEY(""),
+    AT_LEAST_ONCE(""),
+    KEY_WITHOUT_WRITER("");
+
+    final String parameter;
+
+    Kind(String parameter) {
+      this.parameter = parameter;
+    }
+  }
+
+  private Option(Kind kind, String text) {
+    this.kind = kind;
+    this.text = Objects.requireNonNull(text);
+  }
+
+  /**
+   * For a put: the key expires after this time, from 1 s to 3650 days. A put without it removes an
+   * earlier TTL. For an add it counts only if the add makes the key.
+   */
+  public static Option ttl(Duration ttl) {
+    return new Option(Kind.TTL, millis(ttl));
+  }
+
+  /** For a put or an add: the key never expires, even if its keyspace has a default TTL. */
+  public static Option noTtl() {
+    return new Option(Kind.TTL, "none");
+  }
+
+  /** For an add: it changes nothing if the result would be below this. */
+  public static Option min(long lowest) {
+    return new Option(Kind.MIN, Long.toString(lowest));
+  }
+
+  /** For an add: it changes nothing if the result would be above this. */
+  public static Option max(long highest) {
+    return new Option(Kind.MAX, Long.toString(highest));
+  }
+
+  /** For a read: how new its result must be. */
+  public static Option consistency(Consistency consistency) {
+    return new Option(Kind.CONSISTENCY, consistency.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** For a read, beside {@link Consistency#STALE}: how old its result may be, up to an hour. */
+  public static Option maxStaleness(Duration age) {
+    return new Option(Kind.MAX_STALENESS, millis(age));
+  }
+
+  /** For a read in a leaderless keyspace: how many replicas must answer. */
+  public static Option r(Replicas replicas) {
+    return new Option(Kind.R, replicas.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** For a write in a leaderless keyspace: how many replicas must have it on disk. */
+  public static Option w(Replicas replicas) {
+    return new Option(Kind.W, replicas.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** For any call: how long it may take, at most 60 s. For a range, it counts for each page. */
+  public static Option timeout(Duration timeout) {
+    return new Option(Kind.TIMEOUT, Long.toString(CallSettings.checkTimeout(timeout).toNanos()));
+  }
+
+  /**
+   * For a write: all calls with this key within nine minutes are applied once, also those of other
+   * processes. The client's own retries need none. A shard takes about 100 such writes a second.
+   *
+   * @param key 1 to 64 printable ASCII characters
+   */
+  public static Option idempotencyKey(String key) {
+    return new Option(Kind.IDEMPOTENCY_KEY, key);
+  }
+
+  /**
+   * For a put, delete or touch without a condition: it is repeated after a lost answer also where
+   * nodes can't recognize a repeat, as in a leaderless keyspace. It may then be applied twice, and
+   * so undo a write of another client.
+   */
+  public static Option atLeastOnce() {
+    return new Option(Kind.AT_LEAST_ONCE, "");
+  }
+
+  /** For a write: where nodes take no writer, the client makes up an idempotency key. */
+  static Option keyWithoutWriter() {
+    return new Option(Kind.KEY_WITHOUT_WRITER, "");
+  }
+
+  /** Rounded up, as nodes do. */
+  private static String millis(Duration time) {
+    return time.plusNanos(999_999).toMillis() + "ms";
+  }
+
+  @Override
+  public String toString() {
+    return (kind.name().toLowerCase(Locale.ROOT) + " " + text).strip();
+  }
+}

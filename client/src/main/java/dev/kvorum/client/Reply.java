@@ -1,0 +1,116 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.RetryRules;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.Response;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a node has answered to an {@link Operation}, in a response or in a line of one. Its methods
+ * give the results of the public calls.
+ *
+ * @param problem empty for a success
+ */
+record Reply(
+    int status,
+    Optional<Version> version,
+    byte[] value,
+    Optional<Duration> ttl,
+    Optional<Duration> staleness,
+    Optional<Failure.Answered> problem) {
+  private static final int CREATED = 201;
+
+  static Reply read(Response response) throws IOException {
+    try {
+      return new Reply(
+          response.status(),
+          version(response.version()),
+          response.bytes(),
+          millis(response.header("Kvorum-Ttl-Ms")),
+          staleness(response),
+          Optional.empty());
+    } catch (NumberFormatException unreadable) {
+      throw new IOException(response.endpoint() + ": a header is unreadable", unreadable);
+    }
+  }
+
+  static Reply of(Failure.Answered problem) {
+    return new Reply(
+        problem.detail().status(),
+        version(problem.version()),
+        new byte[0],
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(problem));
+  }
+
+  static Optional<Version> version(Optional<String> text) {
+    return text.isPresent() ? Optional.of(Version.parse(text.get())) : Optional.empty();
+  }
+
+  static Optional<Duration> staleness(Response response) {
+    return millis(response.header("Kvorum-Staleness-Ms"));
+  }
+
+  static Optional<Duration> millis(Optional<String> text) {
+    return text.isPresent()
+        ? Optional.of(Duration.ofMillis(Long.parseLong(text.get())))
+        : Optional.empty();
+  }
+
+  /** Empty for a missing key, and for a failed condition. */
+  Optional<Entry> entry(byte[] key) {
+    return isSuccess()
+        ? Optional.of(new Entry(key, value, newVersion(), ttl, staleness))
+        : Optional.empty();
+  }
+
+  /** False for a missing key, and for a failed condition. Throws for a failed add. */
+  boolean isSuccess() {
+    if (problem.isEmpty()) {
+      return true;
+    }
+    if (problem.get().detail().isMissingKey() || problem.get().detail().isFailedCondition()) {
+      return false;
+    }
+    throw notDone("the add");
+  }
+
+  WriteResult writeResult() {
+    return isSuccess()
+        ? new WriteResult.Written(newVersion(), status == CREATED)
+        : new WriteResult.ConditionFailed(version);
+  }
+
+  /** Throws for any problem. */
+  Version newVersion() {
+    if (problem.isPresent()) {
+      throw notDone("the write");
+    }
+    return version.orElse(Version.UNKNOWN);
+  }
+
+  /** Throws for any problem. */
+  long number() {
+    if (problem.isPresent()) {
+      throw notDone("the add");
+    }
+    return Long.parseLong(new String(value, StandardCharsets.ISO_8859_1));
+  }
+
+  OptionalLong numberInRange() {
+    return problem.isPresent() && problem.get().detail().is("out-of-range")
+        ? OptionalLong.empty()
+        : OptionalLong.of(number());
+  }
+
+  NotDoneException notDone(String call) {
+    return new NotDoneException(
+        call, new CallFailedException(problem.orElseThrow(), RetryRules.Step.NOT_DONE));
+  }
+}

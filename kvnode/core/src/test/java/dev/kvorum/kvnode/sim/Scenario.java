@@ -53,7 +53,9 @@ record Scenario(
     /** All clients use a leaderless keyspace, whose replicas move between nodes. */
     LEADERLESS,
     /** As {@link #RESHAPED}, while cuts are made and backups restored. */
-    BACKED_UP
+    BACKED_UP,
+    /** As {@link #RESHAPED}, while applications add to counters as writers, and delete ranges. */
+    COUNTED
   }
 
   record Shape(int nodes, int shards, int replicationFactor, EngineKind engine) {
@@ -186,7 +188,11 @@ record Scenario(
 
   /** Whether somebody drains nodes and moves replicas. */
   boolean hasAdministrator() {
-    return kind == Kind.RESHAPED || kind == Kind.LEADERLESS || hasBackups();
+    return kind == Kind.RESHAPED || kind == Kind.LEADERLESS || hasBackups() || hasWriters();
+  }
+
+  boolean hasWriters() {
+    return kind == Kind.COUNTED;
   }
 
   boolean hasBackups() {

@@ -29,6 +29,14 @@ final class BrokenCalls {
                     ClassDesc.of("java.util.OptionalLong"))));
   }
 
+  static Mutation deletingWithoutVersions() {
+    return Mutation.skips(
+        "shard.route.PageDeletion",
+        "<init>",
+        "shard.route.KeyValueStore.isLeaderless",
+        CodeBuilder::iconst_1);
+  }
+
   static void replica(CodeBuilder code, String role) {
     code.aload(0);
     Mutation.field(code, "raft." + role, "replicaState", Mutation.type("raft.ReplicaState"));

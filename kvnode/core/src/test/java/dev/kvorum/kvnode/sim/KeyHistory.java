@@ -122,6 +122,10 @@ final class KeyHistory {
     return keyChanges.latest(key);
   }
 
+  List<Change> changes(String key) {
+    return keyChanges.of(key);
+  }
+
   private long newestAcknowledged(String key, long atNanos) {
     Map.Entry<Long, Long> last =
         acknowledged.getOrDefault(key, NEVER_ACKNOWLEDGED).floorEntry(atNanos);

@@ -548,6 +548,9 @@ enum Mutant {
   /** Keys expire before their keyspace is opened (rule B9). */
   EXPIRES_WHILE_LOADING(Scenario.Kind.BACKED_UP, BackupMutations.servesWhileLoading()),
 
+  /** The keys of a range are deleted whatever their versions are by then. */
+  DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.RESHAPED, BrokenCalls.deletingWithoutVersions()),
+
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

@@ -46,6 +46,7 @@ final class ScanChecker {
   void page(List<ScanResult.Row> rows, Collection<List<String>> told) {
     for (ScanResult.Row row : rows) {
       if (LockClient.isLock(row.key())
+          || RangeKeys.has(row.key())
           || BatchClient.isCounter(row.key())
           || CutClient.isOwnKey(row.key())) {
         continue;

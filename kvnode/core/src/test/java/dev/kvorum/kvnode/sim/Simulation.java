@@ -36,6 +36,7 @@ final class Simulation {
   private Optional<LeaderlessClients> leaderlessClients = Optional.empty();
   private Optional<CutClient> cutClient = Optional.empty();
   private Optional<RestoreClient> restoreClient = Optional.empty();
+  private Optional<RangeClient> rangeClient = Optional.empty();
   private final Nemesis nemesis;
   private final Recorder recorder;
 
@@ -98,6 +99,9 @@ final class Simulation {
       cutClient = Optional.of(new CutClient(context, nodes, random.split()));
       restoreClient = Optional.of(new RestoreClient(context, nodes, random.split()));
     }
+    if (scenario.hasRanges()) {
+      rangeClient = Optional.of(new RangeClient(context, nodes, random.split()));
+    }
   }
 
   private WriteSender sender(String client, SplittableRandom random) {
@@ -127,6 +131,7 @@ final class Simulation {
       leaderlessClients.ifPresent(LeaderlessClients::begin);
       cutClient.ifPresent(CutClient::begin);
       restoreClient.ifPresent(RestoreClient::begin);
+      rangeClient.ifPresent(RangeClient::begin);
       context.events().runUntil(context.scenario().nanos() / 20);
       nodes.forEach(node -> node.disk().faults().honesty(context.scenario().disks()));
       context.events().runUntil(context.scenario().nanos());
@@ -162,6 +167,7 @@ final class Simulation {
     leaderlessClients.ifPresent(LeaderlessClients::stop);
     cutClient.ifPresent(CutClient::stop);
     restoreClient.ifPresent(RestoreClient::stop);
+    rangeClient.ifPresent(RangeClient::stop);
     context.events().runUntil(context.now() + 5 * SECOND);
     var convergenceChecker = new ConvergenceChecker(context, nodes);
     long deadline = context.now() + HEALING_NANOS_MAX;

@@ -187,6 +187,31 @@ class EngineReaderTest {
   }
 
   @Test
+  void aListingReadsOneKeyOfEachFolder() {
+    for (int i = 0; i < 30; i++) {
+      scriptedLog.applyAll(put("dir/" + i % 3 + "/" + i, "value"));
+    }
+    var folders = new Projection(Projection.Content.VALUES, 4, bytes("/"));
+    ScanRequest request = request(9).within(KeyRange.prefix(bytes("dir/"))).with(folders);
+    assertEquals(
+        List.of("dir/0/0", "dir/1/1", "dir/2/11"),
+        ((ShardScan.Rows) reader.rows(request))
+            .rows().stream().map(row -> new String(row.key(), StandardCharsets.UTF_8)).toList());
+  }
+
+  @Test
+  void aPageWithoutValuesEndsWhenItHasReadManyOfThem() {
+    for (int i = 0; i < 17; i++) {
+      scriptedLog.applyAll(put("big" + i, "v".repeat(1 << 20)));
+    }
+    var page =
+        (ShardScan.Rows)
+            reader.rows(request(99).within(KeyRange.prefix(bytes("big"))).with(Projection.KEYS));
+    assertEquals(16, page.rows().size());
+    assertEquals(ShardScan.Rest.MORE, page.rest());
+  }
+
+  @Test
   void aFrozenShardAndOneThatIsNotThereYetShowNothing() {
     scriptedLog.apply(new ShardCommand.Freeze(2, 7));
     assertEquals(new ShardScan.KeyNotInShard(), reader.rows(request(9)));

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardRead;
@@ -184,6 +185,18 @@ class RouterRetryTest {
     assertTrue(router.scan("default", ALL, in(10_000)) instanceof ScanResult.Page);
     assertEquals(List.of(PARENT, CHILD), peers.shardsAsked);
     assertEquals(List.of(1L, 0L, 0L), counted(retryStats), "and waits for nothing");
+  }
+
+  /** A node of an older version refuses the request. */
+  @Test
+  void belowItsFeatureLevelNoShardIsAskedForAProjection() {
+    peers.script =
+        (_, request) -> {
+          assertTrue(((ForwardedRequest.Scan) request).request().projection().isAll());
+          return rows(HashRange.ALL);
+        };
+    assertTrue(
+        router.scan("default", ALL.with(Projection.KEYS), in(10_000)) instanceof ScanResult.Page);
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
@@ -116,6 +117,24 @@ class ScannerTest {
     ScanResult.Page page = (ScanResult.Page) result;
     assertEquals(List.of("a", "b", "m"), keys(page));
     assertEquals("m\0", new String(page.more().orElseThrow().start(), StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void aPageThatEndsInAFolderSkipsItOnlyIfItHasARowOfIt() {
+    ScanRequest listing = SOME.with(new Projection(Projection.Content.SIZES, 0, bytes("/")));
+    for (String live : List.of("a", "m/1")) {
+      var page =
+          (ScanResult.Page)
+              page(
+                  shards(2),
+                  listing,
+                  (shard, _) ->
+                      shard.id() == 1
+                          ? new ShardScan.Deleted(shard.range(), bytes("m/5"))
+                          : new ShardScan.Rows(
+                              shard.range(), List.of(row(live)), ShardScan.Rest.NOTHING));
+      assertEquals(live.equals("a"), page.more().orElseThrow().contains(bytes("m/6")));
+    }
   }
 
   /** So a client gets on where very many keys in a row are deleted. */

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
@@ -45,7 +44,6 @@ final class AtomicBatches {
 
   private final KeyValueStore store;
   private final HttpLimits limits;
-  private final BatchBody batchBody;
 
   /** For bodies, until they have their outcome. */
   private final ValueMemory bodies;
@@ -53,10 +51,9 @@ final class AtomicBatches {
   /** For answers. Reserved before the write: afterwards it is too late to refuse it. */
   private final ValueMemory answers;
 
-  AtomicBatches(KeyValueStore store, HttpLimits limits, BatchBody batchBody, RequestMemory memory) {
+  AtomicBatches(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
-    this.batchBody = batchBody;
     // The body, its lines, the command and the message.
     bodies = memory.stage(limits.requests().largeBytesMax(), 4);
     answers = memory.stage(limits.requests().largeBytesMax(), 1);
@@ -66,26 +63,28 @@ final class AtomicBatches {
       String keyspace, QueryParameters queryParameters, ServerRequest request, Caller caller) {
     Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    LineFormat format = LineFormat.of(queryParameters);
     long readUntil = System.nanoTime() + timeout.toNanos();
-    try (var body =
+    try (var read =
         BodyReader.readValue(request, HttpLimits.ATOMIC_BATCH_BYTES_MAX, bodies, readUntil)) {
-      List<BatchLine> lines = batchBody.parse(body.value(), Transaction.OPERATIONS_MAX);
+      var body = new BatchBody(read.value(), format);
+      List<BatchLine> lines = body.parse(limits, Transaction.OPERATIONS_MAX);
       if (lines.isEmpty()) {
-        return lines(new Outcome.Committed(List.of()), () -> {});
+        return lines(new Outcome.Committed(List.of()), format, () -> {});
       }
       for (int i = 0; i < lines.size(); i++) {
         if (caller.isRefused(lines.get(i).neededRight(), keyspace, lines.get(i).key())) {
-          throw BatchBody.bad(
-              ProblemType.FORBIDDEN, body.value(), i, caller.forbidden("").detail());
+          throw body.refusal(ProblemType.FORBIDDEN, i, caller.forbidden("").detail());
         }
       }
-      Transaction transaction = transaction(lines, idempotencyKey, body.value());
+      Transaction transaction = transaction(lines, idempotencyKey, body);
       // As for a single request, the time starts when the body has arrived.
-      return write(keyspace, transaction, System.nanoTime() + timeout.toNanos());
+      return write(keyspace, transaction, format, System.nanoTime() + timeout.toNanos());
     }
   }
 
-  private HttpResponse write(String keyspace, Transaction transaction, long deadlineNanos) {
+  private HttpResponse write(
+      String keyspace, Transaction transaction, LineFormat format, long deadlineNanos) {
     int bytes = answerBytes(transaction);
     if (!answers.reserve(bytes, deadlineNanos)) {
       return Problems.answer(HeapProblems.REQUESTS);
@@ -98,7 +97,7 @@ final class AtomicBatches {
       throw new UnknownOutcomeException(e);
     }
     if (outcome instanceof Outcome.OfTransaction judged) {
-      return lines(judged, () -> answers.release(bytes));
+      return lines(judged, format, () -> answers.release(bytes));
     }
     answers.release(bytes);
     return OutcomeResponses.of(outcome);
@@ -110,15 +109,16 @@ final class AtomicBatches {
         + (transaction.hasReads() ? HttpLimits.ATOMIC_BATCH_BYTES_MAX : 0);
   }
 
-  private static HttpResponse lines(Outcome.OfTransaction judged, Runnable written) {
+  private static HttpResponse lines(
+      Outcome.OfTransaction judged, LineFormat format, Runnable written) {
     Status status =
         judged instanceof Outcome.Committed ? Status.OK_200 : Status.PRECONDITION_FAILED_412;
     return new HttpResponse.Streamed(
         status,
-        List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
+        List.of(format.contentType(), CacheControl.NO_CACHE),
         out -> {
           try {
-            var lines = new BatchResponses(out);
+            var lines = new BatchResponses(out, format);
             for (Outcome operation : judged.operations()) {
               lines.write(OutcomeResponses.of(operation));
             }
@@ -130,7 +130,7 @@ final class AtomicBatches {
   }
 
   private static Transaction transaction(
-      List<BatchLine> lines, Optional<RequestId> idempotencyKey, byte[] body) {
+      List<BatchLine> lines, Optional<RequestId> idempotencyKey, BatchBody body) {
     List<Transaction.Op> operations = new ArrayList<>();
     for (BatchLine line : lines) {
       operations.add(operation(line, operations.size(), body));
@@ -140,9 +140,8 @@ final class AtomicBatches {
     } catch (Transaction.ConflictException e) {
       throw switch (e.conflict()) {
         case OTHER_PARTITION ->
-            BatchBody.bad(
+            body.refusal(
                 ProblemType.SEVERAL_PARTITIONS,
-                body,
                 e.operation(),
                 "Its key is in another partition than the first one. Keys with the same text in"
                     + " braces share one, such as {u7}/name and {u7}/mail.");
@@ -152,7 +151,7 @@ final class AtomicBatches {
     }
   }
 
-  private static Transaction.Op operation(BatchLine line, int index, byte[] body) {
+  private static Transaction.Op operation(BatchLine line, int index, BatchBody body) {
     if (line.preconditions().needsSeveralTries()) {
       throw bad(
           body, index, "With atomic=true, ifMatch takes one ETag or *, and ifNoneMatch takes *.");
@@ -169,7 +168,7 @@ final class AtomicBatches {
     };
   }
 
-  private static Problem.ProblemException bad(byte[] body, int index, String what) {
-    return BatchBody.bad(ProblemType.BAD_BODY, body, index, what);
+  private static Problem.ProblemException bad(BatchBody body, int index, String what) {
+    return body.refusal(ProblemType.BAD_BODY, index, what);
   }
 }

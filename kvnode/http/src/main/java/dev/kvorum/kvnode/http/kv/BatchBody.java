@@ -8,47 +8,56 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the complete body of a batch before its first line is carried out. So a batch with one bad
- * line changes nothing.
+ * The complete body of a batch, which is read before its first line is carried out. So a batch with
+ * one bad line changes nothing.
  */
-final class BatchBody {
+record BatchBody(byte[] bytes, LineFormat format) {
 
   /** After so many lines other virtual threads get their turn. */
-  private static final int LINES_AT_ONCE = 64;
+  static final int LINES_AT_ONCE = 64;
 
-  private final HttpLimits limits;
-
-  BatchBody(HttpLimits limits) {
-    this.limits = limits;
+  /** No fewer than the lines that {@link #parse} can return; found without parsing. */
+  int linesAtMost() {
+    return switch (format) {
+      case NDJSON -> 1 + count('\n', bytes.length);
+      case JSON -> count('{', bytes.length);
+    };
   }
 
-  /** The number of lines, blank ones included. */
-  static int countLines(byte[] body) {
-    int lines = 1;
-    for (byte each : body) {
-      if (each == '\n') {
-        lines++;
-      }
+  private int count(char wanted, int end) {
+    int count = 0;
+    for (int i = 0; i < end; i++) {
+      count += bytes[i] == wanted ? 1 : 0;
     }
-    return lines;
+    return count;
   }
 
-  /**
-   * Refuses the batch if any line is malformed, or if there are too many. Blank lines are skipped.
-   */
-  List<BatchLine> parse(byte[] body, int linesMax) {
-    requireUtf8(body);
+  /** Refuses the batch if any line is malformed, or if there are too many. */
+  List<BatchLine> parse(HttpLimits limits, int linesMax) {
+    requireUtf8();
     var parser = new BatchParser(limits);
+    return switch (format) {
+      case NDJSON -> textLines(parser, linesMax);
+      case JSON -> new BatchArray(parser, linesMax).parse(bytes, afterByteOrderMark());
+    };
+  }
+
+  /** Blank lines are skipped. */
+  private List<BatchLine> textLines(BatchParser parser, int linesMax) {
     List<BatchLine> lines = new ArrayList<>();
     int number = 1;
-    for (int from = afterByteOrderMark(body); from < body.length; number++) {
-      int end = end(body, from);
-      int first = afterBlanks(body, from, end);
+    for (int from = afterByteOrderMark(); from < bytes.length; number++) {
+      int end = end(from);
+      int first = afterBlanks(from, end);
       if (first < end) {
         if (lines.size() == linesMax) {
           throw tooManyLines(linesMax);
         }
-        lines.add(line(parser, body, first, end, number));
+        try {
+          lines.add(parser.parse(bytes, first, end));
+        } catch (BatchParser.BadLine e) {
+          throw badLine(number, e.what());
+        }
       }
       from = end + 1;
       if (number % LINES_AT_ONCE == 0) {
@@ -58,7 +67,7 @@ final class BatchBody {
     return lines;
   }
 
-  private static Problem.ProblemException tooManyLines(int linesMax) {
+  static Problem.ProblemException tooManyLines(int linesMax) {
     return Problem.of(
             ProblemType.BODY_TOO_LARGE,
             "This batch may have at most "
@@ -67,21 +76,15 @@ final class BatchBody {
         .asException();
   }
 
-  private static BatchLine line(BatchParser parser, byte[] body, int from, int to, int number) {
-    try {
-      return parser.parse(body, from, to);
-    } catch (BatchParser.BadLine e) {
-      throw bad(number, e.what());
-    }
+  /**
+   * @param number of the line, from 1
+   */
+  static Problem.ProblemException badLine(int number, String what) {
+    return bad(ProblemType.BAD_BODY, "Line " + number + ": " + what);
   }
 
-  private static Problem.ProblemException bad(int line, String what) {
-    return bad(ProblemType.BAD_BODY, line, what);
-  }
-
-  private static Problem.ProblemException bad(ProblemType type, int line, String what) {
-    return Problem.of(type, "Line " + line + ": " + what + " Nothing was done in this batch.")
-        .asException();
+  static Problem.ProblemException bad(ProblemType type, String what) {
+    return Problem.of(type, what + " Nothing was done in this batch.").asException();
   }
 
   /**
@@ -89,17 +92,18 @@ final class BatchBody {
    *
    * @param index among the lines that {@link #parse} has returned
    */
-  static Problem.ProblemException bad(ProblemType type, byte[] body, int index, String what) {
-    return bad(type, number(body, index), what);
+  Problem.ProblemException refusal(ProblemType type, int index, String what) {
+    int number = format == LineFormat.JSON ? index + 1 : textLineNumber(index);
+    return bad(type, "Line " + number + ": " + what);
   }
 
   /** The number of a line in the body, which counts blank ones too. */
-  private static int number(byte[] body, int index) {
+  private int textLineNumber(int index) {
     int number = 0;
     int parsed = -1;
-    for (int from = afterByteOrderMark(body); parsed < index; number++) {
-      int end = end(body, from);
-      if (afterBlanks(body, from, end) < end) {
+    for (int from = afterByteOrderMark(); parsed < index; number++) {
+      int end = end(from);
+      if (afterBlanks(from, end) < end) {
         parsed++;
       }
       from = end + 1;
@@ -108,38 +112,38 @@ final class BatchBody {
   }
 
   /** Strictly, as Jackson isn't: it would store other bytes than were sent. */
-  private static void requireUtf8(byte[] body) {
-    int valid = JsonLines.utf8Length(body);
-    if (valid < body.length) {
-      int line = 1;
-      for (int i = 0; i < valid; i++) {
-        line += body[i] == '\n' ? 1 : 0;
-      }
-      throw bad(line, "It is not UTF-8. Give other bytes as key64 and value64, in base64url.");
+  private void requireUtf8() {
+    int valid = JsonLines.utf8Length(bytes);
+    if (valid < bytes.length) {
+      String where =
+          format == LineFormat.JSON ? "Byte " + (valid + 1) : "Line " + (1 + count('\n', valid));
+      throw bad(
+          ProblemType.BAD_BODY,
+          where + ": It is not UTF-8. Give other bytes as key64 and value64, in base64url.");
     }
   }
 
   /** Some editors write one before the first line. */
-  private static int afterByteOrderMark(byte[] body) {
-    return body.length >= 3
-            && body[0] == (byte) 0xEF
-            && body[1] == (byte) 0xBB
-            && body[2] == (byte) 0xBF
+  private int afterByteOrderMark() {
+    return bytes.length >= 3
+            && bytes[0] == (byte) 0xEF
+            && bytes[1] == (byte) 0xBB
+            && bytes[2] == (byte) 0xBF
         ? 3
         : 0;
   }
 
-  private static int end(byte[] body, int from) {
+  private int end(int from) {
     int at = from;
-    while (at < body.length && body[at] != '\n') {
+    while (at < bytes.length && bytes[at] != '\n') {
       at++;
     }
     return at;
   }
 
-  private static int afterBlanks(byte[] body, int from, int to) {
+  private int afterBlanks(int from, int to) {
     int at = from;
-    while (at < to && (body[at] == ' ' || body[at] == '\t' || body[at] == '\r')) {
+    while (at < to && (bytes[at] == ' ' || bytes[at] == '\t' || bytes[at] == '\r')) {
       at++;
     }
     return at;

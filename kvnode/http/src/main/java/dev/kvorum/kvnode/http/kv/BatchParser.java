@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -47,7 +48,10 @@ final class BatchParser {
     }
   }
 
-  private static final JsonFactory JSON = new JsonFactory();
+  /** Otherwise Jackson takes a text with a zero byte in its beginning for UTF-16. */
+  private static final JsonFactory JSON =
+      new JsonFactoryBuilder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
+
   private static final String FORM = "A line is an object such as {\"key\":\"a\",\"value\":\"x\"}.";
 
   private final HttpLimits limits;
@@ -61,11 +65,11 @@ final class BatchParser {
    * @param from the first byte of the line that is no blank
    */
   BatchLine parse(byte[] body, int from, int to) throws BadLine {
-    // Jackson takes a text with a zero byte in its beginning for UTF-16.
-    if (body[from] != '{' || from + 1 < to && body[from + 1] == 0) {
+    if (body[from] != '{') {
       throw new BadLine(FORM);
     }
-    try (JsonParser json = JSON.createParser(body, from, to - from)) {
+    try (JsonParser json = open(body, from, to)) {
+      json.nextToken();
       Map<BatchField, String> members = members(json);
       if (json.nextToken() != null) {
         throw new BadLine("Something stands behind the object: write one object in each line.");
@@ -78,9 +82,20 @@ final class BatchParser {
     }
   }
 
+  /** Parses the value at whose first token the parser stands, up to its last one. */
+  BatchLine parse(JsonParser json) throws IOException, BadLine {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      throw new BadLine(FORM);
+    }
+    return line(members(json));
+  }
+
+  static JsonParser open(byte[] body, int from, int to) throws IOException {
+    return JSON.createParser(body, from, to - from);
+  }
+
   private static Map<BatchField, String> members(JsonParser json) throws IOException, BadLine {
     Map<BatchField, String> members = new EnumMap<>(BatchField.class);
-    json.nextToken(); // the object's start
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       BatchField member = BatchField.named(json.currentName());
       JsonToken value = json.nextToken();

@@ -25,20 +25,28 @@ import java.io.OutputStream;
  * {"status":504,"outcome":"unknown"}
  * {"lines":4,"failed":2}
  * }</pre>
+ *
+ * <p>With {@code format=json} they are one object: {@code {"lines":[…],"failed":2}}.
  */
 final class BatchResponses {
 
   private static final int FAILED_FROM = 400;
 
   private final OutputStream out;
+  private final LineFormat format;
   private final JsonLines lines = new JsonLines();
   private final JsonGenerator json;
   private int written;
   private int failed;
 
-  BatchResponses(OutputStream out) throws IOException {
+  BatchResponses(OutputStream out, LineFormat format) throws IOException {
     this.out = out;
+    this.format = format;
     json = lines.open(out);
+    if (format == LineFormat.JSON) {
+      json.writeStartObject();
+      json.writeArrayFieldStart("lines");
+    }
   }
 
   void write(HttpResponse.Whole response) throws IOException {
@@ -63,7 +71,9 @@ final class BatchResponses {
       }
     }
     json.writeEndObject();
-    json.writeRaw('\n');
+    if (format == LineFormat.NDJSON) {
+      json.writeRaw('\n');
+    }
     written++;
   }
 
@@ -79,10 +89,15 @@ final class BatchResponses {
     out.flush();
   }
 
-  /** Writes the last line, which says that the answer is complete. */
+  /** Writes the end, which says that the answer is complete. */
   void end() throws IOException {
-    json.writeStartObject();
-    json.writeNumberField("lines", written);
+    switch (format) {
+      case NDJSON -> {
+        json.writeStartObject();
+        json.writeNumberField("lines", written);
+      }
+      case JSON -> json.writeEndArray();
+    }
     json.writeNumberField("failed", failed);
     json.writeEndObject();
     json.writeRaw('\n');

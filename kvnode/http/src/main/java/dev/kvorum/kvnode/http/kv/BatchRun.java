@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * answers in order. Each line or group of lines has a virtual thread; everything else happens on
  * the thread of the request. While the client doesn't take the answer, no further line begins.
  */
-public final class BatchRun implements HttpResponse.Body {
+public final class BatchRun {
 
   /** Lines of one request that are carried out at the same time. */
   public static final int UNDER_WAY_MAX = 256;
@@ -100,12 +100,11 @@ public final class BatchRun implements HttpResponse.Body {
   }
 
   /** Ends when no line is under way any more, also if the client has left. */
-  @Override
-  public void writeTo(OutputStream out) throws IOException {
+  void writeTo(OutputStream out, LineFormat format) throws IOException {
     try {
       // Closing it waits for its threads, and interrupts them if this one is interrupted.
       try (var threads = Executors.newThreadPerTaskExecutor(THREADS)) {
-        var responses = new BatchResponses(out);
+        var responses = new BatchResponses(out, format);
         while (due < answers.length) {
           beginLines(threads);
           awaitDue(responses);

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
@@ -40,7 +39,7 @@ import java.util.Set;
  */
 final class BatchService {
 
-  private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "timeout");
+  private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "format", "timeout");
 
   /** The memory that a parsed line takes beyond the length of its text. */
   private static final int LINE_BYTES = 100;
@@ -48,7 +47,6 @@ final class BatchService {
   private final KeyValueStore store;
   private final HttpLimits limits;
   private final AtomicBatches atomicBatches;
-  private final BatchBody body;
   private final BatchCapacity capacity;
 
   /** For bodies, until they are parsed. Batches take none from single values. */
@@ -60,11 +58,10 @@ final class BatchService {
   BatchService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
-    body = new BatchBody(limits);
     capacity = new BatchCapacity(limits, memory);
     int largeBytesMax = limits.requests().largeBytesMax();
     bodies = memory.stage(largeBytesMax, 1);
-    atomicBatches = new AtomicBatches(store, limits, body, memory);
+    atomicBatches = new AtomicBatches(store, limits, memory);
     lines = memory.stage(2L * largeBytesMax, 1);
   }
 
@@ -75,25 +72,27 @@ final class BatchService {
       return atomicBatches.answer(keyspace, queryParameters, request, caller);
     }
     refuseIdempotencyKey(request);
+    LineFormat format = LineFormat.of(queryParameters);
     Duration max = limits.timeouts().requestMax();
     Duration timeout = queryParameters.duration("timeout", max).orElse(max);
     long readUntil = System.nanoTime() + timeout.toNanos();
     try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
       // As for a single request, the time starts when the body has arrived.
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
-      int bytes = parsedBytes(read.value());
+      var body = new BatchBody(read.value(), format);
+      int bytes = parsedBytes(body);
       if (!lines.reserve(bytes, deadlineNanos)) {
         return Problems.answer(HeapProblems.REQUESTS);
       }
       try {
         List<BatchLine> parsed =
-            permitted(body.parse(read.value(), HttpLimits.BATCH_LINES_MAX), keyspace, caller);
+            permitted(body.parse(limits, HttpLimits.BATCH_LINES_MAX), keyspace, caller);
         var operations = new BatchOperations(store, keyspace, request);
         // The run orders the lines when the body is garbage: that takes as much memory for a
         // moment.
         return new HttpResponse.Streamed(
             Status.OK_200,
-            List.of(Json.LINES_CONTENT_TYPE, CacheControl.NO_CACHE),
+            List.of(format.contentType(), CacheControl.NO_CACHE),
             out ->
                 new BatchRun(
                         parsed,
@@ -101,7 +100,7 @@ final class BatchService {
                         capacity,
                         deadlines(deadlineNanos),
                         () -> lines.release(bytes))
-                    .writeTo(out));
+                    .writeTo(out, format));
       } catch (RuntimeException | Error e) {
         lines.release(bytes);
         throw e;
@@ -154,9 +153,9 @@ final class BatchService {
         batchNanos, limits.timeouts().request(), limits.timeouts().stalledClient());
   }
 
-  private static int parsedBytes(byte[] body) {
-    return body.length
-        + Math.min(BatchBody.countLines(body), HttpLimits.BATCH_LINES_MAX) * LINE_BYTES;
+  private static int parsedBytes(BatchBody body) {
+    return body.bytes().length
+        + Math.min(body.linesAtMost(), HttpLimits.BATCH_LINES_MAX) * LINE_BYTES;
   }
 
   private static Problem.ProblemException bad(String what) {

@@ -112,8 +112,9 @@ final class HttpRequestHandler implements Handler {
     return switch (prologue.method().text()) {
       case "GET", "HEAD" -> KvPath.isRange(prologue) ? RequestKind.SCAN : RequestKind.GET;
       case "PUT" -> RequestKind.PUT;
-      case "DELETE" -> RequestKind.DELETE;
-      case "PATCH" -> RequestKind.TOUCH;
+      // The deletion of a range takes seconds, which would hide the latency of single ones.
+      case "DELETE" -> KvPath.isRange(prologue) ? RequestKind.BATCH : RequestKind.DELETE;
+      case "PATCH" -> KvPath.hasParameter(prologue, "add") ? RequestKind.ADD : RequestKind.TOUCH;
       case "POST" -> KvPath.isRange(prologue) ? RequestKind.BATCH : RequestKind.OTHER;
       case String _ -> RequestKind.OTHER;
     };

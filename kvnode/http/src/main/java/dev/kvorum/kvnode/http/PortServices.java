@@ -66,7 +66,10 @@ final class PortServices {
     keys =
         gate.guard(
             new KvService(
-                new MeteredStore(store, metrics), options.limits(), clientResources.memory()));
+                new MeteredStore(store, metrics),
+                cluster::state,
+                options.limits(),
+                clientResources.memory()));
     watches = gate.guard(new WatchService(store, options.heap(), draining::get, metrics));
     admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalOptions;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +95,9 @@ class DocsTest {
     assertLimit("body on the admin port", HttpLimits.ADMIN_BODY_BYTES_MAX / 1024 + " KiB");
     assertLimit("bytes of a batch", HttpLimits.BATCH_BYTES_MAX / (1 << 20) + " MiB");
     assertLimit("lines of a batch", String.valueOf(HttpLimits.BATCH_LINES_MAX));
+    assertLimit(
+        "lines of a batch with a `writer`, unless it is atomic",
+        String.valueOf(WriterRequest.WRITES_MAX));
     assertLimit("lines of a batch in flight", String.valueOf(BatchRun.UNDER_WAY_MAX));
     assertLimit("lines of a range", String.valueOf(limits.scanRowsMax()));
     assertLimit("`timeout`", limits.timeouts().requestMax().toSeconds() + " s");

@@ -14,12 +14,15 @@ import dev.kvorum.kvnode.shard.machine.Transaction;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
@@ -39,6 +42,9 @@ public final class FakeStore implements KeyValueStore {
 
   public final NavigableMap<byte[], Row> rows =
       new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+  /** All groups so far. */
+  final Queue<WriteGroup> groups = new ConcurrentLinkedQueue<>();
 
   volatile long version;
   volatile Command lastCommand;
@@ -119,13 +125,10 @@ public final class FakeStore implements KeyValueStore {
             case Transaction.Get _ -> Condition.ALWAYS;
           };
       Row row = rows.get(operation.key());
-      boolean fails = !failed && !holds(condition, row);
-      failed |= fails;
-      outcomes.add(
-          fails
-              ? new Outcome.PreconditionFailed(
-                  row == null ? OptionalLong.empty() : OptionalLong.of(row.version()))
-              : new Outcome.NotDone());
+      Optional<Outcome.OfWrite> failure =
+          failed ? Optional.empty() : failure(operation, condition, row);
+      failed |= failure.isPresent();
+      outcomes.add(failure.isPresent() ? failure.get() : Outcome.NOT_DONE);
     }
     if (failed) {
       return new Outcome.NotCommitted(outcomes);
@@ -151,15 +154,38 @@ public final class FakeStore implements KeyValueStore {
     return new Outcome.Committed(outcomes);
   }
 
+  private static Optional<Outcome.OfWrite> failure(
+      Transaction.Op operation, Condition condition, Row row) {
+    if (!holds(condition, row)) {
+      return Optional.of(
+          new Outcome.PreconditionFailed(
+              row == null ? OptionalLong.empty() : OptionalLong.of(row.version())));
+    }
+    if (!(operation instanceof Command.Add add)) {
+      return Optional.empty();
+    }
+    if (row != null && !new String(row.value(), StandardCharsets.UTF_8).matches("-?[0-9]+")) {
+      return Optional.of(new Outcome.NotANumber());
+    }
+    long sum = number(row) + add.by();
+    return sum < add.min() || sum > add.max()
+        ? Optional.of(new Outcome.OutOfRange(number(row)))
+        : Optional.empty();
+  }
+
+  private static long number(Row row) {
+    return row == null ? 0 : Long.parseLong(new String(row.value(), StandardCharsets.UTF_8));
+  }
+
   private static OptionalLong ttl(long millis) {
     return millis == 0 ? OptionalLong.empty() : OptionalLong.of(millis);
   }
 
   private Outcome.OfWrite write(Command.Write command) {
     Row row = rows.get(command.key());
-    if (!holds(command.condition(), row)) {
-      return new Outcome.PreconditionFailed(
-          row == null ? OptionalLong.empty() : OptionalLong.of(row.version()));
+    Optional<Outcome.OfWrite> failure = failure(command, command.condition(), row);
+    if (failure.isPresent()) {
+      return failure.get();
     }
     return switch (command) {
       case Command.Put put -> {
@@ -170,13 +196,19 @@ public final class FakeStore implements KeyValueStore {
           rows.remove(delete.key()) == null
               ? new Outcome.NothingToDelete()
               : new Outcome.Deleted(++version);
-      case Command.Add _ -> throw new UnsupportedOperationException();
+      case Command.Add add -> add(add, row);
       case Command.Touch _ when row == null -> new Outcome.PreconditionFailed(OptionalLong.empty());
       case Command.Touch touch -> {
         rows.put(touch.key(), new Row(row.value(), row.version(), ttl(touch.ttlMillis())));
         yield new Outcome.Replaced(row.version());
       }
     };
+  }
+
+  private Outcome.OfWrite add(Command.Add add, Row row) {
+    long sum = number(row) + add.by();
+    rows.put(add.key(), new Row(Long.toString(sum).getBytes(StandardCharsets.UTF_8), ++version));
+    return new Outcome.Added(version, sum, row == null);
   }
 
   @Override
@@ -186,6 +218,7 @@ public final class FakeStore implements KeyValueStore {
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
+    groups.add(group);
     return group.writes().stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
   }
 

@@ -49,6 +49,10 @@ final class RightsTable {
                       && isUnder.test(latin1(parts[1].getBytes(StandardCharsets.UTF_8))));
     }
 
+    boolean mayAll(List<String> rights, String keyspace, Predicate<String> isUnder) {
+      return rights.stream().allMatch(right -> may(right, keyspace, isUnder));
+    }
+
     boolean mayUse(String keyspace) {
       return may("", keyspace, _ -> true);
     }
@@ -98,8 +102,12 @@ final class RightsTable {
         .map(line -> Json.parse(line.getBytes(StandardCharsets.UTF_8)))
         .map(
             line ->
-                role.may(
-                    List.of("get", "check").contains(line.path("op").asText()) ? "read" : "write",
+                role.mayAll(
+                    switch (line.path("op").asText()) {
+                      case "get", "check" -> List.of("read");
+                      case "add" -> List.of("read", "write");
+                      default -> List.of("write");
+                    },
                     call.path().substring("/kv/".length()),
                     latin1(line.path("key").asText().getBytes(StandardCharsets.UTF_8))::startsWith))
         .toList();
@@ -128,6 +136,9 @@ final class RightsTable {
             : call.parameter("key");
     if (call.method().equals("OPTIONS")) {
       return role.mayUse(keyspace);
+    }
+    if (key.isPresent() && call.parameter("add").isPresent()) {
+      return role.mayAll(List.of("read", "write"), keyspace, key.get()::startsWith);
     }
     if (key.isPresent()) {
       return role.may(reads ? "read" : "write", keyspace, key.get()::startsWith);

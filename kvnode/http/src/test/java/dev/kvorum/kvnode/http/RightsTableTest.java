@@ -54,6 +54,7 @@ class RightsTableTest {
       {"op":"check","key":"orders/{u}c","ifNoneMatch":"*"}
       {"op":"delete","key":"orders/{u}d"}
       {"op":"touch","key":"greetings/{u}e","ttl":"1m"}
+      {"op":"add","key":"orders/{u}f","by":"1"}
       """;
   private static final List<Role> ROLES =
       List.of(

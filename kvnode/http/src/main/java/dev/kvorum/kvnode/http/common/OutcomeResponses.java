@@ -2,11 +2,14 @@ package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.Transaction;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -18,6 +21,10 @@ public final class OutcomeResponses {
    */
   public static final Header OUTCOME_UNKNOWN =
       HeaderValues.createCached("Kvorum-Outcome", "unknown");
+
+  /** The content type of the answer to an add. */
+  public static final Header NUMBER =
+      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "text/plain");
 
   /** The maximum age of a stale read; absent if it is unknown, and on current reads. */
   private static final HeaderName STALENESS = HeaderNames.create("Kvorum-Staleness-Ms");
@@ -47,12 +54,33 @@ public final class OutcomeResponses {
           ProblemType.IDEMPOTENCY_KEY_REUSED,
           "Another request was sent with this Idempotency-Key within the last ten minutes: choose a"
               + " new one.");
+  private static final HttpResponse.Whole NOT_A_NUMBER =
+      problem(
+          ProblemType.NOT_A_NUMBER,
+          "Nothing was changed. An add needs a missing key, or a decimal number of 64 bits such as"
+              + " 42 or -7, without a plus, leading zeros, blanks or a line feed.");
+
+  /** The node repeats writes itself, so even a client's only copy may have been applied. */
+  private static final HttpResponse.Whole SUPERSEDED =
+      problem(
+              ProblemType.SUPERSEDED,
+              "The shard has seen a higher number of this writer, and no longer knows whether this"
+                  + " request was applied. A writer has one request open at a time, and gives each"
+                  + " new one a higher number.")
+          .with(OUTCOME_UNKNOWN);
+
+  private static final HttpResponse.Whole TOO_MANY_WRITES =
+      problem(
+          ProblemType.TOO_MANY_WRITES,
+          "Nothing was done. A writer's number stands for up to "
+              + WriterRequest.WRITES_MAX
+              + " different writes: give each new request a higher one.");
   private static final HttpResponse.Whole UNKNOWN =
       problem(
               ProblemType.OUTCOME_UNKNOWN,
               "The write was proposed and not confirmed in time: it may be applied now, later or"
-                  + " never. Read the key to see, or send the same request again if it had an"
-                  + " Idempotency-Key.")
+                  + " never. Read the key to see, or send the same request again if it had a"
+                  + " writer or an Idempotency-Key.")
           .with(OUTCOME_UNKNOWN);
   private static final HttpResponse.Whole BUSY =
       problem(ProblemType.BUSY, "Nothing was done. Send the request again a little later.");
@@ -98,8 +126,9 @@ public final class OutcomeResponses {
   private static final HttpResponse.Whole IDEMPOTENCY_TABLE_FULL =
       problem(
           ProblemType.IDEMPOTENCY_TABLE_FULL,
-          "Nothing was done. Keys are forgotten after ten minutes: send the request later, or"
-              + " without a key. More shards and more memory for the nodes make room for more keys.");
+          "Nothing was done. Idempotency keys and writers are forgotten after ten minutes: send the"
+              + " request later, or without one. More shards and more memory for the nodes make room"
+              + " for more.");
 
   private static final HttpResponse.Whole NOT_DONE =
       problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
@@ -136,7 +165,7 @@ public final class OutcomeResponses {
       case Outcome.NeedsRaft(String keyspace) ->
           problem(
               ProblemType.NEEDS_RAFT,
-              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, a TTL, atomic batches, watches and locks need. Leave these out, or use a keyspace with mode raft."
+              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, watches and locks need. Leave these out, or use a keyspace with mode raft."
                   .formatted(keyspace));
       case Outcome.NoQuorum(int answering, int replicas) ->
           problem(
@@ -148,12 +177,12 @@ public final class OutcomeResponses {
       case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
       case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
-      case Outcome.Added _,
-          Outcome.NotANumber _,
-          Outcome.OutOfRange _,
-          Outcome.Superseded _,
-          Outcome.TooManyWrites _ ->
-          throw new IllegalArgumentException("no request over HTTP ends as " + outcome);
+      case Outcome.Added added -> number(added);
+      case Outcome.NotANumber() -> NOT_A_NUMBER;
+      case Outcome.OutOfRange _ ->
+          throw new IllegalArgumentException("an add is answered with its bounds");
+      case Outcome.Superseded() -> SUPERSEDED;
+      case Outcome.TooManyWrites() -> TOO_MANY_WRITES;
       case Outcome.OfTransaction _, Outcome.GroupWritten _ ->
           throw new IllegalArgumentException("a batch is answered line by line");
       case Outcome.ConditionHeld(OptionalLong current) ->
@@ -172,12 +201,29 @@ public final class OutcomeResponses {
   }
 
   public static HttpResponse.Whole ofWrite(
-      Outcome outcome, Command command, Preconditions preconditions) {
+      Outcome outcome, Command.Write command, Preconditions preconditions) {
     return outcome instanceof Outcome.PreconditionFailed(OptionalLong found)
         ? command instanceof Command.Touch && found.isEmpty()
             ? NOTHING_TO_TOUCH
             : preconditionFailed(found, preconditions)
+        : ofOperation(outcome, command);
+  }
+
+  public static HttpResponse.Whole ofOperation(Outcome outcome, Transaction.Op operation) {
+    return outcome instanceof Outcome.OutOfRange(long current)
+            && operation instanceof Command.Add add
+        ? problem(
+            ProblemType.OUT_OF_RANGE,
+            "Nothing was changed. The number is %d, and adding %d would not give one from %d to %d."
+                .formatted(current, add.by(), add.min(), add.max()))
         : of(outcome);
+  }
+
+  private static HttpResponse.Whole number(Outcome.Added added) {
+    return new HttpResponse.Whole(
+        added.created() ? Status.CREATED_201 : Status.OK_200,
+        List.of(Etag.header(added.version()), NUMBER, CacheControl.NO_CACHE),
+        Long.toString(added.value()).getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Evaluates the preconditions of a read in the order of RFC 9110 §13.2.2. */

@@ -42,11 +42,6 @@ public record Preconditions(Optional<EntityTags> match, Optional<EntityTags> non
     if (preconditions.match.isPresent() && preconditions.noneMatch.isPresent()) {
       throw bad("If-Match and If-None-Match are both given: give one of them.");
     }
-    if (preconditions.needsSeveralTries() && IdempotencyHeader.isIn(headers)) {
-      throw bad(
-          "With an Idempotency-Key give one version in If-Match, or * in If-None-Match: the shard"
-              + " remembers one condition for a key.");
-    }
     return preconditions;
   }
 

@@ -30,6 +30,9 @@ public enum ProblemType {
   CHANGE_REFUSED(Status.CONFLICT_409, "The cluster as it is now can't be changed so"),
   TRANSFER_REFUSED(Status.CONFLICT_409, "Leadership was not handed over"),
   NOT_SAFE_TO_STOP(Status.CONFLICT_409, "The cluster needs this node now"),
+  NOT_A_NUMBER(Status.CONFLICT_409, "The key's value is no number"),
+  OUT_OF_RANGE(Status.CONFLICT_409, "The sum would be out of range"),
+  SUPERSEDED(Status.CONFLICT_409, "The writer has sent a later request"),
   CUT_IN_USE(Status.CONFLICT_409, "Another backup of the keyspace is running"),
   CUT_GONE(Status.GONE_410, "The cut is no longer there"),
   HISTORY_OFF(Status.CONFLICT_409, "The keyspace keeps no history to watch"),
@@ -43,6 +46,7 @@ public enum ProblemType {
   NOT_DONE(Status.create(424, "Failed Dependency"), "Another line of the batch failed"),
   IDEMPOTENCY_KEY_REUSED(
       Status.UNPROCESSABLE_CONTENT_422, "The idempotency key belongs to another request"),
+  TOO_MANY_WRITES(Status.UNPROCESSABLE_CONTENT_422, "The writer's request has too many writes"),
   INTERNAL_ERROR(Status.INTERNAL_SERVER_ERROR_500, "The node failed to answer"),
   NOT_AVAILABLE(Status.NOT_IMPLEMENTED_501, "This is not available yet"),
   BUSY(Status.SERVICE_UNAVAILABLE_503, "The node has too much to do"),
@@ -50,7 +54,7 @@ public enum ProblemType {
   NO_LEADER(Status.SERVICE_UNAVAILABLE_503, "No leader was found in time"),
   NO_QUORUM(Status.SERVICE_UNAVAILABLE_503, "Too few replicas of the key answer"),
   IDEMPOTENCY_TABLE_FULL(
-      Status.SERVICE_UNAVAILABLE_503, "No further idempotency key can be remembered now"),
+      Status.SERVICE_UNAVAILABLE_503, "No further idempotency key or writer can be remembered now"),
   NOT_READY(Status.SERVICE_UNAVAILABLE_503, "The node is not ready"),
   OUTCOME_UNKNOWN(Status.GATEWAY_TIMEOUT_504, "It is not known whether the write was applied"),
   QUOTA_EXCEEDED(Status.INSUFFICIENT_STORAGE_507, "The keyspace is above its quota"),

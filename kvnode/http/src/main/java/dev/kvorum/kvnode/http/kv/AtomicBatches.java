@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.IdempotencyHeader;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
@@ -61,7 +60,7 @@ final class AtomicBatches {
 
   HttpResponse answer(
       String keyspace, QueryParameters queryParameters, ServerRequest request, Caller caller) {
-    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
+    Optional<RequestId> requestId = RequestIds.of(queryParameters, request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     LineFormat format = LineFormat.of(queryParameters);
     long readUntil = System.nanoTime() + timeout.toNanos();
@@ -70,14 +69,14 @@ final class AtomicBatches {
       var body = new BatchBody(read.value(), format);
       List<BatchLine> lines = body.parse(limits, Transaction.OPERATIONS_MAX);
       if (lines.isEmpty()) {
-        return lines(new Outcome.Committed(List.of()), format, () -> {});
+        return lines(List.of(), new Outcome.Committed(List.of()), format, () -> {});
       }
       for (int i = 0; i < lines.size(); i++) {
-        if (caller.isRefused(lines.get(i).neededRight(), keyspace, lines.get(i).key())) {
+        if (lines.get(i).isRefused(caller, keyspace)) {
           throw body.refusal(ProblemType.FORBIDDEN, i, caller.forbidden("").detail());
         }
       }
-      Transaction transaction = transaction(lines, idempotencyKey, body);
+      Transaction transaction = transaction(lines, requestId, body);
       // As for a single request, the time starts when the body has arrived.
       return write(keyspace, transaction, format, System.nanoTime() + timeout.toNanos());
     }
@@ -97,7 +96,7 @@ final class AtomicBatches {
       throw new UnknownOutcomeException(e);
     }
     if (outcome instanceof Outcome.OfTransaction judged) {
-      return lines(judged, format, () -> answers.release(bytes));
+      return lines(transaction.operations(), judged, format, () -> answers.release(bytes));
     }
     answers.release(bytes);
     return OutcomeResponses.of(outcome);
@@ -110,7 +109,10 @@ final class AtomicBatches {
   }
 
   private static HttpResponse lines(
-      Outcome.OfTransaction judged, LineFormat format, Runnable written) {
+      List<Transaction.Op> operations,
+      Outcome.OfTransaction judged,
+      LineFormat format,
+      Runnable written) {
     Status status =
         judged instanceof Outcome.Committed ? Status.OK_200 : Status.PRECONDITION_FAILED_412;
     return new HttpResponse.Streamed(
@@ -119,8 +121,9 @@ final class AtomicBatches {
         out -> {
           try {
             var lines = new BatchResponses(out, format);
-            for (Outcome operation : judged.operations()) {
-              lines.write(OutcomeResponses.of(operation));
+            for (int i = 0; i < operations.size(); i++) {
+              lines.write(
+                  OutcomeResponses.ofOperation(judged.operations().get(i), operations.get(i)));
             }
             lines.end();
           } finally {
@@ -130,13 +133,13 @@ final class AtomicBatches {
   }
 
   private static Transaction transaction(
-      List<BatchLine> lines, Optional<RequestId> idempotencyKey, BatchBody body) {
+      List<BatchLine> lines, Optional<RequestId> requestId, BatchBody body) {
     List<Transaction.Op> operations = new ArrayList<>();
     for (BatchLine line : lines) {
       operations.add(operation(line, operations.size(), body));
     }
     try {
-      return new Transaction(operations, idempotencyKey);
+      return new Transaction(operations, requestId);
     } catch (Transaction.ConflictException e) {
       throw switch (e.conflict()) {
         case OTHER_PARTITION ->

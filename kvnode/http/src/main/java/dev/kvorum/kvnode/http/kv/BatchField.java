@@ -21,7 +21,10 @@ enum BatchField {
   /** Ignored: lines of a range have it. */
   ETAG("etag"),
   TTL("ttl"),
-  TTL_MS("ttlMs");
+  TTL_MS("ttlMs"),
+  BY("by"),
+  MIN("min"),
+  MAX("max");
 
   private static final Map<String, BatchField> BY_NAME =
       Arrays.stream(values()).collect(Collectors.toMap(BatchField::slug, Function.identity()));
@@ -37,12 +40,19 @@ enum BatchField {
     return slug;
   }
 
-  JsonToken type() {
-    return this == TTL_MS ? JsonToken.VALUE_NUMBER_INT : JsonToken.VALUE_STRING;
+  /** The numbers of an add may be strings, since JavaScript rounds large numbers. */
+  boolean takes(JsonToken value) {
+    return value == JsonToken.VALUE_NUMBER_INT
+        ? isNumber()
+        : value == JsonToken.VALUE_STRING && this != TTL_MS;
   }
 
   String form() {
-    return this == TTL_MS ? "a whole number" : "a string";
+    return isNumber() ? "a whole number" : "a string";
+  }
+
+  private boolean isNumber() {
+    return this == TTL_MS || this == BY || this == MIN || this == MAX;
   }
 
   static BatchField named(String name) throws BatchParser.BadLine {

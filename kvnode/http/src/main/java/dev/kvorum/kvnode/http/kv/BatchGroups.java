@@ -42,10 +42,10 @@ final class BatchGroups {
   }
 
   /**
-   * @param deletes deletions are accepted while disk space is short, so they are not mixed with
-   *     puts
+   * @param kind a group is refused as a whole, so it has one kind of write: deletions are accepted
+   *     while disk space is short, and puts below the feature level of adds
    */
-  private record Target(long shard, boolean deletes) {}
+  private record Target(long shard, Class<? extends Command.Write> kind) {}
 
   private final BatchOperations operations;
   private final List<Group> all = new ArrayList<>();
@@ -67,7 +67,7 @@ final class BatchGroups {
     if (shard.isEmpty() || size > BYTES_MAX) {
       return false;
     }
-    var target = new Target(shard.getAsLong(), write.command() instanceof Command.Delete);
+    var target = new Target(shard.getAsLong(), write.command().getClass());
     Group group = open.get(target);
     if (group == null || !group.hasRoom(size)) {
       group = new Group();

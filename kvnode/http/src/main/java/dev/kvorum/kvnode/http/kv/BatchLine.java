@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Preconditions;
 import dev.kvorum.kvnode.shard.machine.Command;
@@ -12,11 +13,16 @@ sealed interface BatchLine {
 
   Preconditions preconditions();
 
-  default Right neededRight() {
-    return this instanceof Write ? Right.WRITE : Right.READ;
+  /** An add needs both rights, as its answer tells the value. */
+  default boolean isRefused(Caller caller, String keyspace) {
+    if (!(this instanceof Write write)) {
+      return caller.isRefused(Right.READ, keyspace, key());
+    }
+    return caller.isRefused(Right.WRITE, keyspace, key())
+        || write.command() instanceof Command.Add && caller.isRefused(Right.READ, keyspace, key());
   }
 
-  /** A put, a touch or a delete. */
+  /** A put, an add, a touch or a delete. Its command has no request id. */
   record Write(Command.Write command, Preconditions preconditions) implements BatchLine {
     @Override
     public byte[] key() {

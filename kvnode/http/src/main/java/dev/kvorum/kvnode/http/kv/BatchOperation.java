@@ -16,7 +16,8 @@ enum BatchOperation {
   GET,
   DELETE,
   CHECK,
-  TOUCH(BatchField.TTL);
+  TOUCH(BatchField.TTL),
+  ADD(BatchField.BY, BatchField.MIN, BatchField.MAX, BatchField.TTL);
 
   private static final List<String> SLUGS =
       Arrays.stream(values()).map(BatchOperation::slug).toList();

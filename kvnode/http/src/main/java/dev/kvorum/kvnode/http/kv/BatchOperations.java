@@ -4,18 +4,23 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.InternalErrors;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Preconditions;
+import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Carries out single lines of a batch; any thread. */
-record BatchOperations(KeyValueStore store, String keyspace, ServerRequest request) {
+record BatchOperations(
+    KeyValueStore store, String keyspace, Optional<WriterRequest> writer, ServerRequest request) {
 
   /** Returns what a single request would be answered; throws nothing. */
   HttpResponse.Whole answer(BatchLine line, long deadlineNanos) {
@@ -24,7 +29,7 @@ record BatchOperations(KeyValueStore store, String keyspace, ServerRequest reque
         case BatchLine.Write(var command, var preconditions) ->
             OutcomeResponses.ofWrite(
                 new ConditionalWrites(store::write)
-                    .write(keyspace, command, preconditions, deadlineNanos),
+                    .write(keyspace, withWriter(command), preconditions, deadlineNanos),
                 command,
                 preconditions);
         case BatchLine.Get(byte[] key, var preconditions) ->
@@ -41,6 +46,20 @@ record BatchOperations(KeyValueStore store, String keyspace, ServerRequest reque
     }
   }
 
+  /** A write that goes alone carries the writer itself. */
+  private Command.Write withWriter(Command.Write write) {
+    Optional<RequestId> id = writer.map(RequestId.class::cast);
+    return switch (write) {
+      case Command.Put(var key, var value, var ttl, var condition, _) ->
+          new Command.Put(key, value, ttl, condition, id);
+      case Command.Add(var key, long by, long min, long max, var ttl, var condition, _) ->
+          new Command.Add(key, by, min, max, ttl, condition, id);
+      case Command.Touch(var key, long ttl, var condition, _) ->
+          new Command.Touch(key, ttl, condition, id);
+      case Command.Delete(var key, var condition, _) -> new Command.Delete(key, condition, id);
+    };
+  }
+
   /** The group of a key, as {@link KeyValueStore#groupOf}. */
   OptionalLong groupOf(byte[] key) {
     return store.groupOf(keyspace, key);
@@ -49,7 +68,7 @@ record BatchOperations(KeyValueStore store, String keyspace, ServerRequest reque
   /** As {@link #answer}, for writes of one group. */
   List<HttpResponse.Whole> answers(List<BatchLine.Write> writes, long deadlineNanos) {
     try {
-      var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList());
+      var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList(), writer);
       List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
       List<HttpResponse.Whole> responses = new ArrayList<>(writes.size());
       for (int i = 0; i < writes.size(); i++) {

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -98,8 +99,7 @@ final class BatchParser {
     Map<BatchField, String> members = new EnumMap<>(BatchField.class);
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       BatchField member = BatchField.named(json.currentName());
-      JsonToken value = json.nextToken();
-      if (value != member.type()) {
+      if (!member.takes(json.nextToken())) {
         throw new BadLine(member.slug() + " must be " + member.form() + ".");
       }
       if (members.put(member, json.getText()) != null) {
@@ -114,13 +114,19 @@ final class BatchParser {
     for (BatchField member : members.keySet()) {
       if (!operation.takes(member)) {
         throw new BadLine(
-            "A " + operation.slug() + " takes no " + member.slug() + ", but " + operation.taken());
+            (operation == BatchOperation.ADD ? "An " : "A ")
+                + operation.slug()
+                + " takes no "
+                + member.slug()
+                + ", but "
+                + operation.taken());
       }
     }
     byte[] key = key(members);
     Preconditions preconditions = preconditions(members);
     return switch (operation) {
       case PUT -> put(key, preconditions, members);
+      case ADD -> add(key, preconditions, members);
       case DELETE ->
           new BatchLine.Write(
               new Command.Delete(key, preconditions.shardCondition(), Optional.empty()),
@@ -160,6 +166,22 @@ final class BatchParser {
     }
     return new BatchLine.Write(
         new Command.Put(key, value, ttl(members), preconditions.shardCondition(), Optional.empty()),
+        preconditions);
+  }
+
+  private static BatchLine add(
+      byte[] key, Preconditions preconditions, Map<BatchField, String> members) throws BadLine {
+    if (!members.containsKey(BatchField.BY)) {
+      throw new BadLine("An add needs by, as in \"by\":\"1\".");
+    }
+    Increment increment =
+        Increment.parse(
+            "by",
+            name ->
+                Optional.ofNullable(members.get(BatchField.valueOf(name.toUpperCase(Locale.ROOT)))),
+            (name, what) -> new BadLine(name + " " + what));
+    return new BatchLine.Write(
+        increment.command(key, ttl(members), preconditions.shardCondition(), Optional.empty()),
         preconditions);
   }
 

@@ -60,7 +60,8 @@ final class BatchResponses {
         json.writeStringField("etag", header.get());
       } else if (header.headerName().equals(TimeToLive.HEADER)) {
         json.writeNumberField("ttlMs", Long.parseLong(header.get()));
-      } else if (header == HeaderValues.CONTENT_TYPE_OCTET_STREAM) {
+      } else if (header == HeaderValues.CONTENT_TYPE_OCTET_STREAM
+          || header == OutcomeResponses.NUMBER) {
         lines.member(json, "value", response.body());
       }
     }

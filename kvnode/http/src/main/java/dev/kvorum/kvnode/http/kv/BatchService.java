@@ -7,12 +7,16 @@ import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
@@ -22,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Carries out many operations in one request, each for itself; {@link AtomicBatches} has those that
@@ -39,7 +44,8 @@ import java.util.Set;
  */
 final class BatchService {
 
-  private static final Set<String> PARAMETERS = Set.of("atomic", "explain", "format", "timeout");
+  private static final Set<String> PARAMETERS =
+      Set.of("atomic", "explain", "format", "timeout", "writer");
 
   /** The memory that a parsed line takes beyond the length of its text. */
   private static final int LINE_BYTES = 100;
@@ -47,6 +53,7 @@ final class BatchService {
   private final KeyValueStore store;
   private final HttpLimits limits;
   private final AtomicBatches atomicBatches;
+  private final BatchWriters writers;
   private final BatchCapacity capacity;
 
   /** For bodies, until they are parsed. Batches take none from single values. */
@@ -55,7 +62,12 @@ final class BatchService {
   /** For parsed lines, until their batch has ended. */
   private final ValueMemory lines;
 
-  BatchService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+  BatchService(
+      KeyValueStore store,
+      Supplier<Optional<ClusterState>> cluster,
+      HttpLimits limits,
+      RequestMemory memory) {
+    writers = new BatchWriters(store, cluster);
     this.store = store;
     this.limits = limits;
     capacity = new BatchCapacity(limits, memory);
@@ -75,6 +87,11 @@ final class BatchService {
     LineFormat format = LineFormat.of(queryParameters);
     Duration max = limits.timeouts().requestMax();
     Duration timeout = queryParameters.duration("timeout", max).orElse(max);
+    Optional<WriterRequest> writer = RequestIds.writer(queryParameters);
+    Optional<Outcome.Refusal> refusal = writer.flatMap(_ -> writers.refusal(keyspace));
+    if (refusal.isPresent()) {
+      return OutcomeResponses.of(refusal.get());
+    }
     long readUntil = System.nanoTime() + timeout.toNanos();
     try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
       // As for a single request, the time starts when the body has arrived.
@@ -85,9 +102,8 @@ final class BatchService {
         return Problems.answer(HeapProblems.REQUESTS);
       }
       try {
-        List<BatchLine> parsed =
-            permitted(body.parse(limits, HttpLimits.BATCH_LINES_MAX), keyspace, caller);
-        var operations = new BatchOperations(store, keyspace, request);
+        List<BatchLine> parsed = permitted(parse(body, writer), keyspace, caller);
+        var operations = new BatchOperations(store, keyspace, writer, request);
         // The run orders the lines when the body is garbage: that takes as much memory for a
         // moment.
         return new HttpResponse.Streamed(
@@ -108,12 +124,21 @@ final class BatchService {
     }
   }
 
+  private List<BatchLine> parse(BatchBody body, Optional<WriterRequest> writer) {
+    if (writer.isEmpty()) {
+      return body.parse(limits, HttpLimits.BATCH_LINES_MAX);
+    }
+    List<BatchLine> parsed = body.parse(limits, WriterRequest.WRITES_MAX);
+    BatchWriters.requireRepeatable(parsed, body);
+    return parsed;
+  }
+
   /** Replaces each line that lacks its right. */
   private static List<BatchLine> permitted(List<BatchLine> lines, String keyspace, Caller caller) {
     Optional<HttpResponse.Whole> refusal = Optional.empty();
     List<BatchLine> permitted = new ArrayList<>(lines.size());
     for (BatchLine line : lines) {
-      if (caller.isRefused(line.neededRight(), keyspace, line.key())) {
+      if (line.isRefused(caller, keyspace)) {
         refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
         permitted.add(
             new BatchLine.Refused(line.key(), line.preconditions(), refusal.orElseThrow()));
@@ -143,8 +168,8 @@ final class BatchService {
   private static void refuseIdempotencyKey(ServerRequest request) {
     if (IdempotencyHeader.isIn(request.headers())) {
       throw bad(
-          "Only a batch with atomic=true takes an Idempotency-Key. Give the lines of others"
-              + " conditions to send them again safely.");
+          "Only a batch with atomic=true takes an Idempotency-Key. Give others a writer in its"
+              + " place, or conditions in their lines, to send them again safely.");
     }
   }
 

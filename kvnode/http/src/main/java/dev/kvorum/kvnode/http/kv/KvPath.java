@@ -28,7 +28,12 @@ public sealed interface KvPath {
 
   /** Whether the query holds the key. */
   static boolean hasKey64(HttpPrologue prologue) {
-    return prologue.hasQuery() && ("&" + prologue.query().rawValue()).contains("&key64=");
+    return hasParameter(prologue, "key64");
+  }
+
+  /** Without parsing the query, which may be malformed. */
+  static boolean hasParameter(HttpPrologue prologue, String name) {
+    return prologue.hasQuery() && ("&" + prologue.query().rawValue()).contains("&" + name + "=");
   }
 
   /** Whether a GET or HEAD of this path below {@link #ROOT} is a scan. */

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.http.common.AllowedMethods;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.IdempotencyHeader;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Preconditions;
 import dev.kvorum.kvnode.http.common.Problem;
@@ -18,15 +17,17 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Reads and writes single keys: parses the request, calls the {@link KeyValueStore} and maps the
@@ -35,6 +36,7 @@ import java.util.Set;
  * <pre>{@code
  * curl -X PUT -d hello http://127.0.0.1:8081/kv/default/greetings/en
  * curl http://127.0.0.1:8081/kv/default/greetings/en
+ * curl -X PATCH 'http://127.0.0.1:8081/kv/default/visits?add=1'
  * curl -X DELETE http://127.0.0.1:8081/kv/default/greetings/en
  * curl 'http://127.0.0.1:8081/kv/default?key64=Z3JlZXRpbmdzL2Vu'
  * }</pre>
@@ -47,8 +49,11 @@ public final class KvService implements Gate.Guarded {
   private static final Set<String> READ_PARAMETERS =
       Set.of("key64", "consistency", "max-staleness", "r", "timeout", "explain");
   private static final Set<String> PUT_PARAMETERS =
-      Set.of("key64", "ttl", "w", "timeout", "explain");
-  private static final Set<String> DELETE_PARAMETERS = Set.of("key64", "w", "timeout", "explain");
+      Set.of("key64", "ttl", "w", "writer", "timeout", "explain");
+  private static final Set<String> PATCH_PARAMETERS =
+      Set.of("key64", "add", "min", "max", "ttl", "w", "writer", "timeout", "explain");
+  private static final Set<String> DELETE_PARAMETERS =
+      Set.of("key64", "w", "writer", "timeout", "explain");
 
   private final KeyValueStore store;
   private final ConditionalWrites writes;
@@ -58,14 +63,18 @@ public final class KvService implements Gate.Guarded {
   private final RangeDeletionService ranges;
   private final BatchService batches;
 
-  public KvService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
+  public KvService(
+      KeyValueStore store,
+      Supplier<Optional<ClusterState>> cluster,
+      HttpLimits limits,
+      RequestMemory memory) {
     this.store = store;
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
     bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
     scans = new ScanService(store, limits, memory);
     ranges = new RangeDeletionService(store, limits, memory);
-    batches = new BatchService(store, limits, memory);
+    batches = new BatchService(store, cluster, limits, memory);
   }
 
   @Override
@@ -100,7 +109,7 @@ public final class KvService implements Gate.Guarded {
     return switch (request.prologue().method().text()) {
       case "GET", "HEAD" -> get(keyspace, pathKey, request, caller);
       case "PUT" -> put(keyspace, pathKey, request, caller);
-      case "PATCH" -> touch(keyspace, pathKey, request, caller);
+      case "PATCH" -> patch(keyspace, pathKey, request, caller);
       case "DELETE" -> delete(keyspace, pathKey, request, caller);
       case "OPTIONS" -> AllowedMethods.options(KEY_METHODS);
       case String method -> Problems.methodNotAllowed(method, KEY_METHODS);
@@ -126,42 +135,60 @@ public final class KvService implements Gate.Guarded {
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
     OptionalLong ttl = TimeToLive.of(queryParameters);
-    Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
-    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
     // none in vain.
     try (var body =
-        BodyReader.readValue(request, limits.valueBytesMax(), bodies, deadlineNanos(timeout))) {
-      var put =
-          new Command.Put(key, body.value(), ttl, preconditions.shardCondition(), idempotencyKey);
-      return write(writes, keyspace, put, preconditions, timeout);
+        BodyReader.readValue(
+            request, limits.valueBytesMax(), bodies, deadlineNanos(options.timeout()))) {
+      var put = new Command.Put(key, body.value(), ttl, options.condition(), options.requestId());
+      return write(writes, keyspace, put, options);
     }
   }
 
-  /** Gives a key another TTL, and changes nothing else. */
-  private HttpResponse touch(
+  private HttpResponse patch(
       String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
-    QueryParameters queryParameters = query(request, PUT_PARAMETERS);
+    QueryParameters queryParameters = query(request, PATCH_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
-    if (!queryParameters.has("ttl")) {
-      throw QueryParameters.bad(
-          "ttl", "is missing: PATCH sets how long a key lives, and no value.");
+    boolean adds = queryParameters.has("add");
+    if (adds) {
+      caller.require(Right.READ, keyspace, key); // the answer tells the value
     }
-    long ttl = TimeToLive.of(queryParameters).orElseThrow();
-    Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
-    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
+    Command.Write command =
+        adds ? add(key, queryParameters, options) : touch(key, queryParameters, options);
     if (BodyReader.discard(request, limits.valueBytesMax()) > 0) {
       throw Problem.of(
               ProblemType.BAD_BODY,
-              "PATCH takes no body: it sets how long a key lives. PUT writes a value.")
+              "PATCH takes no body: its parameters add to a number or set how long a key lives."
+                  + " PUT writes a value.")
           .asException();
     }
-    var touch = new Command.Touch(key, ttl, preconditions.shardCondition(), idempotencyKey);
-    return write(writesFor(keyspace, queryParameters), keyspace, touch, preconditions, timeout);
+    return write(writesFor(keyspace, queryParameters), keyspace, command, options);
+  }
+
+  private static Command.Add add(
+      byte[] key, QueryParameters queryParameters, WriteOptions options) {
+    return Increment.parse("add", queryParameters::text, QueryParameters::bad)
+        .command(key, TimeToLive.of(queryParameters), options.condition(), options.requestId());
+  }
+
+  /** Gives a key another TTL, and changes nothing else. */
+  private static Command.Touch touch(
+      byte[] key, QueryParameters queryParameters, WriteOptions options) {
+    for (String bound : List.of("min", "max")) {
+      if (queryParameters.has(bound)) {
+        throw QueryParameters.bad(bound, "is a bound of add: give add too, as in add=1.");
+      }
+    }
+    if (!queryParameters.has("ttl")) {
+      throw QueryParameters.bad(
+          "ttl", "is missing: PATCH sets how long a key lives, or with add=N adds to its number.");
+    }
+    long ttl = TimeToLive.of(queryParameters).orElseThrow();
+    return new Command.Touch(key, ttl, options.condition(), options.requestId());
   }
 
   private HttpResponse delete(
@@ -169,15 +196,13 @@ public final class KvService implements Gate.Guarded {
     QueryParameters queryParameters = query(request, DELETE_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
-    Preconditions preconditions = Preconditions.ofWrite(request.headers());
-    Optional<RequestId> idempotencyKey = IdempotencyHeader.of(request.headers());
-    Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // A body has no meaning here (RFC 9110 §9.3.5), but a request after a malformed one must not
     // run.
     BodyReader.discard(request, limits.valueBytesMax());
-    var delete = new Command.Delete(key, preconditions.shardCondition(), idempotencyKey);
-    return write(writes, keyspace, delete, preconditions, timeout);
+    var delete = new Command.Delete(key, options.condition(), options.requestId());
+    return write(writes, keyspace, delete, options);
   }
 
   /** As many replicas have to take the write as {@code w} says. */
@@ -188,13 +213,11 @@ public final class KvService implements Gate.Guarded {
   }
 
   private HttpResponse write(
-      ConditionalWrites writes,
-      String keyspace,
-      Command.Write command,
-      Preconditions preconditions,
-      Duration timeout) {
+      ConditionalWrites writes, String keyspace, Command.Write command, WriteOptions options) {
+    Preconditions preconditions = options.preconditions();
     try {
-      Outcome outcome = writes.write(keyspace, command, preconditions, deadlineNanos(timeout));
+      Outcome outcome =
+          writes.write(keyspace, command, preconditions, deadlineNanos(options.timeout()));
       return OutcomeResponses.ofWrite(outcome, command, preconditions);
     } catch (RuntimeException | Error e) {
       throw new UnknownOutcomeException(e);

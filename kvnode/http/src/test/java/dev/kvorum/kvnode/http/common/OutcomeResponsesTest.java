@@ -38,6 +38,7 @@ class OutcomeResponsesTest {
         Arguments.of(new Outcome.PreconditionFailed(OptionalLong.of(9)), 412, "etag:\"9\""),
         Arguments.of(new Outcome.PreconditionFailed(OptionalLong.empty()), 412, ""),
         Arguments.of(new Outcome.IdempotencyKeyReused(), 422, ""),
+        Arguments.of(new Outcome.TooManyWrites(), 422, ""),
         Arguments.of(new Outcome.Unknown(), 504, "kvorum-outcome:unknown"),
         Arguments.of(new Outcome.Found(new byte[1], 5, OptionalLong.empty()), 200, "etag:\"5\""),
         Arguments.of(

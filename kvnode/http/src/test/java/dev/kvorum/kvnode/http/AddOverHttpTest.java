@@ -1,0 +1,144 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Condition;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Adds to a number, by PATCH and in batches. */
+class AddOverHttpTest {
+
+  private static final TestServers SERVERS = new TestServers();
+  private static final FakeStore STORE = SERVERS.store;
+
+  @AfterAll
+  static void close() {
+    SERVERS.close();
+  }
+
+  @BeforeEach
+  void reset() {
+    STORE.rows.clear();
+    STORE.version = 6;
+    STORE.lastCommand = null;
+  }
+
+  private static Response patch(String query) throws IOException {
+    return SERVERS.client("PATCH /kv/default/n?" + query);
+  }
+
+  private static Response batch(boolean atomic, String members) throws IOException {
+    String line = "{'op':'add','key':'n'" + members + "}";
+    return SERVERS.client("POST /kv/default?atomic=" + atomic, line.replace('\'', '"'));
+  }
+
+  private static void assertSays(int status, String text, Response response) {
+    assertEquals(status, response.status(), response::text);
+    assertTrue(response.text().contains(text), response::text);
+  }
+
+  @Test
+  void theAnswerIsTheNewNumberWithItsVersion() throws IOException {
+    Response created = patch("add=5");
+    assertEquals(
+        List.of(201, "5", "\"7\"", "text/plain"),
+        List.of(
+            created.status(),
+            created.text(),
+            created.header("etag"),
+            created.header("content-type")));
+    assertSays(200, "-2", patch("add=-7"));
+    assertSays(200, "_count{operation=\"add\",outcome=\"ok\",}", SERVERS.admin("GET /metrics"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"+1, 1", "%2B1, 1", "007, 7", "0, 0", "-9223372036854775808, -9223372036854775808"})
+  void aNumberIsReadAsItWasTyped(String typed, String sum) throws IOException {
+    assertEquals(sum, patch("add=" + typed).text());
+  }
+
+  @Test
+  void boundsTtlAndConditionReachTheStore() throws IOException {
+    patch("add=2&min=-1&max=9&ttl=1m\r\nIf-None-Match: *");
+    List<Object> expected = List.of(2L, -1L, 9L, OptionalLong.of(60_000), new Condition.Absent());
+    assertEquals(expected, lastAdd());
+    STORE.lastCommand = null;
+    batch(false, ",'by':'2','min':-1,'max':'9','ttl':'1m','ifNoneMatch':'*'");
+    assertEquals(expected, lastAdd());
+    patch("add=1");
+    assertEquals(
+        List.of(1L, Long.MIN_VALUE, Long.MAX_VALUE, OptionalLong.empty(), Condition.ALWAYS),
+        lastAdd());
+  }
+
+  private static List<Object> lastAdd() {
+    var add = (Command.Add) STORE.lastCommand;
+    return List.of(add.by(), add.min(), add.max(), add.ttlMillis(), add.condition());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLineHasTheNumberAsItsValue(boolean atomic) throws IOException {
+    assertSays(
+        200, "{\"status\":201,\"etag\":\"\\\"7\\\"\",\"value\":\"3\"}", batch(atomic, ",'by':3"));
+  }
+
+  @Test
+  void aRefusalSaysWhy() throws IOException {
+    patch("add=5");
+    String range = "The number is 5, and adding 2 would not give one from 0 to 6.";
+    assertSays(409, range, patch("add=2&min=0&max=6"));
+    assertSays(200, range, batch(false, ",'by':2,'min':0,'max':6"));
+    assertSays(412, range, batch(true, ",'by':2,'min':0,'max':6"));
+    SERVERS.client("PUT /kv/default/n", "five");
+    assertSays(409, ":not-a-number", patch("add=1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "add=abc                 | add takes a whole number from -9223372036854775808 to",
+        "add                     | add takes a whole number",
+        "add=1.5                 | add takes a whole number",
+        "add=%D9%A1              | add takes a whole number",
+        "add=9223372036854775808 | add takes a whole number",
+        "add=1&max=              | max takes a whole number",
+        "add=1&min=3&max=2       | min may not be above max",
+        "add=1&ttl=0s            | ttl takes a duration",
+        "ttl=1m&max=2            | max is a bound of add"
+      })
+  void aBadQueryIsRefused(String query, String why) throws IOException {
+    assertSays(400, why, patch(query));
+    assertNull(STORE.lastCommand);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "``                         | An add needs by",
+        ",'by':1.5                  | by must be a whole number",
+        ",'by':'x'                  | by takes a whole number",
+        ",'by':9223372036854775808  | by takes a whole number",
+        ",'by':1,'min':3,'max':2    | min may not be above max",
+        ",'by':1,'value':'1'        | An add takes no value"
+      })
+  void aBadLineIsRefused(String members, String why) throws IOException {
+    assertSays(400, "Line 1: " + why, batch(false, members));
+    assertNull(STORE.lastCommand);
+  }
+}

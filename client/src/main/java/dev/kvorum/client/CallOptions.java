@@ -15,6 +15,12 @@ final class CallOptions {
   static final List<Kind> OF_READ =
       List.of(Kind.TIMEOUT, Kind.CONSISTENCY, Kind.MAX_STALENESS, Kind.R);
 
+  /** Those that a line of a batch has as members. */
+  static final List<Kind> OF_LINE = List.of(Kind.TTL, Kind.MIN, Kind.MAX);
+
+  private static final long TTL_MILLIS_MIN = 1000;
+  private static final long TTL_MILLIS_MAX = 3650L * 24 * 3600 * 1000;
+
   private final List<Option> options;
 
   private CallOptions(List<Option> options) {
@@ -49,22 +55,26 @@ final class CallOptions {
     return options;
   }
 
-  Optional<String> text(Kind kind) {
+  private Optional<Option> find(Kind kind) {
     for (Option option : options) {
       if (option.kind == kind) {
-        return Optional.of(option.text);
+        return Optional.of(option);
       }
     }
     return Optional.empty();
   }
 
   boolean has(Kind kind) {
-    return text(kind).isPresent();
+    return find(kind).isPresent();
+  }
+
+  private long number(Kind kind, long otherwise) {
+    Optional<Option> option = find(kind);
+    return option.isPresent() ? option.get().number : otherwise;
   }
 
   long timeoutNanos(Duration otherwise) {
-    Optional<String> nanos = text(Kind.TIMEOUT);
-    return nanos.isPresent() ? Long.parseLong(nanos.get()) : otherwise.toNanos();
+    return number(Kind.TIMEOUT, otherwise.toNanos());
   }
 
   /** For a write that may have a writer. */
@@ -76,6 +86,25 @@ final class CallOptions {
       return Repetition.WRITER_OR_KEY;
     }
     return has(Kind.AT_LEAST_ONCE) ? Repetition.AT_LEAST_ONCE : Repetition.WRITER;
+  }
+
+  /** Whether a bulk batch can carry them, and a node will accept their values. */
+  boolean fitsBulkLine() {
+    for (Option option : options) {
+      boolean fits =
+          switch (option.kind) {
+            case TIMEOUT, AT_LEAST_ONCE, MAX -> true;
+            case MIN -> option.number <= number(Kind.MAX, Long.MAX_VALUE);
+            case TTL ->
+                option.text.equals("none")
+                    || (option.number >= TTL_MILLIS_MIN && option.number <= TTL_MILLIS_MAX);
+            case CONSISTENCY, MAX_STALENESS, R, W, IDEMPOTENCY_KEY, KEY_WITHOUT_WRITER -> false;
+          };
+      if (!fits) {
+        return false;
+      }
+    }
+    return true;
   }
 
   Request addTo(Request plain) {

@@ -4,9 +4,13 @@ import static dev.kvorum.client.Condition.always;
 import static dev.kvorum.client.Operation.utf8;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one keyspace. Thread-safe.
@@ -21,6 +25,7 @@ import java.util.function.Function;
  */
 public final class Keyspace {
   private final KeyspaceCalls calls;
+  private volatile @Nullable AsyncKeyspace async;
 
   Keyspace(KeyspaceCalls calls) {
     this.calls = calls;
@@ -210,5 +215,104 @@ public final class Keyspace {
   public Optional<Entry> addIf(byte[] key, long by, Condition condition, Option... options) {
     Operation add = Operation.add(key, by, condition, options);
     return calls.run(add).entry(add.key());
+  }
+
+  /** Begins a transaction on keys of one partition. */
+  public AtomicBatch atomic() {
+    return new AtomicBatch(calls);
+  }
+
+  /**
+   * Reads keys of one partition as they are at one moment. Their values have up to 1 MiB together.
+   *
+   * @return an entry or nothing for each key, in the same order
+   */
+  public List<Optional<Entry>> getAtomic(String... keys) {
+    return getAtomic(Stream.of(keys).map(Operation::utf8).toArray(byte[][]::new));
+  }
+
+  /** As {@link #getAtomic(String...)}. */
+  public List<Optional<Entry>> getAtomic(byte[]... keys) {
+    return AtomicCall.get(calls, keys);
+  }
+
+  /**
+   * Reads a range. The stream fetches a page when it needs one, and throws {@link NotDoneException}
+   * if that fails. It holds no connection, so it need not be closed. It is no snapshot: a key that
+   * is written meanwhile may appear or not.
+   *
+   * @param options those of a {@link #get(String, Option...) get}
+   */
+  public Stream<Entry> scan(Range range, Option... options) {
+    return RowIterator.stream(range, rest -> pages().scan(rest, options));
+  }
+
+  /** Does a {@link #scan} without the values. */
+  public Stream<ListItem.Key> keys(Range range, Option... options) {
+    return RowIterator.stream(range, rest -> pages().keys(rest, options));
+  }
+
+  /**
+   * Lists a range as a directory: {@code list(prefix("users/"), "/")} has the key {@code users/ada}
+   * as itself, and all keys that begin with {@code users/eu/} as one folder. Otherwise it is like
+   * {@link #keys}.
+   */
+  public Stream<ListItem> list(Range range, String delimiter, Option... options) {
+    return RowIterator.stream(range, rest -> pages().list(rest, delimiter, options));
+  }
+
+  /**
+   * Counts a range. Nodes read each key for it, and it is no snapshot.
+   *
+   * @param range without a limit
+   * @param options those of a {@link #get(String, Option...) get}
+   */
+  public Count count(Range range, Option... options) {
+    return RowIterator.stream(range.requireNoLimit("count"), rest -> pages().count(rest, options))
+        .reduce(
+            new Count(0, 0),
+            (sum, part) ->
+                new Count(sum.keys() + part.keys(), sum.valueBytes() + part.valueBytes()));
+  }
+
+  /** Returns the calls that read a range one page at a time. */
+  public Pages pages() {
+    return new Pages(calls);
+  }
+
+  /**
+   * Deletes a range. That is not atomic: readers may see a part of it, and a key that is written
+   * meanwhile may stay.
+   *
+   * @param range a prefix, or both bounds, none of them empty; or {@link Range#all()}
+   * @param options {@link Option#timeout}, for each of its requests
+   * @return how many keys were deleted
+   * @throws OutcomeUnknownException if it has failed after it may have deleted keys. Call it again
+   *     for the rest.
+   */
+  public long deleteAll(Range range, Option... options) {
+    return deleteAll(range, deleted -> {}, options);
+  }
+
+  /**
+   * As {@link #deleteAll(Range, Option...)}.
+   *
+   * @param progress gets the number of deleted keys every few seconds, and at the end
+   */
+  public long deleteAll(Range range, LongConsumer progress, Option... options) {
+    return RangeDeletion.run(calls, range.requireNoLimit("deleteAll"), progress, options);
+  }
+
+  /** Returns the calls that don't block. */
+  public AsyncKeyspace async() {
+    AsyncKeyspace made = async;
+    return made != null ? made : makeAsync();
+  }
+
+  private synchronized AsyncKeyspace makeAsync() {
+    if (async == null) {
+      async = new AsyncKeyspace(calls);
+    }
+    return async;
   }
 }

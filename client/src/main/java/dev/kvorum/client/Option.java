@@ -15,6 +15,9 @@ public final class Option {
   /** As it is sent. */
   final String text;
 
+  /** A bound, a TTL in milliseconds, or a timeout in nanoseconds. */
+  final long number;
+
   /** Those with a parameter are sent as one. */
   enum Kind {
     TTL("ttl"),
@@ -37,6 +40,11 @@ public final class Option {
   }
 
   private Option(Kind kind, String text) {
+    this(kind, text, 0);
+  }
+
+  private Option(Kind kind, String text, long number) {
+    this.number = number;
     this.kind = kind;
     this.text = Objects.requireNonNull(text);
   }
@@ -46,7 +54,7 @@ public final class Option {
    * earlier TTL. For an add it counts only if the add makes the key.
    */
   public static Option ttl(Duration ttl) {
-    return new Option(Kind.TTL, millis(ttl));
+    return new Option(Kind.TTL, millis(ttl) + "ms", millis(ttl));
   }
 
   /** For a put or an add: the key never expires, even if its keyspace has a default TTL. */
@@ -56,12 +64,12 @@ public final class Option {
 
   /** For an add: it changes nothing if the result would be below this. */
   public static Option min(long lowest) {
-    return new Option(Kind.MIN, Long.toString(lowest));
+    return new Option(Kind.MIN, Long.toString(lowest), lowest);
   }
 
   /** For an add: it changes nothing if the result would be above this. */
   public static Option max(long highest) {
-    return new Option(Kind.MAX, Long.toString(highest));
+    return new Option(Kind.MAX, Long.toString(highest), highest);
   }
 
   /** For a read: how new its result must be. */
@@ -71,7 +79,7 @@ public final class Option {
 
   /** For a read, beside {@link Consistency#STALE}: how old its result may be, up to an hour. */
   public static Option maxStaleness(Duration age) {
-    return new Option(Kind.MAX_STALENESS, millis(age));
+    return new Option(Kind.MAX_STALENESS, millis(age) + "ms");
   }
 
   /** For a read in a leaderless keyspace: how many replicas must answer. */
@@ -86,7 +94,8 @@ public final class Option {
 
   /** For any call: how long it may take, at most 60 s. For a range, it counts for each page. */
   public static Option timeout(Duration timeout) {
-    return new Option(Kind.TIMEOUT, Long.toString(CallSettings.checkTimeout(timeout).toNanos()));
+    return new Option(
+        Kind.TIMEOUT, timeout.toString(), CallSettings.checkTimeout(timeout).toNanos());
   }
 
   /**
@@ -114,8 +123,8 @@ public final class Option {
   }
 
   /** Rounded up, as nodes do. */
-  private static String millis(Duration time) {
-    return time.plusNanos(999_999).toMillis() + "ms";
+  private static long millis(Duration time) {
+    return time.plusNanos(999_999).toMillis();
   }
 
   @Override

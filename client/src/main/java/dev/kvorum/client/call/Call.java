@@ -95,6 +95,11 @@ public final class Call implements AutoCloseable {
     return goesOn;
   }
 
+  /** Sends the next attempt elsewhere, if it can: the node has refused a line of a batch. */
+  public void avoidLastNode() {
+    exchanges.avoidLast();
+  }
+
   public int attempts() {
     return exchanges.count();
   }

@@ -33,6 +33,7 @@ final class Exchanges {
   private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
 
   private int count;
+  private Optional<InetSocketAddress> last = Optional.empty();
 
   private record Hold(long untilNanos, Failure failure) {}
 
@@ -45,6 +46,11 @@ final class Exchanges {
 
   int count() {
     return count;
+  }
+
+  void avoidLast() {
+    last.ifPresent(address -> pool.avoid(address, AVOID_REFUSING));
+    last = Optional.empty();
   }
 
   /** How an attempt uses its connection. */
@@ -64,6 +70,7 @@ final class Exchanges {
         Connection connection = pool.borrow(deadlineNanos);
         Hold hold = holds.remove(connection.address);
         if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
+          last = Optional.of(connection.address);
           return exchange(connection, request, mode, reader);
         }
         pool.giveBack(connection);

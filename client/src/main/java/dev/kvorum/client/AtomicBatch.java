@@ -1,0 +1,130 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.Condition.always;
+import static dev.kvorum.client.Operation.utf8;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A transaction: its writes take effect together, and only if all its checks hold.
+ *
+ * <pre>{@code
+ * shop.atomic()
+ *     .check("{u7}/name", absent())
+ *     .put("{u7}/name", "Ada")
+ *     .add("{u7}/changes", 1)
+ *     .commit();
+ * }</pre>
+ *
+ * <p>All keys must be in one partition, as keys with the same text in braces are. Checks see the
+ * keys as they were before the batch. It writes a key once at most, and has up to 512 steps and 1
+ * MiB. It has no reads: read by {@link Keyspace#getAtomic(String...)}, and check here that the keys
+ * are {@link Condition#unchanged unchanged}.
+ *
+ * <p>Nothing is sent before the commit. It is not thread-safe.
+ */
+public final class AtomicBatch {
+  private final KeyspaceCalls calls;
+  private final List<Operation> operations = new ArrayList<>();
+
+  AtomicBatch(KeyspaceCalls calls) {
+    this.calls = calls;
+  }
+
+  /** Adds a condition of the whole batch. */
+  public AtomicBatch check(String key, Condition condition) {
+    return check(utf8(key), condition);
+  }
+
+  /** As {@link #check(String, Condition)}. */
+  public AtomicBatch check(byte[] key, Condition condition) {
+    if (!condition.isSimple()) {
+      throw new IllegalArgumentException("an atomic batch can't check " + condition);
+    }
+    return condition == always() ? this : with(Operation.check(key, condition));
+  }
+
+  /**
+   * Adds a put.
+   *
+   * @param options {@link Option#ttl}, {@link Option#noTtl}
+   */
+  public AtomicBatch put(String key, String value, Option... options) {
+    return put(utf8(key), utf8(value), options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public AtomicBatch put(String key, byte[] value, Option... options) {
+    return put(utf8(key), value, options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public AtomicBatch put(byte[] key, byte[] value, Option... options) {
+    return with(Operation.put(key, value, always(), ofStep(options)));
+  }
+
+  /** Adds a deletion. The key need not exist. */
+  public AtomicBatch delete(String key) {
+    return delete(utf8(key));
+  }
+
+  /** As {@link #delete(String)}. */
+  public AtomicBatch delete(byte[] key) {
+    return with(Operation.delete(key, always()));
+  }
+
+  /** Adds a renewal of a TTL. The batch is aborted if there is no such key. */
+  public AtomicBatch touch(String key, Duration ttl) {
+    return touch(utf8(key), ttl);
+  }
+
+  /** As {@link #touch(String, Duration)}. */
+  public AtomicBatch touch(byte[] key, Duration ttl) {
+    return with(Operation.touch(key, Option.ttl(ttl), always()));
+  }
+
+  /**
+   * Adds to a counter. The batch is aborted if the value is no number, or the result out of range.
+   *
+   * @param options {@link Option#min}, {@link Option#max}, {@link Option#ttl}, {@link Option#noTtl}
+   */
+  public AtomicBatch add(String key, long by, Option... options) {
+    return add(utf8(key), by, options);
+  }
+
+  /** As {@link #add(String, long, Option...)}. */
+  public AtomicBatch add(byte[] key, long by, Option... options) {
+    return with(Operation.add(key, by, always(), ofStep(options)));
+  }
+
+  /**
+   * Sends the batch, which is expected to succeed.
+   *
+   * @param options {@link Option#timeout}, {@link Option#idempotencyKey}
+   * @throws NotDoneException also if the batch is aborted, with the problem of the failed step
+   */
+  public AtomicResult.Committed commit(Option... options) {
+    return AtomicCall.send(calls, List.copyOf(operations), options).committed();
+  }
+
+  /**
+   * Sends the batch, and returns an abort as a result.
+   *
+   * @param options {@link Option#timeout}, {@link Option#idempotencyKey}
+   */
+  public AtomicResult tryCommit(Option... options) {
+    return AtomicCall.send(calls, List.copyOf(operations), options).result();
+  }
+
+  private static Option[] ofStep(Option... options) {
+    CallOptions.of("a step of an atomic batch", CallOptions.OF_LINE, options);
+    return options;
+  }
+
+  private AtomicBatch with(Operation operation) {
+    operations.add(operation);
+    return this;
+  }
+}

@@ -1,0 +1,77 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.call.Repetition;
+import dev.kvorum.client.http.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * An atomic batch with the node's replies. It either reads or writes: to the repeat of a batch that
+ * does both, a node answers with the values of that later time.
+ */
+record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCommitted) {
+  private static final int NOT_DONE = 424;
+
+  static AtomicCall send(KeyspaceCalls calls, List<Operation> operations, Option... options) {
+    if (operations.isEmpty()) {
+      return new AtomicCall(operations, List.of(), true);
+    }
+    CallOptions checked =
+        CallOptions.of(
+            "commit", List.of(Option.Kind.TIMEOUT, Option.Kind.IDEMPOTENCY_KEY), options);
+    boolean isWrite = operations.stream().anyMatch(Operation::isWrite);
+    Request request = BatchLines.request(calls.keyspace(), operations).withParameter("atomic=true");
+    return calls.fetch(
+        calls.begin("atomic", isWrite, checked),
+        checked.addTo(request),
+        isWrite ? checked.repetition() : Repetition.ALWAYS,
+        response ->
+            new AtomicCall(
+                operations,
+                BatchLines.read(response, operations.size(), new ArrayList<>()),
+                response.status() == 200));
+  }
+
+  static List<Optional<Entry>> get(KeyspaceCalls calls, byte[]... keys) {
+    AtomicCall call = send(calls, Arrays.stream(keys).map(Operation::get).toList());
+    call.committed();
+    return IntStream.range(0, keys.length)
+        .mapToObj(i -> call.replies.get(i).entry(call.operations.get(i).key()))
+        .toList();
+  }
+
+  AtomicResult.Committed committed() {
+    if (!isCommitted) {
+      int step = failedStep();
+      throw replies.get(step).notDone("the atomic batch, whose step " + step + " has failed,");
+    }
+    return new AtomicResult.Committed(operations, replies);
+  }
+
+  AtomicResult result() {
+    if (isCommitted) {
+      return committed();
+    }
+    int step = failedStep();
+    Reply reply = replies.get(step);
+    return new AtomicResult.Aborted(
+        step,
+        new String(operations.get(step).key(), StandardCharsets.UTF_8),
+        Problem.of(reply.problem().orElseThrow().detail()),
+        reply.version());
+  }
+
+  private int failedStep() {
+    return IntStream.range(0, replies.size())
+        .filter(i -> replies.get(i).problem().isPresent() && replies.get(i).status() != NOT_DONE)
+        // A get has its answer also in a batch that has failed.
+        .filter(
+            i -> operations.get(i).type() != Operation.Type.GET || replies.get(i).status() != 404)
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,168 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.call.Attempt;
+import dev.kvorum.client.call.AttemptEnd;
+import dev.kvorum.client.call.Call;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.Repetition;
+import dev.kvorum.client.call.RetryRules;
+import dev.kvorum.client.call.WriterPool;
+import dev.kvorum.client.http.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends calls for different keys as one bulk batch, and repeats the lines that have not ended. The
+ * {@link RetryRules} hold for each line by itself.
+ */
+final class BulkCall {
+  /** With these a node may reject a whole batch for one line, or for being a batch. */
+  private static final Set<Integer> REJECTED_AS_WHOLE = Set.of(400, 403, 413, 501);
+
+  private final KeyspaceCalls calls;
+  private final Consumer<List<QueuedCall<?>>> onEnded;
+  private final List<Line> open = new ArrayList<>();
+  private final List<QueuedCall<?>> alone = new ArrayList<>();
+
+  private static final class Line {
+    final QueuedCall<?> call;
+    final RetryRules rules;
+    final boolean hadWriter;
+    int attempts;
+    @Nullable Failure failure;
+    boolean isOpen = true;
+
+    Line(QueuedCall<?> call, Repetition repetition) {
+      this.call = call;
+      rules = new RetryRules(repetition);
+      hadWriter = repetition.hasWriter();
+    }
+  }
+
+  /**
+   * @param onEnded gets each call once, when it has ended
+   */
+  BulkCall(KeyspaceCalls calls, Consumer<List<QueuedCall<?>>> onEnded) {
+    this.calls = calls;
+    this.onEnded = onEnded;
+  }
+
+  /** Returns the calls that have not ended: nothing of them was done, and each must go alone. */
+  List<QueuedCall<?>> run(List<QueuedCall<?>> batch) {
+    long deadlineNanos = batch.get(0).begun.deadlineNanos();
+    boolean takesWriter =
+        writers().usable(Repetition.WRITER, calls.keyspace()).hasWriter()
+            && batch.stream().anyMatch(call -> call.operation.isWrite());
+    for (QueuedCall<?> call : batch) {
+      deadlineNanos += Math.min(0, call.begun.deadlineNanos() - deadlineNanos);
+      // A read shares the request of the writes, with their writer or without.
+      Repetition wanted =
+          call.operation.isWrite() ? call.operation.repetition() : Repetition.AT_LEAST_ONCE;
+      open.add(new Line(call, takesWriter ? wanted : wanted.withoutWriter()));
+    }
+    try (Call call = calls.transport().begin(deadlineNanos)) {
+      repeatUntilEnded(call);
+    } catch (CallFailedException neverSent) {
+      batch.forEach(call -> call.end(calls.failed(call.begun, 0, neverSent)));
+      onEnded.accept(batch);
+    }
+    return alone;
+  }
+
+  private void repeatUntilEnded(Call call) {
+    do {
+      attempt(call, true);
+      attempt(call, false);
+    } while (!open.isEmpty() && call.pauseAfter(Objects.requireNonNull(open.get(0).failure)));
+    open.forEach(this::fail);
+    handOver();
+  }
+
+  /** Lines that have just lost their writer go into the attempt without one. */
+  private void attempt(Call call, boolean hasWriter) {
+    List<Line> lines = open.stream().filter(line -> line.rules.hasWriter() == hasWriter).toList();
+    if (lines.isEmpty()) {
+      return;
+    }
+    List<Reply> replies = new ArrayList<>(lines.size());
+    Attempt<?> attempt =
+        call.attempt(
+            BatchLines.request(
+                calls.keyspace(), lines.stream().map(line -> line.call.operation).toList()),
+            hasWriter,
+            lines.stream().allMatch(line -> line.rules.isRepeatable()),
+            response -> BatchLines.read(response, lines.size(), replies));
+    for (int i = 0; i < lines.size(); i++) {
+      lines.get(i).attempts++;
+      if (i < replies.size()) {
+        onReply(lines.get(i), replies.get(i), call);
+      } else {
+        onNoReply(lines.get(i), attempt.end(), attempt.failure().orElseThrow());
+      }
+    }
+    handOver();
+  }
+
+  private void onReply(Line line, Reply reply, Call call) {
+    line.failure = reply.problem().orElse(null);
+    String type = reply.problem().isPresent() ? reply.problem().get().detail().type() : "";
+    switch (line.rules.after(AttemptEnd.ofNode(reply.status(), type))) {
+      case RESULT -> {
+        if (line.hadWriter && !line.rules.hasWriter() && line.call.operation.isWrite()) {
+          writers().refusedIn(calls.keyspace());
+        }
+        calls.report(line.call.begun, CallListener.Outcome.RESULT, line.attempts);
+        line.call.end(reply);
+        line.isOpen = false;
+      }
+      case AGAIN -> call.avoidLastNode();
+      case AGAIN_WITHOUT_WRITER -> {}
+      case NOT_DONE, UNKNOWN -> fail(line);
+    }
+  }
+
+  /** The request has failed as a whole, or its answer has ended before this line. */
+  private void onNoReply(Line line, AttemptEnd end, Failure failure) {
+    line.failure = failure;
+    // No node answers a whole batch with the result of one key.
+    switch (line.rules.after(end == AttemptEnd.RESULT ? AttemptEnd.UNTRUSTED : end)) {
+      case AGAIN, AGAIN_WITHOUT_WRITER -> {}
+      case RESULT, UNKNOWN -> fail(line);
+      case NOT_DONE -> {
+        if (failure.problem().filter(p -> REJECTED_AS_WHOLE.contains(p.status())).isPresent()) {
+          alone.add(line.call);
+          line.isOpen = false;
+        } else {
+          fail(line);
+        }
+      }
+    }
+  }
+
+  private void fail(Line line) {
+    var cause = new CallFailedException(Objects.requireNonNull(line.failure), line.rules.giveUp());
+    line.call.end(calls.failed(line.call.begun, line.attempts, cause));
+    line.isOpen = false;
+  }
+
+  private void handOver() {
+    List<QueuedCall<?>> ended = new ArrayList<>();
+    for (Line line : open) {
+      if (line.call.hasEnded()) {
+        ended.add(line.call);
+      }
+    }
+    open.removeIf(line -> !line.isOpen);
+    if (!ended.isEmpty()) {
+      onEnded.accept(ended);
+    }
+  }
+
+  private WriterPool writers() {
+    return calls.transport().writers();
+  }
+}

@@ -1,0 +1,9 @@
+package dev.kvorum.client;
+
+/**
+ * The size of a range.
+ *
+ * @param keys how many it has
+ * @param valueBytes the sum of the sizes of their values
+ */
+public record Count(long keys, long valueBytes) {}

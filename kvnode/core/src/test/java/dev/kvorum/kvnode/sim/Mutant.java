@@ -549,7 +549,7 @@ enum Mutant {
   EXPIRES_WHILE_LOADING(Scenario.Kind.BACKED_UP, BackupMutations.servesWhileLoading()),
 
   /** The keys of a range are deleted whatever their versions are by then. */
-  DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.RESHAPED, BrokenCalls.deletingWithoutVersions()),
+  DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.COUNTED, BrokenCalls.deletingWithoutVersions()),
 
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),

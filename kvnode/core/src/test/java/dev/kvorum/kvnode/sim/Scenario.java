@@ -246,11 +246,6 @@ record Scenario(
     return isMixed() && isWithKeyspaces(seed);
   }
 
-  /** Whether a client lists and deletes ranges. */
-  boolean hasRanges() {
-    return isMixed() && seed % 7 == 6;
-  }
-
   /** Whether there is a leaderless keyspace. */
   boolean hasLeaderless() {
     return hasLeaderlessOnly() || isMixed() && seed % 5 == 3;

@@ -99,7 +99,7 @@ final class Simulation {
       cutClient = Optional.of(new CutClient(context, nodes, random.split()));
       restoreClient = Optional.of(new RestoreClient(context, nodes, random.split()));
     }
-    if (scenario.hasRanges()) {
+    if (scenario.hasWriters()) {
       rangeClient = Optional.of(new RangeClient(context, nodes, random.split()));
     }
   }

@@ -6,12 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import dev.kvorum.client.http.Endpoint;
-import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.client.http.ScriptedServer;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,11 +27,11 @@ class DependenciesTest {
       Pattern.compile("com/fasterxml/jackson/(?!core/)|dev/kvorum/client/admin/");
 
   @ParameterizedTest
-  @ValueSource(strings = {"http", "lock", "tls"})
+  @ValueSource(strings = {"", "call", "http", "lock", "tls"})
   void noClassRefersToAnOptionalDependency(String name) throws Exception {
-    Path folder = Path.of(location(RetryLoop.class).toURI()).resolve("dev/kvorum/client/" + name);
+    Path folder = Path.of(location(Kvorum.class).toURI()).resolve("dev/kvorum/client/" + name);
     try (Stream<Path> listing = Files.list(folder)) {
-      List<Path> files = listing.toList();
+      List<Path> files = listing.filter(Files::isRegularFile).toList();
       assertFalse(files.isEmpty());
       for (Path file : files) {
         assertFalse(
@@ -50,20 +43,20 @@ class DependenciesTest {
 
   @Test
   void aGetAndAPutSucceedWithoutJackson() throws Exception {
-    assertEquals("200", sendWith("GET", response(200, "1", "ETag: \"7\"")));
-    assertEquals("201", sendWith("PUT", response(201, "", "ETag: \"7\"")));
+    assertEquals("7", sendWith("GET", response(200, "1", "ETag: \"7\"")));
+    assertEquals("7", sendWith("PUT", response(201, "", "ETag: \"7\"")));
   }
 
   @Test
   void aProblemIsReadWithJacksonCoreAlone() throws Exception {
-    assertEquals("forbidden (403)", sendWith("GET", problem(403, "forbidden"), JsonFactory.class));
+    assertEquals("forbidden", sendWith("GET", problem(403, "forbidden"), JsonFactory.class));
   }
 
   /** Runs {@link Sender} with only the JDK, the client and the jars of these classes. */
   private static Object sendWith(String method, String answer, Class<?>... libraries)
       throws Exception {
     URL[] classPath =
-        Stream.concat(Stream.of(RetryLoop.class, Sender.class), Stream.of(libraries))
+        Stream.concat(Stream.of(Kvorum.class, Sender.class), Stream.of(libraries))
             .map(DependenciesTest::location)
             .toArray(URL[]::new);
     try (var node = new ScriptedServer(answer);
@@ -85,12 +78,12 @@ class DependenciesTest {
     private Sender() {}
 
     public static String send(String method, String url) {
-      var loop = new RetryLoop(new Endpoints(Endpoint.parseList(url), Duration.ofMinutes(1)));
-      var request = new Request(method, "/kv/default/a", Map.of(), new byte[0]);
-      try {
-        return String.valueOf(loop.send(request, RetryPolicies.firstReady()).status());
-      } catch (RequestFailedException failed) {
-        return failed.getMessage();
+      try (Kvorum kvorum = Kvorum.builder().endpoints(url).timeout(Duration.ofMinutes(1)).build()) {
+        Keyspace keys = kvorum.keyspace("default");
+        return String.valueOf(
+            method.equals("PUT") ? keys.put("a", "") : keys.get("a").orElseThrow().version());
+      } catch (NotDoneException failed) {
+        return failed.problem().orElseThrow().type();
       }
     }
   }

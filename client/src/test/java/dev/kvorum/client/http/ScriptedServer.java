@@ -75,7 +75,12 @@ public final class ScriptedServer implements AutoCloseable {
   private void serve() {
     while (!socket.isClosed()) {
       try (Socket client = socket.accept()) {
-        String script = answers.apply(readHead(client.getInputStream()));
+        InputStream in = client.getInputStream();
+        String head = readHead(in);
+        while (in.available() > 0) {
+          in.read();
+        }
+        String script = answers.apply(head);
         requests.incrementAndGet();
         client.getOutputStream().write(script.getBytes(StandardCharsets.ISO_8859_1));
       } catch (IOException ended) {
@@ -84,7 +89,7 @@ public final class ScriptedServer implements AutoCloseable {
     }
   }
 
-  private static String readHead(InputStream in) throws IOException {
+  public static String readHead(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
@@ -92,9 +97,6 @@ public final class ScriptedServer implements AutoCloseable {
         throw new IOException("the client has gone");
       }
       head.append((char) next);
-    }
-    while (in.available() > 0) {
-      in.read();
     }
     return head.toString();
   }

@@ -1,0 +1,126 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.ScriptedNode.lines;
+import static dev.kvorum.client.ScriptedNode.ok;
+import static dev.kvorum.client.ScriptedNode.problem;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class AsyncKeyspaceTest {
+  private final CompletableFuture<String> firstAnswer = new CompletableFuture<>();
+
+  /** Holds its answers back until {@link #firstAnswer} is there. An add returns its argument. */
+  private String answer(ScriptedNode.Received request) {
+    String first = firstAnswer.join();
+    if (request.body().equals("first")) {
+      return first;
+    }
+    if (!request.line().startsWith("POST")) {
+      return ok(1, request.parameter("add"));
+    }
+    return lines(
+        200, request.body().replaceAll(".*\"by\":\"(\\d+)\".*", "{'status':200,'value':'$1'}"));
+  }
+
+  private static Throwable failure(CompletableFuture<?> future) {
+    return assertThrows(CompletionException.class, future::join).getCause();
+  }
+
+  @Test
+  void waitingCallsAreJoinedAndCloseWaitsForThem() throws IOException {
+    try (var node = new ScriptedNode(this::answer)) {
+      Kvorum kvorum = node.client().executor(Runnable::run).build();
+      AsyncKeyspace shop = kvorum.keyspace("shop").async();
+      List<CompletableFuture<Long>> adds =
+          IntStream.range(0, 1000).mapToObj(i -> shop.add("k" + i, i)).toList();
+      firstAnswer.complete("");
+      kvorum.close();
+      for (int i = 0; i < adds.size(); i++) {
+        assertEquals(i, adds.get(i).getNow(-1L));
+      }
+      assertTrue(node.requests.size() < 100, () -> node.requests.size() + " requests");
+      assertTrue(node.connections.size() <= 4);
+      assertInstanceOf(NotDoneException.class, failure(shop.get("a")));
+      assertInstanceOf(NotDoneException.class, failure(kvorum.keyspace("new").async().get("a")));
+    }
+  }
+
+  @Test
+  void aWriteBehindAnUnknownOneIsNotSent() throws IOException {
+    try (var node = new ScriptedNode(this::answer)) {
+      AsyncKeyspace shop = node.keyspace().async();
+      var lost = shop.put("a", "first");
+      var behind = shop.put("a", "second");
+      firstAnswer.complete(problem(409, "superseded"));
+      assertInstanceOf(OutcomeUnknownException.class, failure(lost));
+      assertInstanceOf(NotDoneException.class, failure(behind));
+      shop.put("a", "third").join();
+      assertEquals(
+          List.of("first", "third"),
+          node.requests.stream().map(ScriptedNode.Received::body).toList());
+    }
+  }
+
+  @Test
+  void aQueuedCallEndsAtItsOwnDeadline() throws IOException {
+    try (var node = new ScriptedNode(this::answer)) {
+      AsyncKeyspace shop = node.keyspace().async();
+      var slow = shop.put("a", "first");
+      var hasty = shop.get("a", Option.timeout(Duration.ofMillis(1)));
+      assertInstanceOf(NotDoneException.class, failure(hasty));
+      assertFalse(slow.isDone());
+      firstAnswer.complete(ok(1, ""));
+      slow.join();
+    }
+  }
+
+  @Test
+  void aCallbackMayWaitForAnotherCall() throws IOException {
+    try (var node = new ScriptedNode(this::answer)) {
+      AsyncKeyspace shop = node.keyspace().async();
+      List<CompletableFuture<Long>> nested =
+          IntStream.range(0, 20)
+              .mapToObj(i -> shop.add("k" + i, 1).thenApply(n -> shop.add("k" + i, 2).join()))
+              .toList();
+      firstAnswer.complete("");
+      nested.forEach(add -> assertEquals(2, add.join()));
+    }
+  }
+
+  @Test
+  void anExceptionOfTheTokenSourceEndsOnlyItsCall() throws IOException {
+    firstAnswer.complete("");
+    var isBroken = new AtomicBoolean(true);
+    try (var node = new ScriptedNode(this::answer)) {
+      AsyncKeyspace shop =
+          node.client()
+              .token(
+                  () -> {
+                    if (isBroken.getAndSet(false)) {
+                      throw new IllegalStateException();
+                    }
+                    return "token";
+                  })
+              .maxConnections(1)
+              .build()
+              .keyspace("shop")
+              .async();
+      assertInstanceOf(IllegalStateException.class, failure(shop.add("a", 1)));
+      assertEquals(2, shop.add("a", 2).join());
+    }
+  }
+}

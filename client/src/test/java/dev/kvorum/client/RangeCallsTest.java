@@ -1,0 +1,86 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.ScriptedNode.BREAK;
+import static dev.kvorum.client.ScriptedNode.answer;
+import static dev.kvorum.client.ScriptedNode.lines;
+import static dev.kvorum.client.ScriptedNode.problem;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Scans, counts and deletions of ranges, over several pages. */
+@Timeout(300)
+class RangeCallsTest {
+  private static String row(String key) {
+    return "{'key':'" + key + "','value':'v','etag':'\\'1\\''}";
+  }
+
+  @Test
+  void aScanGoesOnAfterAnEmptyPageAndRepeatsABrokenOneWithoutARowTwice() throws IOException {
+    try (var node =
+        new ScriptedNode(
+            lines(200, row("a"), "{'cursor':'c1'}"),
+            lines(200, "{'cursor':'c2'}"),
+            lines(200, row("b"), "{'key':'c','val"),
+            lines(200, row("b"), row("c"), "{'cursor':'c3'}"))) {
+      assertEquals(
+          List.of("a", "b", "c"),
+          node.keyspace().scan(Range.prefix("").reversed().limit(3)).map(Entry::key).toList());
+      assertEquals(List.of("", "c1", "c2", "c2"), node.parameters("cursor"));
+      assertEquals(List.of("3", "2", "2", "2"), node.parameters("limit"));
+      assertEquals("true", node.requests.get(3).parameter("reverse"));
+    }
+  }
+
+  @Test
+  void aScanFetchesOnlyThePagesThatAreUsed() throws IOException {
+    try (var node = new ScriptedNode(lines(200, row("a"), "{'cursor':'c1'}"))) {
+      assertEquals("a", node.keyspace().scan(Range.all()).findFirst().orElseThrow().key());
+      assertEquals(1, node.requests.size());
+    }
+  }
+
+  @Test
+  void aCountAddsUpItsPages() throws IOException {
+    try (var node =
+        new ScriptedNode(
+            lines(200, "{'count':7,'bytes':900}", "{'cursor':'c1'}"),
+            lines(200, "{'count':1,'bytes':5}"))) {
+      assertEquals(new Count(8, 905), node.keyspace().count(Range.between("a", "b")));
+      assertEquals(
+          "GET /kv/shop?end64=Yg&start64=YQ&cursor=c1&count=true", node.requests.get(1).line());
+    }
+  }
+
+  @Test
+  void onlyTheWholeRangeIsDeletedAsAll() throws IOException {
+    try (var node = new ScriptedNode(answer(200, "{\"deleted\":2}"))) {
+      Keyspace shop = node.keyspace();
+      for (Range range : List.of(Range.all(), Range.prefix(""), Range.all().from(""))) {
+        assertEquals(2, shop.deleteAll(range));
+      }
+      assertEquals(List.of("true", "", ""), node.parameters("all"));
+    }
+  }
+
+  @Test
+  void aDeletionIsNotRepeatedAndIsNotCalledNotDoneAfterAPart() throws IOException {
+    String part = answer(200, "{\"deleted\":2,\"cursor\":\"c1\"}");
+    String forbidden = problem(403, "forbidden");
+    try (var node = new ScriptedNode(BREAK, forbidden, part, part, forbidden)) {
+      Keyspace shop = node.keyspace();
+      Range range = Range.prefix("a");
+      List<Long> progress = new ArrayList<>();
+      assertThrows(OutcomeUnknownException.class, () -> shop.deleteAll(range));
+      assertThrows(NotDoneException.class, () -> shop.deleteAll(range));
+      assertThrows(OutcomeUnknownException.class, () -> shop.deleteAll(range, progress::add));
+      assertEquals(List.of(2L, 4L), progress);
+      assertEquals(List.of("", "", "", "c1", "c1"), node.parameters("cursor"));
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.ScriptedNode.BREAK;
+import static dev.kvorum.client.ScriptedNode.answer;
+import static dev.kvorum.client.ScriptedNode.ok;
+import static dev.kvorum.client.ScriptedNode.problem;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows each way in which an attempt can end. */
+@Timeout(300)
+class RetryTableTest {
+  private static final String OK = ok(7, "");
+
+  /** Each column is the outcome and the number of requests, if the second one succeeds. */
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # first answer,              read,       writer,     key,        other write
+          404 key-not-found,           RESULT 1,   RESULT 1,   RESULT 1,   RESULT 1
+          412 precondition-failed,     RESULT 1,   RESULT 1,   RESULT 1,   RESULT 1
+          409 superseded,              NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
+          200 foreign,                 NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
+          503 no-leader,               RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
+          503 idempotency-table-full,  RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
+          429 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
+          401 unauthenticated,         NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
+          307 foreign,                 NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
+          404 foreign,                 NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
+          404 keyspace-not-found,      NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
+          507 disk-full,               NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
+          400 bad-parameter,           NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
+          400 needs-raft,              NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
+          501 not-available,           NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
+          500 internal-error,          RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
+          504 outcome-unknown,         RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
+          503 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
+          507 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
+          break,                       RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
+          """)
+  void eachKindOfRequestFollowsTheTable(
+      String first, String read, String writer, String key, String other) throws IOException {
+    Condition always = Condition.always();
+    assertEquals(
+        List.of(read, writer, key, other),
+        List.of(
+            outcome(shop -> shop.get("a"), first),
+            outcome(shop -> shop.putIf("a", "x", always), first),
+            outcome(shop -> shop.putIf("a", "x", always, Option.idempotencyKey("k")), first),
+            outcome(shop -> shop.putIf("a", "x", Condition.ifMatch("\"1\", \"2\"")), first)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "412 precondition-failed, RESULT 2",
+    "503 no-leader, RESULT 3",
+    "503 idempotency-table-full, RESULT 3",
+    "400 bad-parameter, UNKNOWN 2",
+    "400 needs-raft, UNKNOWN 2",
+    "401 unauthenticated, UNKNOWN 2",
+    "507 disk-full, UNKNOWN 2"
+  })
+  void afterALostAnswerOnlyAResultEndsTheDoubt(String second, String expected) throws IOException {
+    assertEquals(
+        expected, outcome(shop -> shop.putIf("a", "x", Condition.absent()), "break", second));
+  }
+
+  @Test
+  void aRepeatHasTheSameNumberAndTheNextWriteAHigherOne() throws IOException {
+    try (var node = new ScriptedNode(BREAK, problem(503, "idempotency-table-full"), OK)) {
+      Keyspace shop = node.keyspace();
+      shop.put("a", "x");
+      shop.put("b", "x");
+      String id = node.parameters("writer").get(0).split("\\.")[0];
+      assertTrue(id.matches("[A-Za-z0-9_-]{22}"), id);
+      assertEquals(List.of(id + ".1", id + ".1", id + ".1", id + ".2"), node.parameters("writer"));
+      assertEquals(Set.of("3000ms"), Set.copyOf(node.parameters("timeout")));
+      node.keyspace().put("a", "x");
+      assertFalse(node.parameters("writer").get(4).startsWith(id));
+    }
+  }
+
+  @Test
+  void aKeyspaceThatHasRefusedWritersGetsNoneAndItsLostWritesAreNotRepeated() throws IOException {
+    try (var node = new ScriptedNode(problem(400, "needs-raft"), OK, BREAK, OK)) {
+      Kvorum kvorum = node.client().build();
+      kvorum.keyspace("carts").put("a", "x");
+      assertThrows(OutcomeUnknownException.class, () -> kvorum.keyspace("carts").put("a", "y"));
+      kvorum.keyspace("shop").put("a", "x");
+      assertEquals(List.of(true, false, false, true), haveWriters(node));
+    }
+  }
+
+  @Test
+  void theAttemptWithoutAWriterIsNotRepeated() throws IOException {
+    assertEquals("UNKNOWN 2", outcome(shop -> shop.put("a", "x"), "400 bad-parameter", "break"));
+  }
+
+  @Test
+  void aRejectionThatTheWriterHasNotCausedLeavesWritersInUse() throws IOException {
+    String bad = problem(400, "bad-parameter");
+    try (var node = new ScriptedNode(bad, bad, OK)) {
+      Keyspace shop = node.keyspace();
+      var failed = assertThrows(NotDoneException.class, () -> shop.put("a", "x"));
+      assertEquals(Optional.of(new Problem(400, "bad-parameter", "Details.")), failed.problem());
+      assertEquals(Optional.of(node.url()), failed.endpoint());
+      shop.put("a", "x");
+      assertEquals(List.of(true, false, true), haveWriters(node));
+    }
+  }
+
+  @Test
+  void atLeastOnceIsRepeatedWithoutAWriter() throws IOException {
+    Consumer<Keyspace> put = shop -> shop.put("a", "x", Option.atLeastOnce());
+    assertEquals("RESULT 4", outcome(put, "break", "400 needs-raft", "break"));
+    assertEquals("UNKNOWN 3", outcome(put, "400 needs-raft", "break", "507 disk-full"));
+  }
+
+  @Test
+  void aLockUsesOneKeyWhereWritersAreRefused() throws IOException {
+    try (var node = new ScriptedNode(problem(400, "bad-parameter"), BREAK, OK)) {
+      node.keyspace().put("a", "x", Option.keyWithoutWriter());
+      String id = node.parameters("writer").get(0);
+      assertEquals(
+          List.of("", id, id),
+          node.requests.stream().map(request -> request.header("Idempotency-Key")).toList());
+    }
+  }
+
+  private static List<Boolean> haveWriters(ScriptedNode node) {
+    return node.parameters("writer").stream().map(id -> !id.isEmpty()).toList();
+  }
+
+  /** After these answers the node succeeds. */
+  private static String outcome(Consumer<Keyspace> call, String... answers) throws IOException {
+    String[] script =
+        Stream.concat(Stream.of(answers).map(RetryTableTest::script), Stream.of(OK))
+            .toArray(String[]::new);
+    try (var node = new ScriptedNode(script)) {
+      String outcome = "RESULT";
+      try {
+        call.accept(node.keyspace());
+      } catch (NotDoneException e) {
+        outcome = "NOT_DONE";
+      } catch (OutcomeUnknownException e) {
+        outcome = "UNKNOWN";
+      }
+      return outcome + " " + node.requests.size();
+    }
+  }
+
+  private static String script(String answer) {
+    if (answer.equals("break")) {
+      return BREAK;
+    }
+    int status = Integer.parseInt(answer.substring(0, 3));
+    return answer.endsWith("foreign")
+        ? answer(status, "<html>", "Content-Type: text/html", "Location: /kv/shop/b")
+        : problem(status, answer.substring(4));
+  }
+}

@@ -1,0 +1,90 @@
+package dev.kvorum.client.call;
+
+import static dev.kvorum.client.ScriptedNode.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.kvorum.client.ScriptedNode;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Response;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The life of connections, on a clock of the test. */
+@Timeout(300)
+class TransportTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final AtomicLong nanos = new AtomicLong();
+
+  private Transport transport(ScriptedNode... nodes) {
+    List<Endpoint> endpoints = Stream.of(nodes).map(node -> Endpoint.parse(node.url())).toList();
+    return new Transport(
+        new TransportSettings(endpoints, Optional.empty(), 1, MINUTE, false),
+        new WriterPool(),
+        nanos::get);
+  }
+
+  private static void put(Transport transport, Repetition repetition) throws CallFailedException {
+    try (Call call = transport.begin(System.nanoTime() + MINUTE.toNanos())) {
+      call.send("shop", Request.of("PUT", "/kv/shop/a"), repetition, Response::bytes);
+    }
+  }
+
+  @Test
+  void anOldConnectionIsReplacedByOneToTheNextNode() throws Exception {
+    try (var first = new ScriptedNode(ok(1, ""));
+        var second = new ScriptedNode(ok(1, ""));
+        var transport = transport(first, second)) {
+      for (int minutes : List.of(0, 4, 6)) {
+        nanos.set(MINUTE.toNanos() * minutes);
+        put(transport, Repetition.NEVER);
+      }
+      assertEquals(List.of(2, 1), List.of(first.requests.size(), second.requests.size()));
+      assertEquals(1, first.connections.size());
+    }
+  }
+
+  @Test
+  void anIdleConnectionThatTheNodeHasClosedGetsNoWrite() throws Exception {
+    try (var node = new ScriptedNode(ok(1, ""));
+        var transport = transport(node)) {
+      put(transport, Repetition.NEVER);
+      node.connections.get(0).shutdownOutput();
+      nanos.set(Duration.ofSeconds(1).toNanos());
+      put(transport, Repetition.NEVER);
+      assertEquals(List.of(2, 2), List.of(node.requests.size(), node.connections.size()));
+    }
+  }
+
+  @Test
+  void aSilentNodeIsGivenUpForTheNext() throws Exception {
+    try (var silent = new ScriptedNode(ScriptedNode.SILENCE);
+        var good = new ScriptedNode(ok(1, ""));
+        var transport = transport(silent, good).dedicated(Duration.ofMillis(200))) {
+      put(transport, Repetition.WRITER);
+      assertFalse(good.requests.isEmpty());
+    }
+  }
+
+  @Test
+  void aStreamLeavesThePoolAndAnyThreadMayCloseIt() throws Exception {
+    String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n";
+    try (var node = new ScriptedNode(ScriptedNode.problem(503, "busy"), events, ok(1, ""));
+        var transport = transport(node)) {
+      OpenResponse watch = transport.open(Request.get("/watch/shop"), MINUTE, Duration.ofHours(1));
+      put(transport, Repetition.NEVER);
+      assertEquals("", node.requests.get(1).parameter("timeout"));
+      new Thread(watch::close).start();
+      assertThrows(IOException.class, watch.response().body()::read);
+    }
+  }
+}

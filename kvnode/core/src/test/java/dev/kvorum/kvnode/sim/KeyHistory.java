@@ -20,6 +20,7 @@ final class KeyHistory {
   private static final TreeMap<Long, Long> NEVER_ACKNOWLEDGED = new TreeMap<>();
 
   private final RunTotals runTotals;
+  private final WriterHistory writers;
   private final Map<String, Outcome.OfWrite> outcomeOfName = new HashMap<>();
   private final Map<Long, Long> lastHolds = new LinkedHashMap<>();
 
@@ -34,6 +35,11 @@ final class KeyHistory {
 
   KeyHistory(RunTotals runTotals) {
     this.runTotals = runTotals;
+    writers = new WriterHistory(runTotals);
+  }
+
+  WriterHistory writers() {
+    return writers;
   }
 
   /** A client got the answer that its write has this version. */
@@ -134,6 +140,10 @@ final class KeyHistory {
 
   /** A command was applied for the first time, in the shard that owns its key. */
   void changed(Command command, Outcome.OfWrite outcome) {
+    if (WriterHistory.isOwnKey(command.key())) {
+      writers.ended(command, outcome);
+      return;
+    }
     if (outcome instanceof Outcome.IdempotencyKeyReused || LockClient.isLock(command.key())) {
       return;
     }

@@ -415,36 +415,10 @@ enum Mutant {
           })),
 
   /** A write to a leaderless shard has a version of the node's own clock (rule L1). */
-  WRITES_WITHOUT_ASKING(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "shard.leaderless.QuorumWrite",
-          "send",
-          "shard.leaderless.QuorumWrite.newestTime",
-          (code, _) -> code.pop().lconst_0())),
+  WRITES_WITHOUT_ASKING(Scenario.Kind.LEADERLESS, LeaderlessMutations.writesWithoutAsking()),
 
   /** A leaderless replica refuses versions that are ahead of its date (rule L5). */
-  REFUSES_THE_FUTURE(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "shard.leaderless.ReplicaService",
-          "answer",
-          "shard.leaderless.ReplicaService.store",
-          (code, call) -> {
-            code.aload(0);
-            Mutation.field(
-                code,
-                "shard.leaderless.ReplicaService",
-                "host",
-                Mutation.type("shard.leaderless.ReplicaService$Host"));
-            code.invokestatic(
-                Mutation.type("shard.leaderless.RefusedFuture"),
-                "store",
-                call.typeSymbol()
-                    .insertParameterTypes(0, Mutation.type("shard.leaderless.ReplicaService"))
-                    .insertParameterTypes(
-                        4, Mutation.type("shard.leaderless.ReplicaService$Host")));
-          })),
+  REFUSES_THE_FUTURE(Scenario.Kind.LEADERLESS, LeaderlessMutations.refusesTheFuture()),
 
   /** Answers of two epochs count together (rule L6). */
   COUNTS_OLD_EPOCHS(
@@ -455,15 +429,7 @@ enum Mutant {
       Scenario.Kind.LEADERLESS, Mutation.returns("meta.balance.LeavingReplicas", "isLetGo", true)),
 
   /** Deletions are forgotten though a replica lacks them (rule L9). */
-  PURGES_AFTER_A_MAJORITY(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "meta.balance.DeletionPlanner",
-          "next",
-          "meta.balance.DeletionPlanner.haveAll",
-          (code, call) ->
-              code.invokestatic(
-                  Mutation.type("meta.balance.MajorityPurge"), "haveMost", call.typeSymbol()))),
+  PURGES_AFTER_A_MAJORITY(Scenario.Kind.LEADERLESS, LeaderlessMutations.purgesAfterAMajority()),
 
   /** A write is taken though its deletion may be forgotten by now (rule L10). */
   TAKES_LATE_WRITES(
@@ -481,15 +447,7 @@ enum Mutant {
 
   /** Two nodes may give the same version (rule L4). */
   GIVES_VERSIONS_WITHOUT_THE_NODE(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "shard.leaderless.VersionClock",
-          "next",
-          "leaderless.Version.of",
-          (code, call) -> {
-            code.pop2().lconst_1();
-            code.with(call);
-          })),
+      Scenario.Kind.LEADERLESS, LeaderlessMutations.versionsWithoutTheNode()),
 
   /** A leaderless shard changes its voters again before they were compared (rule L7). */
   STEPS_WITHOUT_A_SWEEP(
@@ -501,16 +459,7 @@ enum Mutant {
 
   /** Each attempt of a write to a leaderless shard has a version of its own (rule L2). */
   TRIES_AGAIN_WITH_A_NEW_VERSION(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "shard.leaderless.QuorumWrite",
-          "send",
-          "shard.leaderless.ReplicaNodes.of",
-          (code, call) -> {
-            code.aload(0).lconst_0();
-            code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "version", CD_long);
-            code.with(call);
-          })),
+      Scenario.Kind.LEADERLESS, LeaderlessMutations.newVersionForEachAttempt()),
 
   /** A read tells a value of a leaderless shard that only one replica has (rule L3). */
   TELLS_BEFORE_WRITING_BACK(
@@ -551,6 +500,20 @@ enum Mutant {
   /** The keys of a range are deleted whatever their versions are by then. */
   DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.COUNTED, BrokenCalls.deletingWithoutVersions()),
 
+  /** The child of a split doesn't get the writers (safety rule 26). */
+  LEAVES_WRITERS_WITH_THE_PARENT(Scenario.Kind.COUNTED, WriterMutations.oneSideOfASplit()),
+  /** The receiver of a merge doesn't get the donor's writers (safety rule 26). */
+  LEAVES_WRITERS_WITH_THE_DONOR(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDonor()),
+  /** A copy of a writer's earlier request is applied (safety rule 26). */
+  APPLIES_A_LATE_COPY(Scenario.Kind.COUNTED, WriterMutations.lateCopy()),
+  /** A line that a split has moved is refused, though a lost attempt may have applied it. */
+  REFUSES_A_MOVED_LINE_IN_DOUBT(Scenario.Kind.COUNTED, WriterMutations.refusesMovedLines()),
+  /** The client calls a write not done though one of its attempts was lost. */
+  CALLS_THE_UNKNOWN_NOT_DONE(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDoubt()),
+  /** The client repeats a write without a writer, as in a leaderless keyspace. */
+  REPEATS_A_LEADERLESS_WRITE(Scenario.Kind.COUNTED, WriterMutations.repeatsWithoutAWriter()),
+  /** An add gives a living key a new deadline. */
+  RENEWS_THE_DEADLINE_AT_AN_ADD(Scenario.Kind.COUNTED, WriterMutations.renewsTheDeadline()),
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

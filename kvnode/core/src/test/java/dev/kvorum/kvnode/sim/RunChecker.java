@@ -44,6 +44,9 @@ final class RunChecker {
 
   void of(Recorder recorder) {
     readAll(recorder);
+    if (context.scenario().hasWriters()) {
+      readCounters();
+    }
     History history = recorder.history();
     context
         .totals()
@@ -117,6 +120,15 @@ final class RunChecker {
             .complete(written(node, key, value));
         recorder.invoke(0, key, Input.get()).complete(read(node, key));
       }
+    }
+  }
+
+  private void readCounters() {
+    SimNode node = SimNode.thoseUp(nodes).getFirst();
+    for (String key : WriterClient.COUNTERS) {
+      long value =
+          read(node, key) instanceof Output.Found found ? Long.parseLong(found.value()) : 0;
+      context.history().keys().writers().checkCounter(key, value);
     }
   }
 

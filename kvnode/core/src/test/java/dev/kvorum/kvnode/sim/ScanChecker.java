@@ -48,6 +48,7 @@ final class ScanChecker {
       if (LockClient.isLock(row.key())
           || RangeKeys.has(row.key())
           || BatchClient.isCounter(row.key())
+          || WriterHistory.isOwnKey(row.key())
           || CutClient.isOwnKey(row.key())) {
         continue;
       }

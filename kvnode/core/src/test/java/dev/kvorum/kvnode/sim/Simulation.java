@@ -24,6 +24,7 @@ final class Simulation {
   private static final int LOCK_CLIENTS = 3;
   private static final int BATCH_CLIENTS = 2;
   private static final int WATCHING_CLIENTS = 2;
+  private static final int WRITER_CLIENTS = 6;
 
   private final SimContext context;
   private final List<SimNode> nodes = new ArrayList<>();
@@ -31,6 +32,7 @@ final class Simulation {
   private final List<LockClient> lockClients = new ArrayList<>();
   private final List<BatchClient> batchClients = new ArrayList<>();
   private final List<WatchingClient> watchingClients = new ArrayList<>();
+  private final List<WriterClient> writerClients = new ArrayList<>();
   private final ClusterState formed;
   private Optional<KeyspaceClient> keyspaceClient = Optional.empty();
   private Optional<LeaderlessClients> leaderlessClients = Optional.empty();
@@ -95,6 +97,9 @@ final class Simulation {
     if (scenario.hasLeaderless()) {
       leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random.split()));
     }
+    for (int i = 0; scenario.hasWriters() && i < WRITER_CLIENTS; i++) {
+      writerClients.add(new WriterClient(i, context, nodes, random.split()));
+    }
     if (scenario.hasBackups()) {
       cutClient = Optional.of(new CutClient(context, nodes, random.split()));
       restoreClient = Optional.of(new RestoreClient(context, nodes, random.split()));
@@ -126,6 +131,7 @@ final class Simulation {
       clients.forEach(SimClient::begin);
       lockClients.forEach(LockClient::begin);
       batchClients.forEach(BatchClient::begin);
+      writerClients.forEach(WriterClient::begin);
       keyspaceClient.ifPresent(KeyspaceClient::begin);
       watchingClients.forEach(WatchingClient::begin);
       leaderlessClients.ifPresent(LeaderlessClients::begin);
@@ -162,6 +168,7 @@ final class Simulation {
     clients.forEach(SimClient::stop);
     lockClients.forEach(LockClient::stop);
     batchClients.forEach(BatchClient::stop);
+    writerClients.forEach(WriterClient::stop);
     keyspaceClient.ifPresent(KeyspaceClient::stop);
     watchingClients.forEach(WatchingClient::settle);
     leaderlessClients.ifPresent(LeaderlessClients::stop);

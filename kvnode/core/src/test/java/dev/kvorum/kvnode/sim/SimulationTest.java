@@ -132,7 +132,10 @@ class SimulationTest {
           Scenario.Kind.RESHAPED,
           List.of("shards made", "merge done", "move done", "permits to stop"),
           Scenario.Kind.BACKED_UP,
-          List.of("cuts checked", "restores checked", "restores that replaced a keyspace"));
+          List.of("cuts checked", "restores checked", "restores that replaced a keyspace"),
+          Scenario.Kind.COUNTED,
+          List.of(
+              "shards made", "merge done", "late copies superseded", "writes of writers: RESULT"));
 
   private static final List<String> UPGRADES =
       List.of("level 1 to 3", "level 2 to 3", "back to level 1", "back to level 2");

@@ -111,8 +111,13 @@ public final class Router implements KeyValueStore {
             : writeGroup(keyspace, new WriteGroup(moved, group.writer()), deadlineNanos).iterator();
     return writes.stream()
         .map(each -> each instanceof Outcome.OfWrite written ? written : others.next())
-        .map(each -> request.isRefusedRepeat(each) ? new Outcome.Unknown() : each)
+        .map(each -> inDoubt(request, each))
         .toList();
+  }
+
+  /** A lost attempt of the group may have applied a write that is refused now, or has moved. */
+  private static Outcome.OfWrite inDoubt(WriteRequest request, Outcome.OfWrite outcome) {
+    return request.isRefusedRepeat(outcome) ? new Outcome.Unknown() : outcome;
   }
 
   @Override

@@ -1,0 +1,70 @@
+package dev.kvorum.kvnode.sim;
+
+import static java.lang.constant.ConstantDescs.CD_long;
+
+/** The longer changes of the {@link Mutant}s that break leaderless keyspaces. */
+final class LeaderlessMutations {
+  private LeaderlessMutations() {}
+
+  static Mutation writesWithoutAsking() {
+    return Mutation.replaces(
+        "shard.leaderless.QuorumWrite",
+        "send",
+        "shard.leaderless.QuorumWrite.newestTime",
+        (code, _) -> code.pop().lconst_0());
+  }
+
+  static Mutation refusesTheFuture() {
+    return Mutation.replaces(
+        "shard.leaderless.ReplicaService",
+        "answer",
+        "shard.leaderless.ReplicaService.store",
+        (code, call) -> {
+          code.aload(0);
+          Mutation.field(
+              code,
+              "shard.leaderless.ReplicaService",
+              "host",
+              Mutation.type("shard.leaderless.ReplicaService$Host"));
+          code.invokestatic(
+              Mutation.type("shard.leaderless.RefusedFuture"),
+              "store",
+              call.typeSymbol()
+                  .insertParameterTypes(0, Mutation.type("shard.leaderless.ReplicaService"))
+                  .insertParameterTypes(4, Mutation.type("shard.leaderless.ReplicaService$Host")));
+        });
+  }
+
+  static Mutation purgesAfterAMajority() {
+    return Mutation.replaces(
+        "meta.balance.DeletionPlanner",
+        "next",
+        "meta.balance.DeletionPlanner.haveAll",
+        (code, call) ->
+            code.invokestatic(
+                Mutation.type("meta.balance.MajorityPurge"), "haveMost", call.typeSymbol()));
+  }
+
+  static Mutation versionsWithoutTheNode() {
+    return Mutation.replaces(
+        "shard.leaderless.VersionClock",
+        "next",
+        "leaderless.Version.of",
+        (code, call) -> {
+          code.pop2().lconst_1();
+          code.with(call);
+        });
+  }
+
+  static Mutation newVersionForEachAttempt() {
+    return Mutation.replaces(
+        "shard.leaderless.QuorumWrite",
+        "send",
+        "shard.leaderless.ReplicaNodes.of",
+        (code, call) -> {
+          code.aload(0).lconst_0();
+          code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "version", CD_long);
+          code.with(call);
+        });
+  }
+}

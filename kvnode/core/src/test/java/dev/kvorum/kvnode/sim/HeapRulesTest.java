@@ -11,9 +11,13 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.OperationCommand;
+import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +120,29 @@ class HeapRulesTest {
     assertTrue(isStored(cluster.write(keyed(written))));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void writersShareThatLimitAndASplitWaitsForRoomToCopyThem(EngineKind engine) {
+    start(engine, 1);
+    cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", i -> ofWriter(i, 1)));
+    assertInstanceOf(Outcome.Created.class, cluster.write(ofWriter(0, 1)), "a repeat is answered");
+    assertTrue(isStored(cluster.write(ofWriter(0, 2))), "a known writer goes on");
+
+    cluster.propose(
+        new OperationCommand.WantShards("default", 2, "asked", OperationImpact.NONE, 0));
+    cluster.pass(10_000);
+    cluster.nodes().forEach(node -> assertNearlyFull(node, HeapShare.IDEMPOTENCY));
+    assertEquals(
+        List.of(),
+        cluster.replica(cluster.leader()).machine().shardState().orElseThrow().children());
+
+    cluster.nodes().forEach(node -> restartWith(node, 2 * SMALL));
+    cluster.until(
+        "the split ends",
+        () -> cluster.shards().size() == 2 && cluster.map().operations().isEmpty());
+  }
+
   @Test
   void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
     cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
@@ -157,6 +184,12 @@ class HeapRulesTest {
 
   private static Command keyed(int i) {
     return named("n" + i, put("k" + i % 16, ""));
+  }
+
+  private static Command ofWriter(int writer, long sequence) {
+    return ScriptedLog.with(
+        ScriptedLog.writer(writer, sequence),
+        put(WriterHistory.PREFIX + writer % 16, writer + "." + sequence));
   }
 
   private static boolean isStored(Outcome outcome) {

@@ -500,11 +500,11 @@ enum Mutant {
   /** The keys of a range are deleted whatever their versions are by then. */
   DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.COUNTED, BrokenCalls.deletingWithoutVersions()),
 
-  /** The child of a split doesn't get the writers (safety rule 26). */
+  /** The child of a split doesn't get the writers (safety rule A18). */
   LEAVES_WRITERS_WITH_THE_PARENT(Scenario.Kind.COUNTED, WriterMutations.oneSideOfASplit()),
-  /** The receiver of a merge doesn't get the donor's writers (safety rule 26). */
+  /** The receiver of a merge doesn't get the donor's writers (safety rule A18). */
   LEAVES_WRITERS_WITH_THE_DONOR(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDonor()),
-  /** A copy of a writer's earlier request is applied (safety rule 26). */
+  /** A copy of a writer's earlier request is applied (safety rule A18). */
   APPLIES_A_LATE_COPY(Scenario.Kind.COUNTED, WriterMutations.lateCopy()),
   /** A line that a split has moved is refused, though a lost attempt may have applied it. */
   REFUSES_A_MOVED_LINE_IN_DOUBT(Scenario.Kind.COUNTED, WriterMutations.refusesMovedLines()),

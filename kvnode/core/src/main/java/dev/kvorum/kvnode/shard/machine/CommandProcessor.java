@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Carries out the command of one entry. A command with a {@link RequestId} is applied once, and its
- * repeats get the first outcome (safety rules 25 and 26).
+ * repeats get the first outcome (safety rules 25 and A18).
  *
  * @param nowMillis the stamp of the entry
  * @param wantsOutcome whether a client waits for the outcome

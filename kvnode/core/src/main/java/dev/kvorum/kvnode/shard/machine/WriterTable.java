@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The latest request of each writer, as part of the replicated state (safety rule 26). It is held
+ * The latest request of each writer, as part of the replicated state (safety rule A18). It is held
  * in memory, and each change is also in the engine's batch.
  *
  * <p>A writer's late copy may be for any key, so a record belongs to the whole shard and not to a

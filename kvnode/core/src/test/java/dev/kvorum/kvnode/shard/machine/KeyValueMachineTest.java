@@ -283,7 +283,10 @@ class KeyValueMachineTest {
     if (random.nextInt(3) == 0) {
       return new Command.Delete(bytes(key), condition, Optional.empty());
     }
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(6)) {
+      case 2, 3 ->
+          ScriptedLog.add(key, random.nextInt(-3, 4), -2, 4, OptionalLong.of(anyTtl(random)))
+              .on(condition);
       case 0 ->
           new Command.Put(
               bytes(key), bytes("v"), OptionalLong.of(anyTtl(random)), condition, Optional.empty());

@@ -53,6 +53,18 @@ public final class ScriptedLog {
     return new Command.Delete(bytes(key), Condition.ALWAYS, Optional.empty());
   }
 
+  public static Command.Add add(String key, long by) {
+    return add(key, by, Long.MIN_VALUE, Long.MAX_VALUE, OptionalLong.empty());
+  }
+
+  public static Command.Add add(String key, long by, long min, long max, OptionalLong ttlMillis) {
+    return new Command.Add(bytes(key), by, min, max, ttlMillis, Condition.ALWAYS, Optional.empty());
+  }
+
+  public static WriterRequest writer(long writer, long sequence) {
+    return new WriterRequest(new WriterId(-1, writer), sequence);
+  }
+
   public static Command.Write named(String name, Command.Write command) {
     return with(new IdempotencyKey(bytes(name)), command);
   }

@@ -110,6 +110,9 @@ final class StateMachineModel {
         return new Outcome.NotCommitted(
             notDone(transaction, i, new Outcome.PreconditionFailed(current)));
       }
+      if (operations.get(i) instanceof Command.Add add && failure(add) != null) {
+        return new Outcome.NotCommitted(notDone(transaction, i, failure(add)));
+      }
     }
     List<Outcome> outcomes = new ArrayList<>(operations.stream().map(this::read).toList());
     for (int i = 0; i < operations.size(); i++) {
@@ -173,13 +176,30 @@ final class StateMachineModel {
         values.remove(key);
         yield new Outcome.Deleted(++version);
       }
-      case Command.Add _ -> throw new IllegalArgumentException("not modelled");
+      case Command.Add add when failure(add) != null -> failure(add);
+      case Command.Add add -> {
+        long sum = (now == null ? 0 : Long.parseLong(now.text())) + add.by();
+        long deadline = now == null ? deadline(add.ttlMillis().orElse(0)) : now.deadlineMillis();
+        values.put(key, new Value(Long.toString(sum), ++version, deadline));
+        yield new Outcome.Added(version, sum, now == null);
+      }
       case Command.Touch _ when now == null -> new Outcome.PreconditionFailed(current);
       case Command.Touch touch -> {
         values.put(key, new Value(now.text(), now.version(), deadline(touch.ttlMillis())));
         yield new Outcome.Replaced(now.version());
       }
     };
+  }
+
+  /** Null if the add succeeds. */
+  private Outcome.OfWrite failure(Command.Add add) {
+    Value now = live(text(add.key()));
+    if (now != null && !now.text().matches("0|-?[1-9][0-9]*")) {
+      return new Outcome.NotANumber();
+    }
+    long current = now == null ? 0 : Long.parseLong(now.text());
+    long sum = current + add.by();
+    return sum < add.min() || sum > add.max() ? new Outcome.OutOfRange(current) : null;
   }
 
   private long deadline(long ttlMillis) {

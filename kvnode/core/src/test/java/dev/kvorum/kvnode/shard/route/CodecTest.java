@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Placement;
@@ -43,6 +47,8 @@ import dev.kvorum.kvnode.shard.machine.Transaction;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.WriterRecord;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -180,14 +186,7 @@ class CodecTest {
 
   private static List<Kind> kinds() {
     return List.of(
-        new Kind(
-            "command",
-            commands(),
-            bytes -> {
-              byte[] again = CommandCodec.encode(CommandCodec.decode(bytes));
-              CommandCodec.stamp(again, CommandCodec.stampOf(bytes));
-              return again;
-            }),
+        new Kind("command", commands(), CodecTest::commandAgain),
         new Kind(
             "shard-command",
             shardCommands(),
@@ -210,6 +209,12 @@ class CodecTest {
             "changes-reply",
             changesReplies(),
             bytes -> ReplyCodec.encode(ReplyCodec.changes(bytes))),
+        new Kind("writer-command", writerCommands(), CodecTest::commandAgain),
+        new Kind(
+            "writer-reply",
+            writerReplies(),
+            bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
+        new Kind("writer-record", writerRecords(), bytes -> WriterRecord.decode(bytes).encode()),
         new Kind("dedupe", dedupeRecords(), bytes -> DedupeRecord.decode(bytes).encode()),
         new Kind(
             "counters",
@@ -222,6 +227,48 @@ class CodecTest {
                 new StoredValue(-1, new byte[0]).encode(),
                 new StoredValue(7, 1_700_000_000_000L, bytes("value")).encode()),
             bytes -> StoredValue.decode(bytes).encode()));
+  }
+
+  private static byte[] commandAgain(byte[] bytes) {
+    byte[] again = CommandCodec.encode(CommandCodec.decode(bytes));
+    CommandCodec.stamp(again, CommandCodec.stampOf(bytes));
+    return again;
+  }
+
+  private static List<Command> writes() {
+    WriterRequest request = ScriptedLog.writer(7, 9);
+    Command.Add add = ScriptedLog.add("{t}n", -5, -10, 10, OptionalLong.of(30_000));
+    return List.of(
+        add.on(new Condition.Absent()),
+        ScriptedLog.with(request, ScriptedLog.put("key", "value")),
+        ScriptedLog.with(request, ScriptedLog.add("key", 1)),
+        new Transaction(List.of(add, ScriptedLog.delete("{t}b")), Optional.of(request)),
+        new WriteGroup(List.of(add, ScriptedLog.add("{t}m", 1)), Optional.of(request)));
+  }
+
+  private static List<byte[]> writerCommands() {
+    return writes().stream().map(CommandCodec::encode).toList();
+  }
+
+  private static List<byte[]> writerReplies() {
+    return Stream.<Outcome.OfWrite>of(
+            new Outcome.Added(3, -5, true),
+            new Outcome.NotANumber(),
+            new Outcome.OutOfRange(-5),
+            new Outcome.Superseded(),
+            new Outcome.TooManyWrites())
+        .map(outcome -> ReplyCodec.encode(new WriteResult.Ended(outcome)))
+        .toList();
+  }
+
+  /** As a shard stores it, since the digests are part of the format. */
+  private static List<byte[]> writerRecords() {
+    Engine engine = new MemoryStore().open(1);
+    new ScriptedLog(ScriptedLog.machine(engine)).applyAll(writes().toArray(Command[]::new));
+    try (View view = engine.view();
+        Cursor records = view.scan(KeyRange.prefix(new byte[] {5}), Direction.FORWARD)) {
+      return List.of(records.next().value());
+    }
   }
 
   private static List<byte[]> commands() {

@@ -125,7 +125,7 @@ final class ConnectionPool {
     idle.discard(connection);
   }
 
-  /** Ends the pool's count of a connection that its borrower keeps. */
+  /** Ends the loan of a connection that its borrower keeps. */
   void detach() {
     idle.closed();
   }

@@ -1,5 +1,7 @@
 package dev.kvorum.client.call;
 
+import dev.kvorum.client.http.ConnectFailedException;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
@@ -8,8 +10,10 @@ import dev.kvorum.client.http.Response;
 import dev.kvorum.client.http.RetryLoop.AnswerReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -68,6 +72,10 @@ final class Exchanges {
     try {
       while (true) {
         Connection connection = pool.borrow(deadlineNanos);
+        if (deadlineNanos - System.nanoTime() <= 0) {
+          pool.giveBack(connection);
+          throw tooLate(connection.http.endpoint());
+        }
         Hold hold = holds.remove(connection.address);
         if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
           last = Optional.of(connection.address);
@@ -83,6 +91,12 @@ final class Exchanges {
           settings.failsWhenUnreachable() ? AttemptEnd.REJECTED : AttemptEnd.REFUSED,
           new Failure.Unreachable(nothingSent));
     }
+  }
+
+  /** A request that is sent without time for its answer would have an unknown outcome. */
+  private static Endpoints.NoneReachable tooLate(Endpoint endpoint) {
+    return new Endpoints.NoneReachable(
+        List.of(new ConnectFailedException(endpoint, new SocketTimeoutException())));
   }
 
   private <T> Attempt<T> exchange(

@@ -105,8 +105,7 @@ public enum ExpectedAnswer {
       case KEY_DELETED -> status == 204 && isAboutKey(head);
       case NUMBER -> (status == 200 || status == 201) && isNumber(body) && isAboutKey(head);
       case JSON_LINES -> status == 200 && head.hasType(NDJSON);
-      case ATOMIC_RESULTS ->
-          (status == 200 || status == 409 || status == 412) && head.hasType(NDJSON);
+      case ATOMIC_RESULTS -> (status == 200 || status == 412) && head.hasType(NDJSON);
       case EVENTS -> status == 200 && head.hasType("text/event-stream");
       case BACKUP_ROWS -> status == 200 && head.hasType(BINARY);
       case NO_CONTENT -> status == 204;

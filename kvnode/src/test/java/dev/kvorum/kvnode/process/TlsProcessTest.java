@@ -111,10 +111,14 @@ class TlsProcessTest {
     cluster.start(node);
   }
 
-  /** As an administrator. */
   private Typed kv(int node, String words) {
+    return administrator(files, tlsPorts + node, words);
+  }
+
+  /** Runs {@code kv} with the nodes' own certificate. */
+  static Typed administrator(KeyFiles files, int adminTlsPort, String words) {
     Typed typed =
-        Typed.with("KVORUM_ADMIN", "https://127.0.0.1:" + (tlsPorts + node))
+        Typed.with("KVORUM_ADMIN", "https://127.0.0.1:" + adminTlsPort)
             .and("KVORUM_CA", files.ca().toString())
             .and("KVORUM_CERT", files.certificate().toString())
             .and("KVORUM_KEY", files.key().toString());
@@ -123,7 +127,7 @@ class TlsProcessTest {
   }
 
   /** On a busy machine meta may lose its leader. */
-  private static String succeeded(Typed typed) {
+  static String succeeded(Typed typed) {
     if (typed.err().contains("(50")) {
       throw new OutOfTime(typed.err());
     }

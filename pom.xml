@@ -24,6 +24,7 @@
     <module>kvnode/s3</module>
     <module>kvnode</module>
     <module>operator</module>
+    <module>bench/java</module>
   </modules>
 
   <properties>
@@ -41,6 +42,7 @@
     <aws.version>2.59.7</aws.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <!-- The operator framework brings this Fabric8; no other fits it. -->
     <operator-framework.version>5.2.3</operator-framework.version>
     <fabric8.version>7.5.2</fabric8.version>

@@ -13,6 +13,8 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -21,6 +23,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -43,6 +46,8 @@ type kvorum struct {
 	base, query string
 	members     string // further ones of each line of a batch
 	token       string
+	writer      string // its id, if writes name one
+	sequence    int64
 	http        *fasthttp.HostClient
 }
 
@@ -51,6 +56,10 @@ func (c *kvorum) send(method, path string, body []byte) ([]byte, error) {
 	defer fasthttp.ReleaseRequest(request)
 	defer fasthttp.ReleaseResponse(response)
 	request.SetRequestURI(c.base + path + c.query)
+	if c.writer != "" && method != "GET" {
+		c.sequence++
+		request.URI().QueryArgs().Add("writer", c.writer+"."+strconv.FormatInt(c.sequence, 10))
+	}
 	request.Header.SetMethod(method)
 	if c.token != "" {
 		request.Header.Set("Authorization", c.token)
@@ -116,7 +125,7 @@ func (c etcd) txn(keys []string, value string) error {
 	return err
 }
 
-func dial(target, query string, connections int) ([]client, error) {
+func dial(target, query string, connections int, writers bool) ([]client, error) {
 	clients := make([]client, connections)
 	if hosts, ok := strings.CutPrefix(target, "etcd://"); ok {
 		endpoints := strings.Split(hosts, ",")
@@ -150,9 +159,18 @@ func dial(target, query string, connections int) ([]client, error) {
 			return nil, err
 		}
 		connection := &fasthttp.HostClient{Addr: string(uri.Host()), IsTLS: string(uri.Scheme()) == "https", MaxConns: 1, MaxIdemponentCallAttempts: 1}
-		clients[i] = &kvorum{base: base, query: query, token: token, http: connection}
+		ours := &kvorum{base: base, query: query, token: token, http: connection}
+		if writers {
+			ours.writer = writerID()
+		}
+		clients[i] = ours
 	}
 	return clients, nil
+}
+
+func writerID() string {
+	id := binary.LittleEndian.AppendUint64(nil, rand.Uint64())
+	return base64.RawURLEncoding.EncodeToString(binary.LittleEndian.AppendUint64(id, rand.Uint64()))
 }
 
 // The measurements of one connection.
@@ -175,6 +193,7 @@ func main() {
 	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition")
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
+	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
 	rate := flag.Int("rate", 1000, "puts a second, with -watches")
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
@@ -191,7 +210,7 @@ func main() {
 		*query = "?atomic=true"
 		keysOf = group
 	}
-	clients, err := dial(flag.Arg(0), *query, *connections)
+	clients, err := dial(flag.Arg(0), *query, *connections, *writers)
 	if err != nil || !slices.Contains([]string{"put", "get", "txn"}, *op) {
 		fmt.Fprintln(os.Stderr, "kvload:", *op, err)
 		os.Exit(2)

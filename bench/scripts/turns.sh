@@ -1,6 +1,7 @@
 # Measures several loads in turns by the client in ../kvload: sourced after cluster.sh, never run.
 #
-# A load goes to a system, which is a keyspace unless a script defines address and pids_of anew.
+# A load goes to a system, which is a keyspace unless a script defines address and pids_of anew. The system java is reached by the Java
+# client (java.sh).
 
 rounds=${ROUNDS:-5}
 seconds=${SECONDS_EACH:-5}
@@ -38,8 +39,9 @@ metric() { curl -sSf --max-time 5 "http://127.0.0.1:$((port + 100 + $1))/metrics
 
 # measure NAME SYSTEM OPTION...: one round, added to the file of that name.
 measure() {
-  local name=$1
-  run "$dir/kvload" -pids "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
+  local name=$1 client=("$dir/kvload")
+  [ "$2" != java ] || client=("${java_load[@]}" dev.kvorum.bench.PutLoad)
+  run "${client[@]}" -pids "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
     >"$dir/$name.round" 2>"$dir/bench.log" || {
     jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/$name.round" >>"$dir/bench.log"
     load_failed "$dir/$name.round"

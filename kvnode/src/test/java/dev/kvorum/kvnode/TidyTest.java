@@ -205,7 +205,12 @@ class TidyTest {
   @Test
   void noFileIsTooLongAndNoNameSaysNothing() {
     for (String module :
-        List.of("kvorum/client/", "kvorum/kvnode/", "kvorum/chaos/", "kvorum/operator/")) {
+        List.of(
+            "kvorum/client/",
+            "kvorum/kvnode/",
+            "kvorum/chaos/",
+            "kvorum/operator/",
+            "kvorum/bench/")) {
       for (Source source : sources(module)) {
         long lines = source.text().lines().count();
         assertTrue(lines <= LINES_MAX, () -> source.file() + " has " + lines + " lines");
@@ -219,7 +224,12 @@ class TidyTest {
   @Test
   void noTwoTopLevelClassesOfAModuleShareAName() {
     for (String module :
-        List.of("kvorum/client/", "kvorum/kvnode/", "kvorum/chaos/", "kvorum/operator/")) {
+        List.of(
+            "kvorum/client/",
+            "kvorum/kvnode/",
+            "kvorum/chaos/",
+            "kvorum/operator/",
+            "kvorum/bench/")) {
       Map<String, List<Path>> filesByName = new TreeMap<>();
       for (Source source : sources(module)) {
         String name = source.file().getFileName().toString();

@@ -15,7 +15,7 @@ public final class Call implements AutoCloseable {
   private final Transport transport;
   private final Backoff backoff;
   private final Exchanges exchanges;
-  private WriterPool.@Nullable Writer writer;
+  private @Nullable Writer writer;
   private String requestId = "";
 
   Call(Transport transport, long deadlineNanos) {

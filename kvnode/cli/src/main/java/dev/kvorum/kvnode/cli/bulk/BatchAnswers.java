@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads what a node answers to the lines of a request, a JSON object for each. */
 final class BatchAnswers {
@@ -28,14 +29,15 @@ final class BatchAnswers {
 
   /**
    * @param lines how many were sent; those without an answer are unknown
+   * @param writer that of the request
    * @throws CommandFailedException where there is no such keyspace
    */
-  static List<LineAnswer> read(Response response, int lines) {
+  static List<LineAnswer> read(Response response, int lines, Optional<String> writer) {
     List<LineAnswer> answers = new ArrayList<>(lines);
     // The last object counts the lines. It is read, too, so that the connection can be used again.
     try (JsonParser json = JSON.createParser(response.body())) {
       while (json.nextToken() == JsonToken.START_OBJECT) {
-        LineAnswer answer = answer(json);
+        LineAnswer answer = answer(json, writer);
         if (answers.size() < lines) {
           answers.add(answer);
         }
@@ -51,14 +53,16 @@ final class BatchAnswers {
     return Collections.nCopies(lines, new LineAnswer(outcome, reason));
   }
 
-  private static LineAnswer answer(JsonParser json) throws IOException {
+  private static LineAnswer answer(JsonParser json, Optional<String> writer) throws IOException {
     int status = 0;
+    String type = "";
     String detail = "";
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       json.nextToken();
       switch (name) {
         case "status" -> status = json.getIntValue();
+        case "type" -> type = json.getText().replace(AnswerJudge.TYPE_PREFIX, "");
         case "detail" -> detail = json.getText();
         default -> json.skipChildren();
       }
@@ -69,7 +73,11 @@ final class BatchAnswers {
     if (status == 0) { // the object that counts the lines
       return MISSING;
     }
-    WriteOutcome outcome = AnswerJudge.outcomeOf(status);
+    if (writer.isPresent() && LineAnswer.refusesWriter(status, type)) {
+      return LineAnswer.WRITER_REFUSED;
+    }
+    WriteOutcome outcome =
+        type.equals("superseded") ? WriteOutcome.UNKNOWN : AnswerJudge.outcomeOf(status);
     return outcome == WriteOutcome.WRITTEN
         ? LineAnswer.WRITTEN
         : new LineAnswer(outcome, "status " + status + ": " + detail);

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.call.Writer;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.KeyTarget;
@@ -13,12 +14,14 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One connection to a node for requests with many lines. After a failure the next request goes to
- * another node.
+ * another node. Its requests have a writer, until one is refused.
  */
 final class BatchConnection implements Closeable {
 
@@ -33,6 +36,10 @@ final class BatchConnection implements Closeable {
   private final String target;
   private final Duration timeout;
   private final RetryLoop nodes;
+  private final Writer writer = new Writer();
+
+  /** The {@code ID.N} of the open request; empty once a node has refused it. */
+  private Optional<String> requestId = Optional.of(writer.next());
 
   /**
    * @param first which endpoint to begin with, so that connections are spread over them
@@ -52,17 +59,37 @@ final class BatchConnection implements Closeable {
     return timeout;
   }
 
+  boolean hasWriter() {
+    return requestId.isPresent();
+  }
+
+  /** What is sent from now on is no repeat of what was sent so far. */
+  void endRequest() {
+    requestId = requestId.map(_ -> writer.next());
+  }
+
   /**
    * Sends the lines once.
    *
    * @throws CommandFailedException where the store refuses requests like this one for good
    */
   List<LineAnswer> send(byte[] body, int lines) {
-    Request request =
+    Request plain =
         new Request("POST", target, Map.of("Content-Type", "application/x-ndjson"), body);
+    List<LineAnswer> answers =
+        send(requestId.map(id -> plain.withParameter("writer=" + id)).orElse(plain), lines);
+    if (answers.contains(LineAnswer.WRITER_REFUSED)) {
+      requestId = Optional.empty();
+    }
+    return answers;
+  }
+
+  private List<LineAnswer> send(Request request, int lines) {
     try {
       return nodes.send(
-          () -> request, RetryPolicies.once(), response -> BatchAnswers.read(response, lines));
+          () -> request,
+          RetryPolicies.once(),
+          response -> BatchAnswers.read(response, lines, requestId));
     } catch (RequestFailedException failed) {
       return switch (failed.failure()) {
         case Failure.Unreachable nobody ->
@@ -73,7 +100,12 @@ final class BatchConnection implements Closeable {
     }
   }
 
-  private static List<LineAnswer> refusal(ProblemDetail problem, int lines) {
+  private List<LineAnswer> refusal(ProblemDetail problem, int lines) {
+    if (hasWriter()
+        && problem.isFromNode()
+        && LineAnswer.refusesWriter(problem.status(), problem.type())) {
+      return Collections.nCopies(lines, LineAnswer.WRITER_REFUSED);
+    }
     boolean single = lines == 1 && problem.status() == TOO_LARGE;
     if (!problem.isTransient() && !single) {
       throw RequestFailures.ofWrite(problem, MAY_BE_WRITTEN);

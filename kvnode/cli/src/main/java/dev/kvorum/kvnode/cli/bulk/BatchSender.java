@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 final class BatchSender implements Runnable {
 
   private static final long POLL_MILLIS = 100;
+  private static final int WRITER_LINES_MAX = 256;
 
   private final BatchConnection connection;
   private final ImportState state;
@@ -76,37 +77,58 @@ final class BatchSender implements Runnable {
   }
 
   private void send(ImportBatch batch) {
-    ResendPolicy policy = new ResendPolicy(connection.requestTime());
-    int from = 0;
-    int lastUnknown = -1;
-    while (from < batch.size() && !state.isStopped()) {
-      List<LineAnswer> answers;
-      try {
-        answers = connection.send(batch.bodyFrom(from), batch.size() - from);
-      } catch (CommandFailedException refused) {
-        throw lastUnknown >= from ? afterUnknown(refused) : refused;
-      }
-      List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
-      lastUnknown = Math.max(lastUnknown, from + outcomes.lastIndexOf(WriteOutcome.UNKNOWN));
-      ResendPolicy.Decision decision = policy.after(outcomes);
-      finish(batch, from, answers.subList(0, decision.done()));
-      from += decision.done();
-      state.goesOn(this);
-      if (from < batch.size()) {
-        LineAnswer open = answers.get(decision.done());
-        state.waitsFor(this, open.reason());
-        if (decision.pause().isEmpty()) {
-          CommandFailedException failure = givenUp(batch.number(from), open);
-          throw lastUnknown >= from ? afterUnknown(failure) : failure;
-        }
-        Duration pause = decision.pause().get();
-        if (outcomes.contains(WriteOutcome.UNKNOWN)) {
-          ImportState.waitFor(pause); // also at an early end: the user may go on at once
-        } else {
-          state.pause(pause);
-        }
-      }
+    OpenLines open = new OpenLines(batch.keyHashes());
+    while (connection.hasWriter() && !open.isEmpty() && !state.isStopped()) {
+      sendWithWriter(batch, open);
     }
+    ResendPolicy policy = new ResendPolicy(connection.requestTime());
+    while (!open.isEmpty() && !state.isStopped()) {
+      attempt(batch, open, open.fromFirst(), policy);
+    }
+  }
+
+  /** Makes one request of the writer, and repeats it with the lines that haven't ended. */
+  private void sendWithWriter(ImportBatch batch, OpenLines open) {
+    ResendPolicy policy = new ResendPolicy(Duration.ZERO); // shards drop a late copy
+    List<Integer> lines = open.firstOfEachKey(WRITER_LINES_MAX);
+    while (!lines.isEmpty() && connection.hasWriter() && !state.isStopped()) {
+      lines = attempt(batch, open, lines, policy);
+    }
+    connection.endRequest();
+    if (open.isAnyInDoubt()) { // a late copy would overwrite what follows without this writer
+      ImportState.waitFor(connection.requestTime());
+    }
+  }
+
+  /** Sends the lines once. Returns those that are still open, when they may be sent again. */
+  private List<Integer> attempt(
+      ImportBatch batch, OpenLines open, List<Integer> lines, ResendPolicy policy) {
+    List<LineAnswer> answers;
+    try {
+      answers = connection.send(batch.bodyOf(lines), lines.size());
+    } catch (CommandFailedException refused) {
+      throw open.isAnyInDoubt() ? afterUnknown(refused) : refused;
+    }
+    List<Integer> stillOpen = open.answer(lines, answers);
+    finish(batch, open.first(), open.takeEnded());
+    state.goesOn(this);
+    if (stillOpen.isEmpty()) {
+      return stillOpen;
+    }
+    LineAnswer obstacle = open.lastAnswer(stillOpen.getFirst());
+    state.waitsFor(this, obstacle.reason());
+    List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
+    Optional<Duration> pause = policy.pauseAfter(outcomes);
+    if (pause.isEmpty()) {
+      CommandFailedException failure = givenUp(batch.number(stillOpen.getFirst()), obstacle);
+      throw open.isAnyInDoubt() ? afterUnknown(failure) : failure;
+    }
+    if (outcomes.contains(WriteOutcome.UNKNOWN)) {
+      ImportState.waitFor(pause.get()); // also at an early end: the user may go on at once
+    } else {
+      state.pause(pause.get());
+    }
+    return stillOpen;
   }
 
   /** Counts what was written up to the first line whose rejection can't be reported. */

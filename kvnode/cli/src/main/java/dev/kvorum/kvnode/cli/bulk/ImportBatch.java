@@ -1,16 +1,18 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.List;
 
 /**
- * Lines that go to the store in one request.
+ * Lines that one connection writes: in one request, or in several with a writer.
  *
  * @param body a JSON object in each line
  * @param offsets where each line begins in the body, and where the last one ends
  * @param numbers of the lines in the file
+ * @param keyHashes of the lines' keys
  */
-record ImportBatch(byte[] body, int[] offsets, long[] numbers) {
+record ImportBatch(byte[] body, int[] offsets, long[] numbers, int[] keyHashes) {
 
   int size() {
     return numbers.length;
@@ -20,9 +22,14 @@ record ImportBatch(byte[] body, int[] offsets, long[] numbers) {
     return numbers[index];
   }
 
-  /** The body of a request with the lines from this one on. */
-  byte[] bodyFrom(int index) {
-    return index == 0 ? body : Arrays.copyOfRange(body, offsets[index], body.length);
+  /** The body of a request with these lines, which are in order. */
+  byte[] bodyOf(List<Integer> lines) {
+    if (lines.size() == size()) {
+      return body;
+    }
+    var part = new ByteArrayOutputStream();
+    lines.forEach(line -> part.write(body, offsets[line], offsets[line + 1] - offsets[line]));
+    return part.toByteArray();
   }
 
   /** The JSON object of a line. */

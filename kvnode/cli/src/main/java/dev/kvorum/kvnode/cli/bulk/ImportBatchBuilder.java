@@ -25,6 +25,7 @@ final class ImportBatchBuilder {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final List<Integer> offsets = new ArrayList<>();
   private final List<Long> numbers = new ArrayList<>();
+  private final List<Integer> keyHashes = new ArrayList<>();
   private final OptionalLong ttlMillis;
 
   /**
@@ -54,6 +55,7 @@ final class ImportBatchBuilder {
     Optional<ImportBatch> full = fits ? Optional.empty() : take();
     offsets.add(body.size());
     numbers.add(pair.line());
+    keyHashes.add(KeyPartition.hash(pair.key()));
     line.writeTo(body);
     return full;
   }
@@ -73,10 +75,12 @@ final class ImportBatchBuilder {
         new ImportBatch(
             body.toByteArray(),
             offsets.stream().mapToInt(Integer::intValue).toArray(),
-            numbers.stream().mapToLong(Long::longValue).toArray());
+            numbers.stream().mapToLong(Long::longValue).toArray(),
+            keyHashes.stream().mapToInt(Integer::intValue).toArray());
     body.reset();
     offsets.clear();
     numbers.clear();
+    keyHashes.clear();
     return Optional.of(batch);
   }
 }

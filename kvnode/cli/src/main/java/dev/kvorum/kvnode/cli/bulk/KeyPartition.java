@@ -12,8 +12,12 @@ record KeyPartition(int connections) {
   private static final int HASH_BITS = 32;
 
   int of(Content key) {
+    return (int) (Integer.toUnsignedLong(hash(key)) * connections >>> HASH_BITS);
+  }
+
+  static int hash(Content key) {
     CRC32C hash = new CRC32C();
     hash.update(key.bytes());
-    return (int) (hash.getValue() * connections >>> HASH_BITS);
+    return (int) hash.getValue();
   }
 }

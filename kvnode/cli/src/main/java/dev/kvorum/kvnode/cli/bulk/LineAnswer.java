@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.call.AttemptEnd;
 import dev.kvorum.client.http.WriteOutcome;
 
 /**
@@ -10,4 +11,14 @@ import dev.kvorum.client.http.WriteOutcome;
 record LineAnswer(WriteOutcome outcome, String reason) {
 
   static final LineAnswer WRITTEN = new LineAnswer(WriteOutcome.WRITTEN, "");
+
+  /** Nothing was done, and without the writer it may be. */
+  static final LineAnswer WRITER_REFUSED =
+      new LineAnswer(WriteOutcome.REFUSED, "the keyspace takes no writer");
+
+  /** Whether the writer of a request can be the cause of a node's answer. */
+  static boolean refusesWriter(int status, String problemType) {
+    AttemptEnd end = AttemptEnd.ofNode(status, problemType);
+    return end == AttemptEnd.WRITER_REJECTED || end == AttemptEnd.TABLE_FULL;
+  }
 }

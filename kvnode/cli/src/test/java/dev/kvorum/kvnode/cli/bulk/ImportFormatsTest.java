@@ -170,7 +170,7 @@ class ImportFormatsTest {
     checkpoint.begin(1);
     checkpoint.begin(1);
     checkpoint.readTo(2);
-    checkpoint.advance(new ImportBatch(new byte[0], new int[2], new long[] {1}), 0, 1);
+    checkpoint.advance(new ImportBatch(new byte[0], new int[2], new long[] {1}, new int[1]), 0, 1);
     assertEquals(1, checkpoint.first());
   }
 }

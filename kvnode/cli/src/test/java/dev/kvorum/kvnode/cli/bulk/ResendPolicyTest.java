@@ -42,6 +42,7 @@ class ResendPolicyTest {
     /** Lines that are rejected however often they are sent. */
     private final List<Integer> bad;
 
+    final OpenLines open;
     final Map<Integer, Integer> values = new HashMap<>();
 
     /** Unknown writes that still come into effect, by the end of their request's time. */
@@ -51,6 +52,7 @@ class ResendPolicyTest {
       this.random = random;
       this.keys = keys;
       this.bad = bad;
+      open = new OpenLines(keys);
     }
 
     /** As a node answers: after an unknown line the later ones of its key are refused. */
@@ -112,19 +114,21 @@ class ResendPolicyTest {
     return expected.equals(store.values);
   }
 
-  private static Resending production() {
-    ResendPolicy policy = new ResendPolicy(REQUEST_TIME);
+  /** Without a writer. */
+  private static Resending production(Duration requestTime) {
+    ResendPolicy policy = new ResendPolicy(requestTime);
     return (sent, outcomes, store) -> {
-      ResendPolicy.Decision decision = policy.after(outcomes);
-      store.pass(decision.pause().orElseThrow());
-      return sent.subList(decision.done(), sent.size());
+      store.open.answer(sent, outcomes.stream().map(each -> new LineAnswer(each, "")).toList());
+      store.open.takeEnded();
+      store.pass(policy.pauseAfter(outcomes).orElseThrow());
+      return store.open.fromFirst();
     };
   }
 
   @Test
   void lastLineOfEachKeyWins() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      assertTrue(isRight(seed, production()), "seed " + seed);
+      assertTrue(isRight(seed, production(REQUEST_TIME)), "seed " + seed);
     }
   }
 
@@ -144,14 +148,8 @@ class ResendPolicyTest {
 
   @Test
   void notWaitingForUnknownLinesIsCaught() {
-    ResendPolicy policy = new ResendPolicy(Duration.ZERO);
-    Resending hurries =
-        (sent, outcomes, store) -> {
-          ResendPolicy.Decision decision = policy.after(outcomes);
-          store.pass(decision.pause().orElseThrow());
-          return sent.subList(decision.done(), sent.size());
-        };
-    assertTrue(IntStream.range(0, SEEDS).anyMatch(seed -> !isRight(seed, hurries)));
+    assertTrue(
+        IntStream.range(0, SEEDS).anyMatch(seed -> !isRight(seed, production(Duration.ZERO))));
   }
 
   @Test
@@ -159,10 +157,10 @@ class ResendPolicyTest {
     ResendPolicy policy = new ResendPolicy(REQUEST_TIME);
     List<WriteOutcome> refused = List.of(WriteOutcome.REFUSED);
     List<Duration> pauses = new ArrayList<>();
-    Optional<Duration> pause = policy.after(refused).pause();
+    Optional<Duration> pause = policy.pauseAfter(refused);
     while (pause.isPresent()) {
       pauses.add(pause.get());
-      pause = policy.after(refused).pause();
+      pause = policy.pauseAfter(refused);
     }
     assertEquals(ResendPolicy.FRUITLESS_TRIES_MAX - 1, pauses.size());
     assertEquals(pauses.stream().sorted().toList(), pauses);
@@ -175,7 +173,7 @@ class ResendPolicyTest {
     ResendPolicy policy = new ResendPolicy(REQUEST_TIME);
     List<WriteOutcome> one = List.of(WriteOutcome.WRITTEN, WriteOutcome.REFUSED);
     for (int i = 0; i < 3 * ResendPolicy.FRUITLESS_TRIES_MAX; i++) {
-      assertTrue(policy.after(one).pause().isPresent());
+      assertTrue(policy.pauseAfter(one).isPresent());
     }
   }
 }

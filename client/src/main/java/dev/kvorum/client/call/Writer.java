@@ -1,0 +1,34 @@
+package dev.kvorum.client.call;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Names requests so that shards recognize a repeat. It has one request open at a time. */
+public final class Writer {
+  private static final int ID_BYTES = 16;
+
+  private final String id = Base64.getUrlEncoder().withoutPadding().encodeToString(randomId());
+  private long number;
+
+  /** The {@code ID.N} of a new request. */
+  public String next() {
+    return id + "." + ++number;
+  }
+
+  /** {@link SecureRandom} reads the same device, but loading it would slow down {@code kv put}. */
+  private static byte[] randomId() {
+    byte[] id = new byte[ID_BYTES];
+    try (InputStream device = new FileInputStream("/dev/urandom")) {
+      if (device.readNBytes(id, 0, ID_BYTES) == ID_BYTES) {
+        return id;
+      }
+    } catch (IOException noSuchDevice) {
+      // As on Windows.
+    }
+    new SecureRandom().nextBytes(id);
+    return id;
+  }
+}

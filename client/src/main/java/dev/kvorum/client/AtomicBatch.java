@@ -47,6 +47,21 @@ public final class AtomicBatch {
   }
 
   /**
+   * Adds the condition that the lock is still this holder's. So a holder that has lost it, even
+   * without knowing, changes nothing. The lock must be in the partition of the batch's keys, as
+   * {@code {job}/lock} is for {@code {job}/state}.
+   *
+   * @throws IllegalArgumentException for a lock of another keyspace
+   */
+  public AtomicBatch holding(Lock lock) {
+    if (!lock.keyspace().equals(calls.keyspace())) {
+      throw new IllegalArgumentException(
+          "the " + lock + " is in keyspace " + lock.keyspace() + ", not in " + calls.keyspace());
+    }
+    return check(lock.key(), Condition.is(lock.token()));
+  }
+
+  /**
    * Adds a put.
    *
    * @param options {@link Option#ttl}, {@link Option#noTtl}

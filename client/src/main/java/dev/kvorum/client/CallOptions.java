@@ -82,9 +82,6 @@ final class CallOptions {
     if (has(Kind.IDEMPOTENCY_KEY)) {
       return Repetition.ALWAYS;
     }
-    if (has(Kind.KEY_WITHOUT_WRITER)) {
-      return Repetition.WRITER_OR_KEY;
-    }
     return has(Kind.AT_LEAST_ONCE) ? Repetition.AT_LEAST_ONCE : Repetition.WRITER;
   }
 
@@ -98,7 +95,7 @@ final class CallOptions {
             case TTL ->
                 option.text.equals("none")
                     || (option.number >= TTL_MILLIS_MIN && option.number <= TTL_MILLIS_MAX);
-            case CONSISTENCY, MAX_STALENESS, R, W, IDEMPOTENCY_KEY, KEY_WITHOUT_WRITER -> false;
+            case CONSISTENCY, MAX_STALENESS, R, W, IDEMPOTENCY_KEY -> false;
           };
       if (!fits) {
         return false;

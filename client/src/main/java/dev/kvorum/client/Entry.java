@@ -77,6 +77,11 @@ public final class Entry {
     return staleness;
   }
 
+  /** The size of key and value. */
+  long bytes() {
+    return (long) key.length + value.length;
+  }
+
   /** Compares key, value and version. */
   @Override
   public boolean equals(Object other) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -314,5 +315,83 @@ public final class Keyspace {
       async = new AsyncKeyspace(calls);
     }
     return async;
+  }
+
+  /**
+   * Reports the changes of the keys with a prefix, until the watch is closed. The keyspace must
+   * keep a history. It returns when the watch has its position, or its list begins: no later write
+   * is missed.
+   *
+   * @param prefix empty for all keys
+   * @param listener may be called before this returns
+   * @throws NotDoneException if the watch can't begin, as with the problem {@code history-off}
+   */
+  public Watch watch(String prefix, From from, WatchListener listener) {
+    return watch(utf8(prefix), from, listener);
+  }
+
+  /** As {@link #watch(String, From, WatchListener)}. */
+  public Watch watch(byte[] prefix, From from, WatchListener listener) {
+    return Watch.begin(calls, prefix.clone(), from, listener);
+  }
+
+  /**
+   * Copies the keys with a prefix into memory, up to {@link Mirror#BYTES_MAX}, and keeps the copy
+   * current by a {@link #watch(String, From, WatchListener) watch}. It returns when it has all.
+   *
+   * @throws NotDoneException if the watch can't begin, or the keys exceed the limit
+   */
+  public Mirror mirror(String prefix) {
+    return mirror(prefix, Mirror.BYTES_MAX);
+  }
+
+  /** As {@link #mirror(String)}, with another limit. */
+  public Mirror mirror(String prefix, long bytesMax) {
+    return mirror(utf8(prefix), bytesMax);
+  }
+
+  /** As {@link #mirror(String, long)}. */
+  public Mirror mirror(byte[] prefix, long bytesMax) {
+    return Mirror.begin(calls, prefix.clone(), bytesMax);
+  }
+
+  /**
+   * Takes a lock, which only one can hold at a time. It is neither reentrant nor fair. While it is
+   * held by another or no node answers, this tries again at least once a second.
+   *
+   * @param name the key of the lock
+   * @param ttl how long the lock outlives a program that dies, from 1 s. Below 10 s an election may
+   *     lose it.
+   * @param wait after which no new attempt begins; zero for one attempt
+   * @throws NotDoneException with the problem {@code precondition-failed} if another holds it
+   * @throws OutcomeUnknownException if it may have been taken: then it is free after the TTL
+   */
+  public Lock lock(String name, Duration ttl, Duration wait) {
+    return lock(name, ttl, wait, obstacle -> {});
+  }
+
+  /**
+   * As {@link #lock(String, Duration, Duration)}.
+   *
+   * @param onWait gets the first obstacle, if there is time to wait
+   */
+  public Lock lock(String name, Duration ttl, Duration wait, Consumer<KvorumException> onWait) {
+    return LockWaiter.acquire(calls, utf8(name), ttl, wait, onWait);
+  }
+
+  /**
+   * As {@link #lock(String, Duration, Duration)}.
+   *
+   * @return empty if another still holds the lock after the wait
+   */
+  public Optional<Lock> tryLock(String name, Duration ttl, Duration wait) {
+    try {
+      return Optional.of(lock(name, ttl, wait));
+    } catch (NotDoneException failed) {
+      if (failed.is("precondition-failed")) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
   }
 }

@@ -36,8 +36,11 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
   }
 
   Reply run(Operation operation, Begun begun) {
-    Attempt<Reply> result =
-        send(begun, operation.request(keyspace), operation.repetition(), Reply::read);
+    return run(operation, begun, operation.repetition());
+  }
+
+  Reply run(Operation operation, Begun begun, Repetition repetition) {
+    Attempt<Reply> result = send(begun, operation.request(keyspace), repetition, Reply::read);
     return result.value().isPresent()
         ? result.value().get()
         : Reply.of((Failure.Answered) result.failure().orElseThrow());

@@ -2,7 +2,6 @@ package dev.kvorum.client;
 
 import static dev.kvorum.client.Option.Kind.AT_LEAST_ONCE;
 import static dev.kvorum.client.Option.Kind.IDEMPOTENCY_KEY;
-import static dev.kvorum.client.Option.Kind.KEY_WITHOUT_WRITER;
 import static dev.kvorum.client.Option.Kind.MAX;
 import static dev.kvorum.client.Option.Kind.MIN;
 import static dev.kvorum.client.Option.Kind.TIMEOUT;
@@ -28,15 +27,9 @@ record Operation(
 
   enum Type {
     GET("get", "GET", CallOptions.OF_READ),
-    PUT("put", "PUT", List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
-    DELETE(
-        "delete",
-        "DELETE",
-        List.of(W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
-    TOUCH(
-        "touch",
-        "PATCH",
-        List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE, KEY_WITHOUT_WRITER)),
+    PUT("put", "PUT", List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
+    DELETE("delete", "DELETE", List.of(W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
+    TOUCH("touch", "PATCH", List.of(TTL, W, TIMEOUT, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     ADD("add", "PATCH", List.of(TTL, MIN, MAX, TIMEOUT, IDEMPOTENCY_KEY)),
     /** Only in a batch. */
     CHECK("check", "", List.of());

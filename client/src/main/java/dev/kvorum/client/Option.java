@@ -29,8 +29,7 @@ public final class Option {
     W("w"),
     TIMEOUT(""),
     IDEMPOTENCY_KEY(""),
-    AT_LEAST_ONCE(""),
-    KEY_WITHOUT_WRITER("");
+    AT_LEAST_ONCE("");
 
     final String parameter;
 
@@ -115,11 +114,6 @@ public final class Option {
    */
   public static Option atLeastOnce() {
     return new Option(Kind.AT_LEAST_ONCE, "");
-  }
-
-  /** For a write: where nodes take no writer, the client makes up an idempotency key. */
-  static Option keyWithoutWriter() {
-    return new Option(Kind.KEY_WITHOUT_WRITER, "");
   }
 
   /** Rounded up, as nodes do. */

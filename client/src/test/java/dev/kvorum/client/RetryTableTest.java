@@ -130,17 +130,6 @@ class RetryTableTest {
     assertEquals("UNKNOWN 3", outcome(put, "400 needs-raft", "break", "507 disk-full"));
   }
 
-  @Test
-  void aLockUsesOneKeyWhereWritersAreRefused() throws IOException {
-    try (var node = new ScriptedNode(problem(400, "bad-parameter"), BREAK, OK)) {
-      node.keyspace().put("a", "x", Option.keyWithoutWriter());
-      String id = node.parameters("writer").get(0);
-      assertEquals(
-          List.of("", id, id),
-          node.requests.stream().map(request -> request.header("Idempotency-Key")).toList());
-    }
-  }
-
   private static List<Boolean> haveWriters(ScriptedNode node) {
     return node.parameters("writer").stream().map(id -> !id.isEmpty()).toList();
   }

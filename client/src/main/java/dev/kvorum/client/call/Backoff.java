@@ -19,6 +19,11 @@ public final class Backoff {
     this.deadlineNanos = deadlineNanos;
   }
 
+  /** One without a deadline. */
+  public static Backoff endless() {
+    return new Backoff(System.nanoTime() + Long.MAX_VALUE / 2);
+  }
+
   /** Returns false if no time is left for an attempt, or the thread is interrupted. */
   public boolean pause() {
     long nanos = ThreadLocalRandom.current().nextLong(nextNanos / 2, nextNanos);

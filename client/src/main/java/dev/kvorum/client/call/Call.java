@@ -21,7 +21,7 @@ public final class Call implements AutoCloseable {
   Call(Transport transport, long deadlineNanos) {
     this.transport = transport;
     backoff = new Backoff(deadlineNanos);
-    exchanges = new Exchanges(transport.settings, transport.pool, backoff, deadlineNanos);
+    exchanges = new Exchanges(transport, backoff, deadlineNanos);
   }
 
   /**

@@ -37,13 +37,15 @@ final class Exchanges {
   private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
 
   private int count;
+  private int foreignAnswersLeft;
   private Optional<InetSocketAddress> last = Optional.empty();
 
   private record Hold(long untilNanos, Failure failure) {}
 
-  Exchanges(TransportSettings settings, ConnectionPool pool, Backoff backoff, long deadlineNanos) {
-    this.settings = settings;
-    this.pool = pool;
+  Exchanges(Transport transport, Backoff backoff, long deadlineNanos) {
+    settings = transport.settings;
+    pool = transport.pool;
+    foreignAnswersLeft = transport.foreignAnswersMax;
     this.backoff = backoff;
     this.deadlineNanos = deadlineNanos;
   }
@@ -153,6 +155,12 @@ final class Exchanges {
     AttemptEnd end = AttemptEnd.of(failure.detail());
     if (response.status() == UNAUTHORIZED && hasOtherToken(token)) {
       return Attempt.failed(AttemptEnd.REFUSED, failure);
+    }
+    if (foreignAnswersLeft > 0
+        && !failure.detail().isFromNode()
+        && !failure.detail().isTransient()) {
+      foreignAnswersLeft--;
+      end = end == AttemptEnd.UNTRUSTED ? AttemptEnd.LOST : AttemptEnd.REFUSED;
     }
     if (end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) {
       Optional<Duration> retryAfter = retryAfter(response);

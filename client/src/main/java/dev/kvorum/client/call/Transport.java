@@ -18,6 +18,9 @@ public final class Transport implements AutoCloseable {
   final ConnectionPool pool;
   private final WriterPool writers;
 
+  /** How many final answers that are not a node's a call passes over, for another endpoint. */
+  final int foreignAnswersMax;
+
   /** One for each call under way. So they bound connections and writers. */
   private final Semaphore slots;
 
@@ -30,6 +33,15 @@ public final class Transport implements AutoCloseable {
   }
 
   Transport(TransportSettings settings, WriterPool writers, LongSupplier poolClock) {
+    this(settings, writers, poolClock, 0);
+  }
+
+  private Transport(
+      TransportSettings settings,
+      WriterPool writers,
+      LongSupplier poolClock,
+      int foreignAnswersMax) {
+    this.foreignAnswersMax = foreignAnswersMax;
     this.settings = settings;
     this.writers = writers;
     pool = new ConnectionPool(settings.endpoints(), settings.connectionsMax(), poolClock);
@@ -37,8 +49,8 @@ public final class Transport implements AutoCloseable {
   }
 
   /**
-   * Another transport with one connection of its own, which other calls can't hold up. Its owner
-   * closes it.
+   * Another transport with one connection of its own, which other calls can't hold up. It passes
+   * over an endpoint that is no node, as a lock must not be lost by one. Its owner closes it.
    *
    * @param attemptTime after which a silent node is given up for the next
    */
@@ -51,7 +63,8 @@ public final class Transport implements AutoCloseable {
             attemptTime,
             settings.failsWhenUnreachable()),
         writers,
-        System::nanoTime);
+        System::nanoTime,
+        settings.endpoints().size() - 1);
   }
 
   /**

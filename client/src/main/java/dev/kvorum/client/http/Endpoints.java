@@ -40,17 +40,6 @@ public record Endpoints(List<Endpoint> all, Duration timeout, int turn) {
     return new Endpoints(all, timeout, turn + inOrder().indexOf(one) + 1);
   }
 
-  /** Only the endpoints after this one. */
-  Endpoints after(Endpoint one) {
-    List<Endpoint> inOrder = inOrder();
-    return new Endpoints(inOrder.subList(inOrder.indexOf(one) + 1, all.size()), timeout);
-  }
-
-  /** The others, starting after this one. */
-  Endpoints without(Endpoint one) {
-    return new Endpoints(startingAfter(one).inOrder().subList(0, all.size() - 1), timeout);
-  }
-
   List<Endpoint> inOrder() {
     List<Endpoint> inOrder = new ArrayList<>(all);
     Collections.rotate(inOrder, -turn);

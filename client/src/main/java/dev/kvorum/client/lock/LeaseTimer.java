@@ -44,12 +44,22 @@ public final class LeaseTimer {
 
   /** Whether another may soon hold the lock. */
   public boolean isOver() {
-    return ageNanos() >= OVER * ttlNanos;
+    return nanosToOver() <= 0;
   }
 
   /** Whether the holder has to end its work now, so that it has time for it. */
   public boolean isAtRisk() {
-    return ageNanos() >= AT_RISK * ttlNanos;
+    return nanosToRisk() <= 0;
+  }
+
+  /** Not positive if it {@link #isAtRisk}. */
+  public long nanosToRisk() {
+    return (long) Math.ceil(AT_RISK * ttlNanos) - ageNanos();
+  }
+
+  /** Not positive if it {@link #isOver}. */
+  public long nanosToOver() {
+    return (long) Math.ceil(OVER * ttlNanos) - ageNanos();
   }
 
   /** Not positive if a renewal is due. */

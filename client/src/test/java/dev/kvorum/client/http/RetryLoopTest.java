@@ -48,8 +48,8 @@ class RetryLoopTest {
     try (var starting = new ScriptedServer(problem(503, "not-ready"));
         var ready = new ScriptedServer(WRITTEN)) {
       var loop = new RetryLoop(at(starting, ready));
-      assertEquals(Optional.of("7"), loop.send(PUT, RetryPolicies.firstReady()).version());
-      loop.send(PUT, RetryPolicies.firstReady());
+      assertEquals(Optional.of("7"), loop.send(PUT, THREE_TRIES).version());
+      loop.send(PUT, THREE_TRIES);
       assertEquals(List.of(1, 2), List.of(starting.requests.get(), ready.requests.get()));
     }
   }
@@ -111,7 +111,7 @@ class RetryLoopTest {
             200, "{\"key\":\"a\"}\n{\"cursor\":\"c\"}\n", "Content-Type: application/x-ndjson");
     try (var node = new ScriptedServer(page.substring(0, page.length() - 5), page)) {
       List<String> events = new ArrayList<>();
-      Optional<String> cursor =
+      byte[] body =
           new RetryLoop(at(node))
               .send(
                   () -> {
@@ -119,9 +119,9 @@ class RetryLoopTest {
                     return Request.get("/kv/default");
                   },
                   THREE_TRIES,
-                  response -> PageReader.read(response, row -> events.add("row")));
-      assertEquals(Optional.of("c"), cursor);
-      assertEquals(List.of("request", "row", "request", "row"), events);
+                  response -> response.bytes());
+      assertEquals(27, body.length);
+      assertEquals(List.of("request", "request"), events);
     }
   }
 

@@ -36,10 +36,10 @@ class CredentialRotationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "lock a --timeout 1m --ttl 5m -- true, 503, busy",
-    "watch, 503, busy",
+    "lock a --timeout 1m --ttl 5m -- true, 401, unauthenticated",
+    "watch, 401, unauthenticated",
     "import -, 503, busy",
-    "export, 503, busy",
+    "export, 401, unauthenticated",
     "backup create --to DIR/backups, 409, cut-in-use",
     "RESTORE, 503, busy",
     "status --watch, 503, busy"

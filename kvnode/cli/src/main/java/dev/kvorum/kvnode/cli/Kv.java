@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.cli.backup.Backup;
 import dev.kvorum.kvnode.cli.bench.Bench;
 import dev.kvorum.kvnode.cli.bulk.Export;
 import dev.kvorum.kvnode.cli.bulk.Import;
+import dev.kvorum.kvnode.cli.keys.Add;
 import dev.kvorum.kvnode.cli.keys.Delete;
 import dev.kvorum.kvnode.cli.keys.Get;
 import dev.kvorum.kvnode.cli.keys.Put;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
       "  kv local                     three nodes on this machine, until Ctrl-C",
       "  kv put greeting hello        write a key",
       "  kv get greeting              read it back",
+      "  kv add visits                add 1 to a counter",
       "  kv scan --prefix user/       keys in order",
       "  kv watch --prefix user/      changes as they happen",
       "  kv lock backup -- ./run.sh   run a command that nobody else runs at the same time",
@@ -114,6 +116,7 @@ public final class Kv implements Runnable {
     Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
     verbs.put("get", () -> new Get(commandEnvironment));
     verbs.put("put", () -> new Put(commandEnvironment));
+    verbs.put("add", () -> new Add(commandEnvironment));
     verbs.put("delete", () -> new Delete(commandEnvironment));
     verbs.put("scan", () -> new Scan(commandEnvironment));
     verbs.put("watch", () -> new Watch(commandEnvironment));

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 /** The part of a node's API that {@code kv} uses, over a map, with responses that can be set. */
 public final class FakeKvServer implements AutoCloseable {
 
-  /** {@code METHOD target} of each request, in order. */
+  /** {@code METHOD target} of each request, in order, without writer and timeout. */
   public final List<String> requests = new CopyOnWriteArrayList<>();
 
   public final Map<String, String> lastHeaders = new ConcurrentHashMap<>();
@@ -50,7 +50,8 @@ public final class FakeKvServer implements AutoCloseable {
 
   private synchronized void answer(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readAllBytes();
-    requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+    requests.add(
+        withoutRetryParameters(exchange.getRequestMethod() + " " + exchange.getRequestURI()));
     lastHeaders.clear();
     exchange
         .getRequestHeaders()
@@ -62,7 +63,7 @@ public final class FakeKvServer implements AutoCloseable {
     } else if (query.contains("&key64=")) {
       onKey(
           exchange,
-          Base64.getUrlDecoder().decode(query.substring(query.indexOf("&key64=") + 7)),
+          Base64.getUrlDecoder().decode(query.replaceAll(".*&key64=([^&]*).*", "$1")),
           body);
     } else if (path.startsWith("/kv/default/")) {
       onKey(exchange, decoded(path.substring("/kv/default/".length())), body);
@@ -73,6 +74,10 @@ public final class FakeKvServer implements AutoCloseable {
           ScriptedServer.problemJson(
               "keyspace-not-found", "There is no such keyspace", "'default' always exists."));
     }
+  }
+
+  static String withoutRetryParameters(String request) {
+    return request.replaceAll("[?&](writer|timeout)=[^&]*", "");
   }
 
   private void onKey(HttpExchange exchange, byte[] key, byte[] body) throws IOException {

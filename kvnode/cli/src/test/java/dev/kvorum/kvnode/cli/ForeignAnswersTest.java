@@ -73,9 +73,9 @@ class ForeignAnswersTest {
       textBlock =
           """
           #                                      301 308 page json 200 401 404 412 500 502 503 504 lost
-          get a                                | 3   3   3    3    3   3   3   3   3   3   3   3   3
-          get a//b                             | 3   3   3    3    3   3   3   3   3   3   3   3   3
-          scan                                 | 3   3   3    3    3   3   3   3   3   3   3   3   3
+          get a                                | 3   3   3    3    3   3   3   3   R   R   R   R   R
+          get a//b                             | 3   3   3    3    3   3   3   3   R   R   R   R   R
+          scan                                 | 3   3   3    3    3   3   3   3   R   R   R   R   R
           status                               | 3   3   3    3    3   3   3   3   3   3   3   3   3
           nodes list                           | 3   3   3    3    3   3   3   3   3   3   3   3   3
           shards list                          | 3   3   3    3    3   3   3   3   3   3   3   3   3
@@ -83,13 +83,15 @@ class ForeignAnswersTest {
           backup create --to DIR               | 3   3   3    3    3   3   3   3   3   3   3   3   3
           bench fill --keys 1                  | 3   3   3    3    3   3   3   3   3   3   3   3   3
           bench get --keys 1                   | 3   3   3    3    3   3   3   3   3   3   3   3   3
-          put a 1                              | 3   3   4    4    4   3   3   3   4   4   4   4   4
-          put a 1 --if-absent                  | 3   3   4    4    4   3   3   3   4   4   4   4   4
-          delete a                             | 3   3   4    4    4   3   3   3   4   4   4   4   4
+          put a 1                              | 3   3   4    4    4   3   3   3   U   U   U   U   U
+          put a 1 --if-absent                  | 3   3   4    4    4   3   3   3   U   U   U   U   U
+          delete a                             | 3   3   4    4    4   3   3   3   U   U   U   U   U
+          add a                                | 3   3   4    4    4   3   3   3   U   U   U   U   U
+          delete --all --yes                   | 3   3   4    4    4   3   3   3   4   4   4   4   4
           lock a --timeout 1m --ttl 5m -- true | 3   3   4    4    4   3   3   3   U   U   U   U   U
           import - --timeout 1s                | 3   3   4    4    4   3   3   3   U   U   U   U   U
           export                               | 3   3   3    3    3   3   3   3   R   R   R   R   R
-          watch                                | 3   3   3    3    3   3   3   3   3   3   R   3   R
+          watch                                | 3   3   3    3    3   3   3   3   R   R   R   R   R
           RESTORE                              | 3   3   3    3    3   3   3   3   3   R   R   R   3
           +keyspaces list                      | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +operations                          | 3   3   3    3    3   3   3   3   3   3   3   3   3

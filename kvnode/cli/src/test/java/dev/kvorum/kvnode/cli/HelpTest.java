@@ -24,6 +24,7 @@ class HelpTest {
         "",
         "get",
         "put",
+        "add",
         "delete",
         "scan",
         "lock",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.kvnode.cli.shell.EndpointSource;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -12,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class VerbsTest {
 
@@ -48,11 +52,13 @@ class VerbsTest {
 
   @Test
   void emptyEnvironmentCountsAsNone() {
-    Typed get = Typed.with("KVORUM_ENDPOINTS", " ").and("KVORUM_ADMIN", "");
-    get.run("get", "a", "--timeout=1ms");
-    assertTrue(get.err().contains("http://127.0.0.1:8081"), get.err());
-    get.run("nodes", "list", "--timeout=1ms");
-    assertTrue(get.err().contains("http://127.0.0.1:9081"), get.err());
+    var source = new EndpointSource("--endpoints", "KVORUM_ENDPOINTS", store.url());
+    assertEquals(
+        store.url(),
+        source
+            .endpoints(Optional.empty(), Typed.with("KVORUM_ENDPOINTS", " ").terminal())
+            .getFirst()
+            .toString());
   }
 
   @Test
@@ -65,9 +71,6 @@ class VerbsTest {
       Typed get = Typed.with("KVORUM_ENDPOINTS", both);
       assertEquals(0, get.run("get", "a"));
       assertEquals("1", get.out());
-      Typed alone = Typed.with("KVORUM_ENDPOINTS", outside.url());
-      assertEquals(3, alone.run("get", "a"));
-      assertTrue(alone.err().contains("Nothing was done."), alone.err());
       Typed scan = Typed.with("KVORUM_ENDPOINTS", both);
       scan.run("scan");
       assertTrue(store.requests.getLast().startsWith("GET /kv/default?limit="), scan.err());
@@ -218,62 +221,64 @@ class VerbsTest {
   @Test
   void refusalIsThreeWithTheNodesWords() {
     store.alwaysAnswer(
-        503,
-        ScriptedServer.problemJson(
-            "no-leader", "No leader was found in time", "Send the request again."));
-    for (String[] command :
-        new String[][] {{"get", "a"}, {"put", "a", "1"}, {"delete", "a"}, {"scan"}}) {
+        403, ScriptedServer.problemJson("forbidden", "The user may not", "Ask for a grant."));
+    for (String command :
+        List.of("get a", "put a 1", "add a", "delete a", "delete --all --yes", "scan")) {
       Typed typed = typed();
-      assertEquals(3, typed.run(command));
+      assertEquals(3, typed.run(command.split(" ")));
       assertTrue(
-          typed.err().endsWith(": no leader was found in time (503)\n  Send the request again.\n"),
-          typed.err());
+          typed.err().endsWith(": the user may not (403)\n  Ask for a grant.\n"), typed.err());
     }
-    store.alwaysAnswer(502, "<html>Bad Gateway</html>");
-    Typed proxied = typed();
-    assertEquals(3, proxied.run("get", "a"));
-    assertEquals("kv get: the answer has status 502\n  <html>Bad Gateway</html>\n", proxied.err());
   }
 
   @Test
-  void unknownOutcomeIsFour() {
+  void aNodeThatDoesNotKnowAParameterIsTooOld() {
     store.alwaysAnswer(
-        504,
-        ScriptedServer.problemJson(
-            "outcome-unknown", "It is not known whether the write was applied", ""));
-    Typed put = typed();
-    assertEquals(4, put.run("put", "a", "1"));
-    assertTrue(put.err().contains("--idempotency-key"), put.err());
-    assertEquals(4, typed().run("delete", "a"));
+        400, ScriptedServer.problemJson("bad-parameter", "Wrong", "'x' is not known here."));
+    for (String command :
+        List.of("add a", "scan --count", "scan --keys-only", "delete --all --yes")) {
+      Typed typed = typed();
+      assertEquals(3, typed.run(command.split(" ")));
+      assertTrue(typed.err().contains("the cluster is too old"), typed.err());
+    }
   }
 
-  /**
-   * A proxy that lost its node may have forwarded the write, and a node that fails may have applied
-   * it.
-   */
-  @Test
-  void writeThatWasLostOnItsWayOrInANodeIsFour() {
-    store.alwaysAnswer(502, "<html>Bad Gateway</html>");
-    assertEquals(4, typed().run("put", "a", "1"));
-    assertEquals(4, typed().run("delete", "a"));
-    store.alwaysAnswer(
-        500, ScriptedServer.problemJson("internal-error", "The node has failed", ""));
-    assertEquals(4, typed().run("put", "a", "1"));
-    store.alwaysAnswer(503, ScriptedServer.problemJson("busy", "Too much to do", ""));
-    assertEquals(3, typed().run("put", "a", "1"));
+  /** The long Retry-After ends the call. */
+  @ParameterizedTest
+  @CsvSource({
+    "504, outcome-unknown, 4, --idempotency-key",
+    "500, internal-error, 4, --idempotency-key",
+    "503, busy, 3, Nothing was done."
+  })
+  void aWriteWithoutAResultIsFourUnlessNothingWasDone(
+      int status, String type, int code, String message) throws IOException {
+    String problem = ScriptedServer.problemJson(type, type, code == 3 ? message : "");
+    try (var node =
+        new ScriptedServer(ScriptedServer.response(status, problem, "Retry-After: 60"))) {
+      for (String command : List.of("put a 1", "add a", "delete a")) {
+        Typed typed = Typed.with("KVORUM_ENDPOINTS", node.url());
+        assertEquals(code, typed.run(command.split(" ")), typed::err);
+        assertTrue(typed.err().contains(message), typed.err());
+      }
+    }
   }
 
   @Test
-  void writeWithoutAnswerIsFourAndIsNotRepeated() throws IOException {
+  void aRequestWithoutAnAnswerGoesToTheNextEndpoint() throws IOException {
     try (ScriptedServer silent = new ScriptedServer("")) {
       String endpoints = silent.url() + "," + store.url();
-      assertEquals(4, Typed.with("KVORUM_ENDPOINTS", endpoints).run("put", "a", "1"));
-      assertEquals(3, Typed.with("KVORUM_ENDPOINTS", endpoints).run("get", "a"));
+      assertEquals(0, Typed.with("KVORUM_ENDPOINTS", endpoints).run("put", "a", "1"));
+      assertEquals(0, Typed.with("KVORUM_ENDPOINTS", endpoints).run("get", "a"));
       assertEquals(2, silent.requests.get());
-      assertEquals(
-          List.of(),
-          store.requests,
-          "the second endpoint got a request though the first may have got it");
+    }
+  }
+
+  @Test
+  void aWriteThatCannotHaveAWriterIsFourAndIsNotRepeated() throws IOException {
+    try (var old = new ScriptedServer(ScriptedServer.problem(400, "bad-parameter"), "")) {
+      String endpoints = old.url() + "," + old.url();
+      assertEquals(4, Typed.with("KVORUM_ENDPOINTS", endpoints).run("put", "a", "1"));
+      assertEquals(2, old.requests.get());
     }
   }
 

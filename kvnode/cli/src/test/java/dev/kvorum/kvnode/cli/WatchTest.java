@@ -35,7 +35,9 @@ class WatchTest {
             new String[] {"watch"},
             STREAM
                 + "id: first\n\n"
-                + change("one", "{\"type\":\"put\",\"key\":\"a\\tb\",\"value\":\"1\"}")
+                + change(
+                    "one",
+                    "{\"type\":\"put\",\"key\":\"a\\tb\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}")
                 + "data: {\"type\":\"put\",\"key\":\"cut",
             STREAM + change("two", "{\"type\":\"delete\",\"key64\":\"_w\"}"),
             NO_KEYSPACE);
@@ -55,12 +57,13 @@ class WatchTest {
             new String[] {"watch", "--from", "start", "--json"},
             gone,
             STREAM
-                + change("", "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\"}")
+                + change(
+                    "", "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}")
                 + "event: listed\nid: x\ndata: {}\n\n",
             NO_KEYSPACE);
     assertEquals(
         "{\"type\":\"start\"}\n".repeat(2)
-            + "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\"}\n{\"type\":\"listed\"}\n",
+            + "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}\n{\"type\":\"listed\"}\n",
         start.out());
     assertTrue(start.err().contains("all keys follow again"), start::err);
   }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,11 @@ class InterruptedImportTest {
   @Test
   void requestsUnderWayAreAnsweredAndTheNextLineIsNamed() throws Exception {
     Path file = folder.resolve("many.csv");
-    Files.writeString(file, "key,value\n" + "a/1,1\n".repeat(3 * ImportBatchBuilder.LINES_MAX));
+    Files.writeString(
+        file,
+        IntStream.range(0, 3 * ImportBatchBuilder.LINES_MAX)
+            .mapToObj(key -> "a/" + key + ",1\n")
+            .collect(Collectors.joining("", "key,value\n", "")));
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     try (BatchServer store =
@@ -37,7 +42,7 @@ class InterruptedImportTest {
           JavaProcess.of(
               List.of("-XX:TieredStopAtLevel=1"),
               Main.class.getName(),
-              List.of("import", file.toString(), "--timeout=60s"));
+              List.of("import", file.toString(), "--timeout=60s", "--connections=1"));
       builder.environment().put("KVORUM_ENDPOINTS", store.url());
       Process process = builder.redirectOutput(Redirect.DISCARD).start();
       begun.await();
@@ -49,8 +54,7 @@ class InterruptedImportTest {
         }
         released.countDown();
         String rest = err.lines().collect(Collectors.joining("\n"));
-        assertTrue(
-            rest.contains("10000 lines were written. To go on, add: --from-line 10002"), rest);
+        assertTrue(rest.contains("256 lines were written. To go on, add: --from-line 258"), rest);
       }
       process.waitFor();
       assertEquals(1, store.bodies.size());

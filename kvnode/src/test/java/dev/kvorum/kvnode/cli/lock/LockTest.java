@@ -5,12 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.client.http.Endpoint;
-import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.http.ScriptedServer;
-import dev.kvorum.client.lock.HttpLockClient;
-import dev.kvorum.client.lock.Lease;
-import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.JavaProcess;
 import dev.kvorum.kvnode.Main;
 import dev.kvorum.kvnode.cli.FakeKvServer;
@@ -27,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -73,7 +68,8 @@ class LockTest {
     String script = inFolder("echo $KVORUM_LOCK_TOKEN > token; exit 9");
     assertEquals(9, typed().run("lock", "job", "--", "sh", "-c", script));
     assertEquals("7\n", Files.readString(folder.resolve("token")));
-    assertEquals(List.of("PUT /kv/default/job?ttl=15s", "DELETE /kv/default/job"), store.requests);
+    assertEquals(
+        List.of("PUT /kv/default/job?ttl=15000ms", "DELETE /kv/default/job"), store.requests);
     assertEquals("\"7\"", store.lastHeaders.get("if-match"));
     assertFalse(store.values.containsKey(JOB));
   }
@@ -156,21 +152,14 @@ class LockTest {
   }
 
   @Test
-  void aLockThatTookTooLongRunsNothing() {
-    HttpLockClient client =
-        new HttpLockClient(
-            new Endpoints(Endpoint.parseList(store.url()), Duration.ofSeconds(10)),
-            "/kv/default/job",
-            Duration.ofSeconds(10));
-    var nanos = new AtomicLong();
-    var timer = new LeaseTimer(client.ttl(), nanos::get);
-    timer.sending();
-    nanos.set(Duration.ofSeconds(7).toNanos());
-    timer.granted();
-    Lease late = Lease.begin(client, "7", timer);
+  void aLockThatIsAlreadyLostRunsNothing() {
+    dev.kvorum.client.Lock lost;
+    try (Kvorum client = Kvorum.builder().endpoints(store.url()).build()) {
+      lost = client.keyspace("default").lock("job", Duration.ofMinutes(1), Duration.ZERO);
+    }
     Path ran = folder.resolve("ran");
     var environment = new CommandEnvironment(System.in, System.out, System.err, Map.of());
-    var locked = new LockedCommand(List.of("touch", ran.toString()), late, environment);
+    var locked = new LockedCommand(List.of("touch", ran.toString()), lost, environment);
     assertThrows(CommandFailedException.class, () -> locked.run(LockedCommand.Workers.AWAIT));
     assertFalse(Files.exists(ran));
   }

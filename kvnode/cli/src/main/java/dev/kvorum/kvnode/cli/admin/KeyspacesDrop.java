@@ -8,11 +8,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,31 +88,15 @@ final class KeyspacesDrop implements Callable<Integer> {
 
   private void confirm(KeyspaceInfo keyspace) {
     String shown = keyspace.name();
-    commandEnvironment
-        .err()
-        .print(
+    String typed =
+        commandEnvironment.ask(
             (keep.equals("0h") || keep.equals("0d")
                     ? "This deletes all keys of %s for good. Type %s to go on: "
                     : "This takes all keys of %s away. Type %s to go on: ")
                 .formatted(shown, shown));
-    commandEnvironment.err().flush();
-    if (!shown.equals(typedLine())) {
+    if (!shown.equals(typed)) {
       throw new CommandFailedException(
           ExitCode.FAILED, "nothing was dropped", "--yes drops it without this question.");
-    }
-  }
-
-  private String typedLine() {
-    try {
-      String line =
-          commandEnvironment.inIsClosed()
-              ? null
-              : new BufferedReader(
-                      new InputStreamReader(commandEnvironment.in(), StandardCharsets.UTF_8))
-                  .readLine();
-      return line == null ? "" : line.strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.Keyspace;
+import dev.kvorum.client.Kvorum;
 import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.format.RowWriter;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -10,10 +13,12 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
+import dev.kvorum.kvnode.cli.shell.RangeReader;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -38,7 +43,9 @@ import picocli.CommandLine.Option;
     })
 public final class Export implements Callable<Integer> {
 
-  private static final int PAGE_ROWS_MAX = 1000;
+  /** A long export must outlast the restart of a node. */
+  private static final Duration PAGE_TIMEOUT_MIN = Duration.ofSeconds(30);
+
   private static final String STANDARD_OUTPUT = "-";
 
   private final CommandEnvironment commandEnvironment;
@@ -72,8 +79,11 @@ public final class Export implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    RangePages pages = new RangePages(endpointOptions.reachableEndpoints(commandEnvironment));
-    try {
+    endpointOptions.reachableEndpoints(commandEnvironment);
+    var options = consistencyOption.options();
+    try (Kvorum client = endpointOptions.patientClient(commandEnvironment, PAGE_TIMEOUT_MIN)) {
+      Keyspace keyspace = client.keyspace(endpointOptions.keyspace());
+      var pages = new RangeReader<>(rangeOptions, range -> keyspace.pages().scan(range, options));
       if (file.equals(STANDARD_OUTPUT)) {
         write(pages, commandEnvironment.out());
       } else {
@@ -88,7 +98,7 @@ public final class Export implements Callable<Integer> {
     }
   }
 
-  private void writeFile(RangePages pages) throws IOException {
+  private void writeFile(RangeReader<Entry> pages) throws IOException {
     try (NewFile target =
             NewFile.create(FileArguments.path(file, commandEnvironment.environment()), force);
         OutputStream out = new BufferedOutputStream(target.out())) {
@@ -100,29 +110,19 @@ public final class Export implements Callable<Integer> {
   }
 
   /** Returns the number of rows. */
-  private long write(RangePages pages, OutputStream out) throws IOException {
-    long left = rangeOptions.limit();
-    long rows = 0;
-    Optional<String> next = rangeOptions.cursor();
+  private long write(RangeReader<Entry> pages, OutputStream out) throws IOException {
     try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
-      do {
-        String target =
-            rangeOptions.target(
-                endpointOptions.keyspace(),
-                next,
-                Math.min(left - rows, PAGE_ROWS_MAX),
-                consistencyOption.parameters());
-        RangePages.Page page = pages.read(target);
-        for (String row : page.rows()) {
-          writer.write(row);
+      while (pages.hasNext() && !commandEnvironment.out().checkError()) {
+        for (Entry entry : pages.next()) {
+          writer.write(entry);
         }
-        rows += page.rows().size();
-        next = page.cursor();
-      } while (next.isPresent() && rows < left && !commandEnvironment.out().checkError());
+      }
       warnOfTtls(writer.ttlsLeftOut());
     }
-    next.ifPresent(more -> commandEnvironment.err().println("There is more: --cursor " + more));
-    return rows;
+    pages
+        .cursor()
+        .ifPresent(more -> commandEnvironment.err().println("There is more: --cursor " + more));
+    return pages.rows();
   }
 
   private void warnOfTtls(long leftOut) {

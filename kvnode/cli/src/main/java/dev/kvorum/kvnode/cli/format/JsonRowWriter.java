@@ -1,29 +1,80 @@
 package dev.kvorum.kvnode.cli.format;
 
-import java.io.BufferedWriter;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.client.Change;
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.ListItem;
+import dev.kvorum.client.Version;
+import dev.kvorum.kvnode.text.JsonLines;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
 
-/** Writes rows as nodes send them. */
-final class JsonRowWriter implements RowWriter {
+/** Writes rows and changes byte for byte as nodes send them. */
+public final class JsonRowWriter implements RowWriter {
 
-  private final Writer out;
+  private final JsonLines lines = new JsonLines();
+  private final JsonGenerator json;
 
-  JsonRowWriter(OutputStream out) {
-    this.out = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+  public JsonRowWriter(OutputStream out) throws IOException {
+    json = lines.open(out);
   }
 
   @Override
-  public void write(String line) throws IOException {
-    out.write(line);
-    out.write('\n');
+  public void write(Entry entry) throws IOException {
+    json.writeStartObject();
+    members(entry);
+    end();
+  }
+
+  public void write(ListItem item) throws IOException {
+    json.writeStartObject();
+    switch (item) {
+      case ListItem.Folder folder -> lines.member(json, "folder", folder.nameBytes());
+      case ListItem.Key key -> {
+        lines.member(json, "key", key.nameBytes());
+        json.writeNumberField("bytes", key.valueBytes());
+        members(key.version(), key.ttl());
+      }
+    }
+    end();
+  }
+
+  public void write(Change change) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("type", change.type().name().toLowerCase(Locale.ROOT));
+    if (change.entry().isPresent()) {
+      members(change.entry().get());
+    } else {
+      lines.member(json, "key", change.keyBytes());
+    }
+    end();
+  }
+
+  private void members(Entry entry) throws IOException {
+    lines.member(json, "key", entry.keyBytes());
+    lines.member(json, "value", entry.value());
+    members(entry.version(), entry.ttl());
+  }
+
+  private void members(Version version, Optional<Duration> ttl) throws IOException {
+    json.writeStringField("etag", "\"" + version + "\"");
+    if (ttl.isPresent()) {
+      json.writeNumberField("ttlMs", ttl.get().toMillis());
+    }
+  }
+
+  /** Hands the line to the stream, so that a caller may write others between them. */
+  private void end() throws IOException {
+    json.writeEndObject();
+    json.writeRaw('\n');
+    json.flush();
   }
 
   @Override
   public void close() throws IOException {
-    out.flush();
+    json.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.format;
 
+import dev.kvorum.client.Entry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,10 +8,7 @@ import java.io.OutputStream;
 /** Writes rows that {@link InputFile} reads. Closing it leaves the stream open. */
 public interface RowWriter extends Closeable {
 
-  /**
-   * @param line a row in JSON, as a node lists it
-   */
-  void write(String line) throws IOException;
+  void write(Entry entry) throws IOException;
 
   /** How many rows so far had a TTL for which the format has no place. */
   default long ttlsLeftOut() {

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import dev.kvorum.client.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * Writes a table with the columns {@code key,value,key64,value64}. Each key and each value is in
@@ -36,22 +38,18 @@ final class TableRowWriter implements RowWriter {
   }
 
   @Override
-  public void write(String line) throws IOException {
-    try (JsonRowReader row =
-        new JsonRowReader(new StringReader(line), RowDecoder.STANDARD, FormatOrigin.GIVEN)) {
-      switch (row.next().orElseThrow(() -> new IOException("no row: " + line))) {
-        case Row.Pair(_, Content key, Content value, OptionalLong ttlMillis) -> {
-          ttlsLeftOut += ttlMillis.isPresent() ? 1 : 0;
-          table.writeStartArray();
-          table.writeString(text(key));
-          table.writeString(text(value));
-          table.writeString(base64(key));
-          table.writeString(base64(value));
-          table.writeEndArray();
-        }
-        case Row.Malformed(_, String reason, _) -> throw new IOException(reason + ": " + line);
-      }
-    }
+  public void write(Entry entry) throws IOException {
+    ttlsLeftOut += entry.ttl().isPresent() ? 1 : 0;
+    byte[] key = entry.keyBytes();
+    byte[] value = entry.value();
+    Optional<String> keyText = plainText(key);
+    Optional<String> valueText = plainText(value);
+    table.writeStartArray();
+    table.writeString(keyText.orElse(""));
+    table.writeString(valueText.orElse(""));
+    table.writeString(keyText.isPresent() ? "" : base64(key));
+    table.writeString(valueText.isPresent() ? "" : base64(value));
+    table.writeEndArray();
   }
 
   @Override
@@ -59,14 +57,15 @@ final class TableRowWriter implements RowWriter {
     return ttlsLeftOut;
   }
 
-  private static String text(Content content) {
-    return content instanceof Content.Text(String text) && isPlain(text) ? text : "";
+  private static Optional<String> plainText(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return isPlain(text) && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
+        ? Optional.of(text)
+        : Optional.empty();
   }
 
-  private static String base64(Content content) {
-    return content instanceof Content.Text(String text) && isPlain(text)
-        ? ""
-        : Base64.getUrlEncoder().withoutPadding().encodeToString(content.bytes());
+  private static String base64(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
   private static boolean isPlain(String text) {

@@ -1,23 +1,18 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.http.BufferedResponse;
-import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.http.ProblemDetail;
-import dev.kvorum.client.http.QueryBuilder;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.NotDoneException;
+import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
-import dev.kvorum.kvnode.cli.shell.RequestFailures;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,55 +45,39 @@ public final class Get implements Callable<Integer> {
   @Override
   public Integer call() {
     byte[] key = keyParameter.bytes();
-    RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
-    try {
-      return print(key, nodes.send(Request.get(targetOf(key)), RetryPolicies.firstReady()));
-    } catch (RequestFailedException failed) {
-      if (!failed.lastAttempt().hasProblem(ProblemDetail::isMissingKey)) {
-        throw readFailure(failed.failure());
-      }
+    Optional<Entry> entry;
+    try (Kvorum client = endpointOptions.client(commandEnvironment)) {
+      entry = client.keyspace(endpointOptions.keyspace()).get(key, consistencyOption.options());
+    } catch (NotDoneException failed) {
+      throw CallFailures.notDone(failed);
+    }
+    if (entry.isEmpty()) {
       commandEnvironment.err().println("kv get: there is no such key");
       return ExitCode.NOT_FOUND.number();
     }
+    print(entry.get());
+    return ExitCode.OK.number();
   }
 
-  private String targetOf(byte[] key) {
-    return QueryBuilder.append(
-        KeyTarget.of(endpointOptions.keyspace(), key), consistencyOption.parameters());
-  }
-
-  private int print(byte[] key, BufferedResponse bufferedResponse) {
+  private void print(Entry entry) {
     if (output.isJson()) {
-      commandEnvironment.out().println(json(key, bufferedResponse));
+      commandEnvironment.out().println(json(entry));
     } else {
-      commandEnvironment.out().writeBytes(bufferedResponse.body());
+      commandEnvironment.out().writeBytes(entry.value());
       if (commandEnvironment.outIsScreen()) {
         commandEnvironment.out().println();
       }
     }
-    return ExitCode.OK.number();
   }
 
-  private String json(byte[] key, BufferedResponse bufferedResponse) {
+  private String json(Entry entry) {
     return new JsonLine()
         .text("keyspace", endpointOptions.keyspace())
-        .bytes("key", key)
-        .bytes("value", bufferedResponse.body())
-        .text("etag", bufferedResponse.etag())
-        .number("stalenessMs", bufferedResponse.stalenessMs().map(Long::valueOf))
-        .number("ttlMs", bufferedResponse.ttlMs().map(Long::valueOf))
+        .bytes("key", entry.keyBytes())
+        .bytes("value", entry.value())
+        .etag(entry.version())
+        .number("stalenessMs", entry.staleness().map(Duration::toMillis))
+        .number("ttlMs", entry.ttl().map(Duration::toMillis))
         .end();
-  }
-
-  private static CommandFailedException readFailure(Failure failure) {
-    return switch (failure) {
-      case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
-      case Failure.Answered answered -> RequestFailures.of(answered.detail());
-      case Failure.Lost lost ->
-          new CommandFailedException(
-              ExitCode.FAILED,
-              lost.reason(),
-              "Reading changes nothing: try again, or another --endpoints.");
-    };
   }
 }

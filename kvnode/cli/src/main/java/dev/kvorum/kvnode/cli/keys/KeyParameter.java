@@ -16,6 +16,10 @@ final class KeyParameter {
       description = "The key in base64, instead of KEY.")
   private Optional<String> base64 = Optional.empty();
 
+  boolean isGiven() {
+    return text.isPresent() || base64.isPresent();
+  }
+
   byte[] bytes() {
     return KeyEncoding.ofOne(text, base64);
   }

@@ -1,12 +1,10 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.http.BufferedResponse;
-import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.http.QueryBuilder;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
+import dev.kvorum.client.Condition;
+import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.KvorumException;
+import dev.kvorum.client.Version;
+import dev.kvorum.client.WriteResult;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
@@ -14,8 +12,6 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +67,7 @@ public final class Put implements Callable<Integer> {
   private Optional<String> ttl = Optional.empty();
 
   @Mixin private WriteOptions writeOptions;
+  @Mixin private WriteReplicas replicas;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -84,41 +81,34 @@ public final class Put implements Callable<Integer> {
     if (ifAbsent && writeOptions.expectsVersion()) {
       throw CommandFailedException.usage("--if-absent and --if-match exclude each other", "");
     }
-    int keyWords = base64.isPresent() ? 0 : 1;
-    if (arguments.size() > keyWords + 1) {
-      throw CommandFailedException.usage(
-          "'" + arguments.getLast() + "' is one argument too many",
-          "A value with spaces goes in quotes.");
+    var words = KeyAndOperand.of(arguments, base64, "A value with spaces goes in quotes.");
+    Condition condition = ifAbsent ? Condition.absent() : writeOptions.condition();
+    var own = new ArrayList<>(replicas.options());
+    own.addAll(WriteOptions.ttl(ttl));
+    byte[] value = new ValueSource(commandEnvironment).read(words.operand());
+    WriteResult result;
+    try (Kvorum client = endpointOptions.client(commandEnvironment)) {
+      result =
+          client
+              .keyspace(endpointOptions.keyspace())
+              .putIf(words.key(), value, condition, writeOptions.options(own));
+    } catch (KvorumException failed) {
+      throw writeOptions.failure(failed);
     }
-    byte[] key = KeyEncoding.ofOne(arguments.stream().limit(keyWords).findFirst(), base64);
-    byte[] value =
-        new ValueSource(commandEnvironment).read(arguments.stream().skip(keyWords).findFirst());
-    RetryLoop nodes = new RetryLoop(endpointOptions.endpoints(commandEnvironment));
-    try {
-      return print(nodes.send(request(key, value), RetryPolicies.firstReady()));
-    } catch (RequestFailedException failed) {
-      throw WriteFailure.ofWrite(failed.failure(), writeOptions);
+    if (result instanceof WriteResult.ConditionFailed failed) {
+      throw WriteOptions.failure(failed);
     }
+    print((WriteResult.Written) result);
+    return ExitCode.OK.number();
   }
 
-  private Request request(byte[] key, byte[] value) {
-    Request put = writeOptions.on(Request.of("PUT", target(key), value));
-    return ifAbsent ? put.with("If-None-Match", "*") : put;
-  }
-
-  private String target(byte[] key) {
-    List<String> parameters = new ArrayList<>(writeOptions.parameters());
-    ttl.ifPresent(time -> parameters.add("ttl=" + URLEncoder.encode(time, StandardCharsets.UTF_8)));
-    return QueryBuilder.append(KeyTarget.of(endpointOptions.keyspace(), key), parameters);
-  }
-
-  private int print(BufferedResponse bufferedResponse) {
-    String outcome = bufferedResponse.status() == 201 ? "created" : "replaced";
+  private void print(WriteResult.Written written) {
+    String outcome = written.isCreated() ? "created" : "replaced";
+    Version version = written.version();
     String line =
         output.isJson()
-            ? new JsonLine().text("outcome", outcome).text("etag", bufferedResponse.etag()).end()
-            : outcome + bufferedResponse.version().map(version -> ", etag " + version).orElse("");
+            ? new JsonLine().text("outcome", outcome).etag(version).end()
+            : outcome + (version.isKnown() ? ", etag " + version : "");
     commandEnvironment.out().println(line);
-    return ExitCode.OK.number();
   }
 }

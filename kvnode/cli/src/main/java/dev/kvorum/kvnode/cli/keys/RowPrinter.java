@@ -1,40 +1,66 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.Change;
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.ListItem;
+import dev.kvorum.kvnode.cli.format.JsonRowWriter;
+import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.text.JsonLines;
+import java.io.IOException;
 import java.io.PrintStream;
-import java.util.Base64;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
-/** Prints a row of a scan. */
-@FunctionalInterface
-interface RowPrinter {
+/** Prints rows and changes, each as one line whatever is in it: JSON, or fields between tabs. */
+final class RowPrinter {
 
-  /**
-   * @param line as the node sent it
-   * @param row the same line, parsed
-   */
-  void print(String line, JsonNode row);
+  private final PrintStream out;
+  private final boolean isJson;
+  private final JsonRowWriter json;
 
-  static RowPrinter json(PrintStream out) {
-    return (line, row) -> out.println(line);
+  RowPrinter(PrintStream out, Output output) throws IOException {
+    this.out = out;
+    isJson = output.isJson();
+    json = new JsonRowWriter(out);
   }
 
-  /** Key, tab, value; a row is always one line, whatever is in it. */
-  static RowPrinter text(PrintStream out) {
-    return (line, row) -> out.println(field(row, "key") + '\t' + field(row, "value"));
-  }
-
-  /** A member that may be binary, as printable text. */
-  static String field(JsonNode row, String name) {
-    JsonNode binary = row.get(name + "64");
-    if (binary == null) {
-      return escaped(row.path(name).asText());
+  void print(Entry entry) throws IOException {
+    if (isJson) {
+      json.write(entry);
+    } else {
+      out.println(field(entry.keyBytes()) + '\t' + field(entry.value()));
     }
-    StringBuilder text = new StringBuilder();
-    for (byte b : Base64.getUrlDecoder().decode(binary.asText())) {
+  }
+
+  void print(ListItem item) throws IOException {
+    if (isJson) {
+      json.write(item);
+    } else {
+      out.println(field(item.nameBytes()));
+    }
+  }
+
+  void print(Change change) throws IOException {
+    if (isJson) {
+      json.write(change);
+    } else {
+      String value = change.entry().map(entry -> '\t' + field(entry.value())).orElse("");
+      out.println(
+          change.type().name().toLowerCase(Locale.ROOT) + '\t' + field(change.keyBytes()) + value);
+    }
+  }
+
+  private static String field(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (text.indexOf('\ufffd') < 0 || JsonLines.utf8Length(bytes) == bytes.length) {
+      return escaped(text);
+    }
+    StringBuilder shown = new StringBuilder();
+    for (byte b : bytes) {
       boolean printable = b >= ' ' && b < 0x7f && b != '\\';
-      text.append(printable ? String.valueOf((char) b) : b == '\\' ? "\\\\" : hex(b & 0xff));
+      shown.append(printable ? String.valueOf((char) b) : b == '\\' ? "\\\\" : hex(b & 0xff));
     }
-    return text.toString();
+    return shown.toString();
   }
 
   private static String escaped(String text) {

@@ -1,17 +1,31 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.http.RetryLoop;
+import dev.kvorum.client.Count;
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.Keyspace;
+import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.ListItem;
+import dev.kvorum.client.NotDoneException;
+import dev.kvorum.client.Page;
+import dev.kvorum.client.Range;
+import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
+import dev.kvorum.kvnode.cli.shell.RangeReader;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code kv scan}: prints keys in order, page after page. */
 @Command(
@@ -23,16 +37,31 @@ import picocli.CommandLine.Mixin;
       "  kv scan --prefix users/ --limit 10",
       "  kv scan --start a --end n --reverse",
       "  kv scan --prefix users/ --json | jq -r .key",
+      "  kv scan --prefix users/ --keys-only",
+      "  kv scan --prefix users/ --delimiter /       its keys and folders, as ls shows them",
+      "  kv scan --prefix users/ --count",
       "",
       "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
       "Each page is read as --consistency says; all pages together are no snapshot."
     })
 public final class Scan implements Callable<Integer> {
 
-  /** Rows that are requested at once; the node may send fewer. */
-  private static final int PAGE_ROWS_MAX = 1000;
-
   private final CommandEnvironment commandEnvironment;
+
+  @Option(names = "--keys-only", description = "Print no values; with --json, their sizes.")
+  private boolean keysOnly;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "TEXT",
+      description =
+          "As --keys-only, but keys that have this after the prefix are one row, their folder.")
+  private Optional<String> delimiter = Optional.empty();
+
+  @Option(
+      names = "--count",
+      description = "Print the number of keys; with --json, also the size of their values.")
+  private boolean counts;
 
   @Mixin private RangeOptions rangeOptions;
   @Mixin private ConsistencyOption consistencyOption;
@@ -45,27 +74,59 @@ public final class Scan implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    long left = rangeOptions.limit();
-    RowPrinter rows =
-        output.isJson()
-            ? RowPrinter.json(commandEnvironment.out())
-            : RowPrinter.text(commandEnvironment.out());
-    ScanPages pages =
-        new ScanPages(new RetryLoop(endpointOptions.endpoints(commandEnvironment)), rows);
-    Optional<String> next = rangeOptions.cursor();
-    do {
-      ScanPages.Page page = pages.print(targetOf(next, Math.min(left, PAGE_ROWS_MAX)));
-      left -= page.rows();
-      next = page.cursor();
-    } while (next.isPresent() && left > 0 && !commandEnvironment.out().checkError());
-    next.ifPresent(this::printCursor);
+  public Integer call() throws IOException {
+    if (counts && (keysOnly || delimiter.isPresent() || rangeOptions.hasLimit())) {
+      throw CommandFailedException.usage(
+          "--count takes no --keys-only, --delimiter or --limit", "");
+    }
+    if (delimiter.filter(String::isEmpty).isPresent()) {
+      throw CommandFailedException.usage("--delimiter is empty", "For example: --delimiter /");
+    }
+    var options = consistencyOption.options();
+    RowPrinter rows = new RowPrinter(commandEnvironment.out(), output);
+    try (Kvorum client = endpointOptions.client(commandEnvironment)) {
+      Keyspace keyspace = client.keyspace(endpointOptions.keyspace());
+      if (counts) {
+        print(keyspace.count(rangeOptions.range(), options));
+      } else if (delimiter.isPresent()) {
+        print(
+            range -> keyspace.pages().list(range, delimiter.get(), options),
+            (ListItem item) -> rows.print(item));
+      } else if (keysOnly) {
+        print(
+            range -> keyspace.pages().keys(range, options), (ListItem.Key key) -> rows.print(key));
+      } else {
+        print(range -> keyspace.pages().scan(range, options), (Entry entry) -> rows.print(entry));
+      }
+    } catch (NotDoneException failed) {
+      throw CallFailures.notDone(failed);
+    }
     return ExitCode.OK.number();
   }
 
-  private String targetOf(Optional<String> from, long rows) {
-    return rangeOptions.target(
-        endpointOptions.keyspace(), from, rows, consistencyOption.parameters());
+  private interface Printer<T> {
+    void print(T row) throws IOException;
+  }
+
+  private <T> void print(Function<Range, Page<T>> pages, Printer<T> printer) throws IOException {
+    var reader = new RangeReader<>(rangeOptions, pages);
+    while (reader.hasNext() && !commandEnvironment.out().checkError()) {
+      for (T row : reader.next()) {
+        printer.print(row);
+      }
+    }
+    reader.cursor().ifPresent(this::printCursor);
+  }
+
+  private void print(Count count) {
+    String line =
+        output.isJson()
+            ? new JsonLine()
+                .number("count", Optional.of(count.keys()))
+                .number("bytes", Optional.of(count.valueBytes()))
+                .end()
+            : Long.toString(count.keys());
+    commandEnvironment.out().println(line);
   }
 
   private void printCursor(String more) {

@@ -1,8 +1,17 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.http.Request;
+import static dev.kvorum.client.Option.idempotencyKey;
+import static dev.kvorum.client.Option.noTtl;
+
+import dev.kvorum.client.Condition;
+import dev.kvorum.client.KvorumException;
+import dev.kvorum.client.WriteResult;
+import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ReplicaCount;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.text.TtlText;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -24,38 +33,69 @@ final class WriteOptions {
               + " minutes).")
   private Optional<String> idempotencyKey = Optional.empty();
 
-  @Option(
-      names = "--w",
-      paramLabel = "REPLICAS",
-      description =
-          "In a leaderless keyspace, the replicas that must have the write on disk: one of"
-              + " ${COMPLETION-CANDIDATES}. Default: quorum.")
-  private Optional<ReplicaCount> replicas = Optional.empty();
-
-  /** Parameters of a query, already encoded. */
-  List<String> parameters() {
-    return replicas.stream().map(count -> "w=" + count).toList();
-  }
-
-  Request on(Request request) {
-    try {
-      Request conditional =
-          ifMatch.map(tag -> request.with("If-Match", quoted(tag))).orElse(request);
-      return idempotencyKey
-          .map(name -> conditional.with("Idempotency-Key", name))
-          .orElse(conditional);
-    } catch (IllegalArgumentException wrong) {
-      throw CommandFailedException.usage(String.valueOf(wrong.getMessage()), "");
-    }
-  }
-
-  /** Whether repeating the same command is harmless. */
-  boolean repeatable() {
-    return idempotencyKey.isPresent();
-  }
-
   boolean expectsVersion() {
     return ifMatch.isPresent();
+  }
+
+  boolean areGiven() {
+    return ifMatch.isPresent() || idempotencyKey.isPresent();
+  }
+
+  Condition condition() {
+    return ifMatch.isEmpty()
+        ? Condition.always()
+        : Condition.ifMatch(printable("--if-match", quoted(ifMatch.get())));
+  }
+
+  /**
+   * @param others those of the verb itself
+   */
+  dev.kvorum.client.Option[] options(List<dev.kvorum.client.Option> others) {
+    var options = new ArrayList<>(others);
+    if (idempotencyKey.isPresent()) {
+      options.add(idempotencyKey(printable("--idempotency-key", idempotencyKey.get())));
+    }
+    return options.toArray(new dev.kvorum.client.Option[0]);
+  }
+
+  /** The option of a {@code --ttl}, if one is given. */
+  static List<dev.kvorum.client.Option> ttl(Optional<String> text) {
+    if (text.isEmpty()) {
+      return List.of();
+    }
+    long millis =
+        TtlText.parse(text.get())
+            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + TtlText.FORM, ""))
+            .orElseThrow();
+    return List.of(millis == 0 ? noTtl() : dev.kvorum.client.Option.ttl(Duration.ofMillis(millis)));
+  }
+
+  CommandFailedException failure(KvorumException failed) {
+    return CallFailures.ofWrite(
+        failed,
+        "It may have been applied, may still be applied later, or never will be.\n"
+            + (idempotencyKey.isPresent()
+                ? "Repeat the same command: with its --idempotency-key it is applied once."
+                : "Read the key to see. With --idempotency-key NAME a write can be repeated safely."));
+  }
+
+  static CommandFailedException failure(WriteResult.ConditionFailed failed) {
+    return unchanged(
+        failed
+            .current()
+            .map(tag -> "the key exists with etag " + tag)
+            .orElse("there is no such key"));
+  }
+
+  static CommandFailedException unchanged(String why) {
+    return new CommandFailedException(ExitCode.NOT_FOUND, why, "Nothing was changed.");
+  }
+
+  private static String printable(String option, String text) {
+    if (text.chars().anyMatch(c -> c < ' ' || c > '~')) {
+      throw CommandFailedException.usage(option + " may only have printable ASCII characters", "");
+    }
+    return text;
   }
 
   /** Shells remove quotes: 12 and "12" are the same here. */

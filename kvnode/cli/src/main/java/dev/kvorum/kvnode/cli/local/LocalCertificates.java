@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.client.call.CredentialFiles;
 import dev.kvorum.client.tls.Keytool;
 import dev.kvorum.client.tls.PemFile;
-import dev.kvorum.kvnode.cli.shell.CredentialVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +49,9 @@ record LocalCertificates(Path directory) {
   /** The variables with which kv talks to the nodes, as an administrator. */
   Map<String, String> variables() {
     Map<String, String> variables = new LinkedHashMap<>();
-    variables.put(CredentialVariables.CA, ca().toString());
-    variables.put(CredentialVariables.CERT, certificate().toString());
-    variables.put(CredentialVariables.KEY, key().toString());
+    variables.put(CredentialFiles.CA, ca().toString());
+    variables.put(CredentialFiles.CERT, certificate().toString());
+    variables.put(CredentialFiles.KEY, key().toString());
     return variables;
   }
 

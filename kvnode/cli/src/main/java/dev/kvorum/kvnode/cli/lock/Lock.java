@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.lock.HttpLockClient;
-import dev.kvorum.client.lock.Lease;
-import dev.kvorum.client.lock.LockRefusedException;
-import dev.kvorum.client.lock.LockRequestException;
-import dev.kvorum.client.lock.LockWaiter;
+import dev.kvorum.client.Keyspace;
+import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.KvorumException;
+import dev.kvorum.client.OutcomeUnknownException;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.keys.KeyEncoding;
+import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
@@ -17,6 +18,7 @@ import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -109,14 +111,17 @@ public final class Lock implements Callable<Integer> {
           "the command has bytes that are not UTF-8, which Java would change",
           "Put them into a script or an environment variable.");
     }
-    String target = KeyTarget.of(endpointOptions.keyspace(), KeyEncoding.ofText(name));
-    HttpLockClient client =
-        new HttpLockClient(endpointOptions.endpoints(commandEnvironment), target, ttl);
-    Lease lease = acquire(client);
-    LockedCommand locked = new LockedCommand(command, lease, commandEnvironment);
+    KeyEncoding.ofText(name); // refuses what is no key
+    try (Kvorum client = endpointOptions.patientClient(commandEnvironment, Duration.ZERO)) {
+      return runUnder(acquire(client.keyspace(endpointOptions.keyspace())));
+    }
+  }
+
+  private int runUnder(dev.kvorum.client.Lock lock) throws InterruptedException {
+    LockedCommand locked = new LockedCommand(command, lock, commandEnvironment);
     int code;
     try {
-      code = run(locked, lease);
+      code = run(locked, lock);
     } catch (CommandFailedException failed) {
       if (!locked.wasAskedToEndBy(Libc.SIGTERM)) {
         throw failed;
@@ -130,51 +135,60 @@ public final class Lock implements Callable<Integer> {
     return locked.wasAskedToEndBy(Libc.SIGTERM) ? TERMINATED : code;
   }
 
-  private Lease acquire(HttpLockClient client) {
+  private dev.kvorum.client.Lock acquire(Keyspace keyspace) {
     try {
-      return new LockWaiter(client, name, wait, this::reportWait).acquire();
-    } catch (LockRefusedException refused) {
-      throw refused.mayBeTaken()
-          ? RequestFailures.unknown(refused.problem(), NOT_RUN + " " + MAY_BE_TAKEN)
-          : RequestFailures.of(refused.problem());
-    } catch (LockRequestException obstacle) {
-      String why = obstacle.getMessage();
-      throw switch (obstacle.kind()) {
-        case HELD -> new CommandFailedException(ExitCode.NOT_FOUND, why, NOT_RUN);
-        case NOT_DONE -> new CommandFailedException(ExitCode.FAILED, why, NOT_RUN);
-        case UNKNOWN ->
-            new CommandFailedException(ExitCode.UNKNOWN, why, NOT_RUN + "\n" + MAY_BE_TAKEN);
-      };
+      return keyspace.lock(name, ttl, wait, this::reportWait);
+    } catch (KvorumException failed) {
+      String why = CallFailures.reason(failed);
+      Optional<ProblemDetail> refusal =
+          CallFailures.last(failed).flatMap(Failure::problem).filter(last -> !last.isTransient());
+      if (failed instanceof OutcomeUnknownException) {
+        throw refusal
+            .map(problem -> RequestFailures.unknown(problem, NOT_RUN + " " + MAY_BE_TAKEN))
+            .orElse(
+                new CommandFailedException(ExitCode.UNKNOWN, why, NOT_RUN + "\n" + MAY_BE_TAKEN));
+      }
+      if (failed.is("precondition-failed")) {
+        throw new CommandFailedException(ExitCode.NOT_FOUND, why, NOT_RUN);
+      }
+      throw refusal
+          .map(RequestFailures::of)
+          .orElse(new CommandFailedException(ExitCode.FAILED, why, NOT_RUN));
     }
   }
 
-  private void reportWait(LockRequestException obstacle) {
-    String why = PrintableText.of(obstacle.getMessage(), SHOWN_CHARS_MAX);
+  private void reportWait(KvorumException obstacle) {
+    String why = PrintableText.of(CallFailures.reason(obstacle), SHOWN_CHARS_MAX);
     commandEnvironment.err().println("waiting up to %d s: %s".formatted(wait.toSeconds(), why));
   }
 
-  private int run(LockedCommand locked, Lease lease) throws InterruptedException {
+  private int run(LockedCommand locked, dev.kvorum.client.Lock lock) throws InterruptedException {
+    int code;
+    boolean wasLost;
     try {
-      return locked.run(leavesWorkers ? LockedCommand.Workers.LEAVE : LockedCommand.Workers.AWAIT);
+      code = locked.run(leavesWorkers ? LockedCommand.Workers.LEAVE : LockedCommand.Workers.AWAIT);
     } finally {
-      release(lease);
+      wasLost = isLostAtRelease(lock);
     }
+    if (wasLost) {
+      throw new CommandFailedException(
+          ExitCode.LOCK_LOST,
+          "the lock was lost while the command ran",
+          "Another may have run one at the same time.");
+    }
+    return code;
   }
 
-  private void release(Lease lease) {
+  private boolean isLostAtRelease(dev.kvorum.client.Lock lock) {
     try {
-      if (!lease.release()) {
-        throw new CommandFailedException(
-            ExitCode.LOCK_LOST,
-            "the lock was lost while the command ran",
-            "Another may have run one at the same time.");
-      }
-    } catch (LockRequestException unanswered) {
+      return !lock.release();
+    } catch (KvorumException unanswered) {
       commandEnvironment
           .err()
           .println(
               "kv lock: the lock could not be released, and is free after %d s: %s"
-                  .formatted(ttl.toSeconds(), unanswered.getMessage()));
+                  .formatted(ttl.toSeconds(), CallFailures.reason(unanswered)));
+      return lock.lost().isDone();
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.lock;
 
-import dev.kvorum.client.lock.Lease;
+import dev.kvorum.client.Lock;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -29,7 +29,7 @@ final class LockedCommand {
   private static final int SHOWN_IDS_MAX = 10;
 
   private final List<String> words;
-  private final Lease lease;
+  private final Lock lock;
   private final CommandEnvironment commandEnvironment;
   private final SignalQueue signals;
   private final ProcessTree tree = new ProcessTree();
@@ -44,11 +44,11 @@ final class LockedCommand {
   /** The last signal that has asked the job to end. */
   private Optional<CaughtSignal> termination = Optional.empty();
 
-  LockedCommand(List<String> words, Lease lease, CommandEnvironment commandEnvironment) {
+  LockedCommand(List<String> words, Lock lock, CommandEnvironment commandEnvironment) {
     this.words = words;
-    this.lease = lease;
+    this.lock = lock;
     this.commandEnvironment = commandEnvironment;
-    signals = new SignalQueue(lease::isAtRisk);
+    signals = new SignalQueue(() -> !lock.isHeld());
   }
 
   /**
@@ -64,7 +64,7 @@ final class LockedCommand {
       }
       ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
       CallerEnvironment.restore(builder.environment());
-      builder.environment().put(TOKEN, lease.token());
+      builder.environment().put(TOKEN, lock.token().toString());
       termination = signals.poll().stream().findFirst();
       if (termination.isPresent()) {
         return termination.get().exitCode();
@@ -78,7 +78,7 @@ final class LockedCommand {
   }
 
   private Process start(ProcessBuilder builder) {
-    if (lease.isAtRisk()) {
+    if (!lock.isHeld()) {
       throw new CommandFailedException(
           ExitCode.LOCK_LOST,
           "it took so long to get the lock that another may have it by now",
@@ -178,14 +178,14 @@ final class LockedCommand {
 
   /** Sends SIGTERM if the lock is at risk, and SIGKILL when another may soon hold it. */
   private void checkLease() throws InterruptedException {
-    if (!lease.isAtRisk()) {
+    if (lock.isHeld()) {
       return;
     }
-    String reason = "its lock could not be renewed: " + lease.problem();
+    String reason = "its lock could not be renewed: " + lock.lost().join();
     List<ProcessHandle> left = tree.scan();
     left.forEach(ProcessHandle::destroy);
     for (int kills = 0; !left.isEmpty() && kills < KILLS_MAX; left = tree.scan()) {
-      if (lease.isOver()) {
+      if (lock.timeLeft().isZero()) {
         left.forEach(ProcessHandle::destroyForcibly);
         kills++;
       }

@@ -1,10 +1,14 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +30,7 @@ public record CommandEnvironment(
   /** The launcher sets it, which costs nothing; asking the JDK loads a line editor. */
   private static final String OUT_IS_SCREEN = "KV_OUT_IS_SCREEN";
 
+  private static final String IN_IS_TERMINAL = "KV_IN_IS_TERMINAL";
   private static final String IN_IS_CLOSED = "KV_IN_IS_CLOSED";
 
   /** For a command that runs inside another program. */
@@ -59,5 +64,25 @@ public record CommandEnvironment(
   /** Whether a person reads the output, and not a program. */
   public boolean outIsScreen() {
     return environment.containsKey(OUT_IS_SCREEN);
+  }
+
+  /** Whether a person types the input. */
+  public boolean inIsTerminal() {
+    return environment.containsKey(IN_IS_TERMINAL);
+  }
+
+  /** Prints a question, and returns the line that answers it; empty at the end of the input. */
+  public String ask(String question) {
+    err.print(question);
+    err.flush();
+    try {
+      String line =
+          inIsClosed()
+              ? null
+              : new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+      return line == null ? "" : line.strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

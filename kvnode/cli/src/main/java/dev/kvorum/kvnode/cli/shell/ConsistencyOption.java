@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import static dev.kvorum.client.Option.consistency;
+import static dev.kvorum.client.Option.maxStaleness;
+import static dev.kvorum.client.Option.r;
+
+import dev.kvorum.client.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +47,27 @@ public final class ConsistencyOption {
               + " Default: quorum. A single one may have an old value.")
   private Optional<ReplicaCount> replicas = Optional.empty();
 
-  /** Parameters of a query, already encoded. */
-  public List<String> parameters() {
+  /** The options of a call. */
+  public dev.kvorum.client.Option[] options() {
+    check();
+    var options = new ArrayList<dev.kvorum.client.Option>();
+    level.ifPresent(asked -> options.add(consistency(Consistency.valueOf(asked.name()))));
+    maxStaleness.ifPresent(time -> options.add(maxStaleness(time)));
+    replicas.ifPresent(count -> options.add(r(count.replicas())));
+    return options.toArray(new dev.kvorum.client.Option[0]);
+  }
+
+  private void check() {
     boolean stale = level.equals(Optional.of(Level.STALE));
     if (maxStaleness.isPresent() && !stale) {
       throw CommandFailedException.usage(
           "--max-staleness goes with --consistency stale", "The other levels are never stale.");
     }
+  }
+
+  /** The same as parameters of a query, already encoded. */
+  public List<String> parameters() {
+    check();
     List<String> parameters = new ArrayList<>();
     level.ifPresent(asked -> parameters.add("consistency=" + asked));
     maxStaleness.ifPresent(time -> parameters.add("max-staleness=" + time.toMillis() + "ms"));

@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.KvorumBuilder;
+import dev.kvorum.client.call.CredentialException;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.RetryLoop;
 import java.time.Duration;
@@ -10,10 +14,8 @@ import picocli.CommandLine.Option;
 public final class EndpointOptions {
 
   private static final EndpointSource NODES =
-      new EndpointSource(
-          "--endpoints",
-          "KVORUM_ENDPOINTS",
-          "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083");
+      new EndpointSource("--endpoints", "KVORUM_ENDPOINTS", Endpoint.LOCAL);
+  private static final Duration CALL_TIMEOUT_MAX = Duration.ofSeconds(60);
 
   @Option(
       names = "--endpoints",
@@ -40,7 +42,37 @@ public final class EndpointOptions {
   private Duration timeout;
 
   public String keyspace() {
+    if (keyspace.isEmpty()) {
+      throw CommandFailedException.usage("--keyspace is empty", "");
+    }
     return keyspace;
+  }
+
+  /** A client whose calls fail at once where no node takes a connection. */
+  public Kvorum client(CommandEnvironment commandEnvironment) {
+    return build(Kvorum.builder().failWhenUnreachable(), timeout, commandEnvironment);
+  }
+
+  /** A client whose calls wait for a node that restarts, and may take at least this time. */
+  public Kvorum patientClient(CommandEnvironment commandEnvironment, Duration timeoutMin) {
+    Duration time = timeout.compareTo(timeoutMin) < 0 ? timeoutMin : timeout;
+    return build(Kvorum.builder(), time, commandEnvironment);
+  }
+
+  private Kvorum build(
+      KvorumBuilder builder, Duration time, CommandEnvironment commandEnvironment) {
+    try {
+      return builder
+          .environment(commandEnvironment.environment())
+          .endpoints(NODES.urls(endpoints, commandEnvironment))
+          .timeout(time.isZero() || time.compareTo(CALL_TIMEOUT_MAX) > 0 ? CALL_TIMEOUT_MAX : time)
+          .warnings(warning -> commandEnvironment.err().println("kv: " + warning))
+          .build();
+    } catch (CredentialException unusable) {
+      throw CommandFailedException.usage(unusable.summary(), unusable.advice());
+    } catch (IllegalArgumentException wrong) {
+      throw NODES.usage(wrong);
+    }
   }
 
   public Endpoints endpoints(CommandEnvironment commandEnvironment) {

@@ -17,18 +17,22 @@ public record EndpointSource(String option, String variable, String local) {
    * @param given as the option
    */
   public List<Endpoint> endpoints(Optional<String> given, CommandEnvironment commandEnvironment) {
-    Optional<String> environment =
-        Optional.ofNullable(commandEnvironment.environment().get(variable))
-            .filter(urls -> !urls.isBlank());
     try {
       return new CredentialVariables(commandEnvironment.environment())
-          .applyTo(
-              Endpoint.parseList(given.or(() -> environment).orElse(local)),
-              commandEnvironment.err());
+          .applyTo(Endpoint.parseList(urls(given, commandEnvironment)), commandEnvironment.err());
     } catch (IllegalArgumentException wrong) {
-      throw CommandFailedException.usage(
-          String.valueOf(wrong.getMessage()),
-          "See " + option + " in --help, and " + variable + " in the environment.");
+      throw usage(wrong);
     }
+  }
+
+  String urls(Optional<String> given, CommandEnvironment commandEnvironment) {
+    String environment = commandEnvironment.environment().getOrDefault(variable, "");
+    return given.orElse(environment.isBlank() ? local : environment);
+  }
+
+  CommandFailedException usage(IllegalArgumentException wrongUrl) {
+    return CommandFailedException.usage(
+        String.valueOf(wrongUrl.getMessage()),
+        "See " + option + " in --help, and " + variable + " in the environment.");
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.shell;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.client.Version;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -54,6 +55,11 @@ public final class JsonLine {
     } catch (CharacterCodingException binary) {
       return text(name + "64", Base64.getUrlEncoder().withoutPadding().encodeToString(value));
     }
+  }
+
+  /** Adds nothing where a proxy has removed the ETag. */
+  public JsonLine etag(Version version) {
+    return version.isKnown() ? text("etag", "\"" + version + "\"") : this;
   }
 
   public JsonLine number(String name, Optional<Long> value) {

@@ -1,9 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
-import dev.kvorum.client.http.KeyTarget;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+import dev.kvorum.client.Range;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -31,13 +28,12 @@ public final class RangeOptions {
       description = "Go on where an earlier scan stopped.")
   private Optional<String> cursor = Optional.empty();
 
-  /** Where to begin; empty for the beginning of the range. */
-  public Optional<String> cursor() {
-    return cursor;
+  public boolean hasLimit() {
+    return limit.isPresent();
   }
 
   /** How many rows are wanted. */
-  public long limit() {
+  long limit() {
     long rows = limit.orElse(Long.MAX_VALUE);
     if (rows < 1) {
       throw CommandFailedException.usage("--limit must be at least 1", "");
@@ -45,34 +41,12 @@ public final class RangeOptions {
     return rows;
   }
 
-  /**
-   * The target of a request for a page.
-   *
-   * @param from the cursor of the page before, or that of the options
-   * @param consistency parameters of the query, already encoded
-   */
-  public String target(
-      String keyspace, Optional<String> from, long rows, List<String> consistency) {
-    List<String> query = new ArrayList<>();
-    query.add("limit=" + rows);
-    query.addAll(consistency);
-    from.ifPresent(text -> query.add("cursor=" + encoded(text)));
-    if (from.equals(cursor)) { // the first page: the node checks that a given cursor fits the range
-      addRange(query);
-    }
-    return KeyTarget.ofKeyspace(keyspace) + "?" + String.join("&", query);
-  }
-
-  private void addRange(List<String> query) {
-    prefix.ifPresent(text -> query.add("prefix=" + encoded(text)));
-    start.ifPresent(text -> query.add("start=" + encoded(text)));
-    end.ifPresent(text -> query.add("end=" + encoded(text)));
-    if (reverse) {
-      query.add("reverse=true");
-    }
-  }
-
-  private static String encoded(String text) {
-    return KeyTarget.queryValue(text.getBytes(StandardCharsets.UTF_8));
+  /** Without the limit. The node checks that a cursor fits the bounds. */
+  public Range range() {
+    Range range = prefix.map(Range::prefix).orElse(Range.all());
+    range = start.map(range::from).orElse(range);
+    range = end.map(range::to).orElse(range);
+    range = cursor.map(range::resume).orElse(range);
+    return reverse ? range.reversed() : range;
   }
 }

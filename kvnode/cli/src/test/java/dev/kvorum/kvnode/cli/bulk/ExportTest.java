@@ -18,11 +18,14 @@ class ExportTest {
 
   private static final String FIRST =
       page("{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\"}\n{\"cursor\":\"AQ\"}\n");
-  private static final String LAST = page("{\"key64\":\"_w\",\"value\":\"2\"}\n");
+  private static final String LAST =
+      page("{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\"}\n");
 
   @TempDir private Path folder;
 
-  static String page(String body) {
+  /** Gives each row without an etag one, as nodes do. */
+  static String page(String rows) {
+    String body = rows.replaceAll("(?m)^(\\{\"key(?!.*etag).*)}$", "$1,\"etag\":\"7\"}");
     return "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
         + body.length()
         + "\r\n\r\n"
@@ -53,7 +56,8 @@ class ExportTest {
 
   @Test
   void aTableWarnsOfTheTtlsThatItLeavesOut() throws IOException {
-    String expiring = page("{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":5000}\n");
+    String expiring =
+        page("{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":5000,\"etag\":\"\\\"7\\\"\"}\n");
     try (ScriptedServer server = new ScriptedServer(expiring)) {
       Typed typed = at(server);
       assertEquals(0, typed.run("export", "--format", "csv"), typed.err());
@@ -68,7 +72,7 @@ class ExportTest {
       Typed typed = at(server);
       assertEquals(0, typed.run("export"), typed.err());
       assertEquals(
-          "{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\"}\n{\"key64\":\"_w\",\"value\":\"2\"}\n",
+          "{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\"}\n{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\"}\n",
           typed.out());
     }
   }
@@ -82,7 +86,8 @@ class ExportTest {
       assertTrue(typed.err().contains("exists"), typed.err());
       assertEquals("mine", Files.readString(file));
       assertEquals(0, at(server).run("export", "--force", "-o", file.toString()));
-      assertEquals("{\"key64\":\"_w\",\"value\":\"2\"}\n", Files.readString(file));
+      assertEquals(
+          "{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\"}\n", Files.readString(file));
     }
   }
 

@@ -3,7 +3,8 @@ package dev.kvorum.kvnode.cli.format;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.cli.shell.JsonLine;
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.Version;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +47,7 @@ class RoundTripTest {
         for (int left = random.nextInt(20); left > 0; left--) {
           byte[][] row = {content(random, 1), content(random, 0)};
           rows.add(row);
-          writer.write(new JsonLine().bytes("key", row[0]).bytes("value", row[1]).end());
+          writer.write(Entry.of(row[0], row[1], new Version(7)));
         }
       }
       assertRows(rows, file.toByteArray(), "seed " + seed + ":\n" + file);

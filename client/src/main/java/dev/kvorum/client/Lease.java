@@ -1,0 +1,135 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.lock.LeaseTimer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+/** Renews a {@link Lock} on a thread of its own, and finds out when it is lost. */
+final class Lease {
+  /** The pause after a failed renewal is this part of the TTL. */
+  private static final int PAUSES = 50;
+
+  private static final String TOO_SLOW = "this process didn't run for a while";
+  private static final String UNANSWERED = "no node has answered in time";
+
+  private final LockRequests requests;
+  private final Version token;
+  private final LeaseTimer timer;
+  private final Thread renewer = new Thread(this::renew, "kvorum-lock-renewal");
+  private final CompletableFuture<String> lost = new CompletableFuture<>();
+
+  /** Invariant: it leaves {@code HELD} once, and then stays. */
+  private final AtomicReference<State> state = new AtomicReference<>(State.HELD);
+
+  /** Why there is no newer renewal. */
+  private volatile String problem = TOO_SLOW;
+
+  private volatile boolean isKeyGone;
+
+  private enum State {
+    HELD,
+    LOST,
+    ENDED
+  }
+
+  Lease(LockRequests requests, Version token, LeaseTimer timer) {
+    this.requests = requests;
+    this.token = token;
+    this.timer = timer;
+  }
+
+  void startRenewals() {
+    renewer.setDaemon(true);
+    renewer.start();
+  }
+
+  boolean isLost() {
+    if (timer.isAtRisk()) {
+      lose(problem);
+    }
+    return state.get() == State.LOST;
+  }
+
+  /** Whether a node has said that the key is no longer this holder's. */
+  boolean isKeyGone() {
+    return isKeyGone;
+  }
+
+  CompletableFuture<String> lost() {
+    return lost;
+  }
+
+  Duration timeLeft() {
+    return Duration.ofNanos(Math.max(0, timer.nanosToOver()));
+  }
+
+  void lose(String reason) {
+    if (state.compareAndSet(State.HELD, State.LOST)) {
+      // What the holder has chained to it must hold up neither a caller nor the JDK's timer.
+      Daemons.start("kvorum-lock-lost", () -> lost.complete(reason));
+    }
+  }
+
+  /** Ends the renewals, and returns whether the lock was lost before. */
+  boolean end() {
+    state.compareAndSet(State.HELD, State.ENDED);
+    renewer.interrupt(); // a renewal that is under way has the only connection
+    return state.get() == State.LOST;
+  }
+
+  private void renew() {
+    while (!isLost() && state.get() == State.HELD) {
+      long nanos = timer.nanosToRenewal();
+      if (nanos > 0) {
+        LockSupport.parkNanos(this, nanos);
+      } else if (!renewInTime()) {
+        LockSupport.parkNanos(
+            this, Math.min(requests.ttl().toNanos() / PAUSES, timer.nanosToRisk()));
+      }
+    }
+  }
+
+  /** Returns whether a node has answered. An alarm loses the lock if that takes too long. */
+  private boolean renewInTime() {
+    if (problem.equals(TOO_SLOW)) {
+      problem = UNANSWERED;
+    }
+    var alarm = new CompletableFuture<Boolean>();
+    var unused =
+        alarm
+            .completeOnTimeout(true, timer.nanosToRisk(), TimeUnit.NANOSECONDS)
+            .thenAccept(
+                isLate -> {
+                  if (isLate) {
+                    lose(problem);
+                  }
+                });
+    try {
+      renewOnce();
+      return true;
+    } catch (KvorumException failed) {
+      problem = String.valueOf(Objects.requireNonNull(failed.getCause()).getMessage());
+      return false;
+    } catch (RuntimeException broken) { // as from a source of tokens
+      problem = broken.toString();
+      return false;
+    } finally {
+      alarm.complete(false);
+    }
+  }
+
+  private void renewOnce() {
+    timer.sending();
+    if (!requests.renew(token)) {
+      isKeyGone = true;
+      lose("its key was deleted or changed, or has expired");
+    } else if (!isLost()) { // the time that is left to a holder who has lost it must not grow
+      timer.granted();
+      problem = TOO_SLOW;
+    }
+  }
+}

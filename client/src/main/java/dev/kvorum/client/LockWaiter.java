@@ -1,0 +1,156 @@
+package dev.kvorum.client;
+
+import dev.kvorum.client.call.Backoff;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.RetryRules.Step;
+import dev.kvorum.client.call.Transport;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.lock.LeaseTimer;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
+final class LockWaiter {
+  private static final Duration TTL_MIN = Duration.ofSeconds(1);
+  private static final Duration TTL_MAX = Duration.ofDays(3650);
+
+  /** Looked up once, as the name of the host may take long. */
+  private static final byte[] SELF = Operation.utf8(self());
+
+  private final Transport shared;
+  private final LockRequests requests;
+  private final LeaseTimer timer;
+
+  /** Whether a request may have taken the lock, and no node has said since who holds it. */
+  private boolean isInDoubt;
+
+  private LockWaiter(KeyspaceCalls calls, byte[] key, Duration ttl) {
+    shared = calls.transport();
+    requests = new LockRequests(calls, key, ttl);
+    timer = new LeaseTimer(ttl, System::nanoTime);
+  }
+
+  static Lock acquire(
+      KeyspaceCalls calls,
+      byte[] key,
+      Duration ttl,
+      Duration wait,
+      Consumer<KvorumException> onWait) {
+    if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+      throw new IllegalArgumentException("the TTL of a lock is from 1 s to 3650 days, not " + ttl);
+    }
+    var waiter = new LockWaiter(calls, key, ttl);
+    Runnable disconnect = waiter.requests::close;
+    if (!calls.transport().onClose(disconnect)) {
+      disconnect.run(); // the first request then says that the client is closed
+    }
+    try {
+      return waiter.await(TimeUnit.NANOSECONDS.convert(wait), onWait);
+    } catch (RuntimeException failed) {
+      disconnect.run();
+      throw failed;
+    } finally {
+      calls.transport().forget(disconnect);
+    }
+  }
+
+  private Lock await(long waitNanos, Consumer<KvorumException> onWait) {
+    long beginNanos = System.nanoTime();
+    Backoff backoff = Backoff.endless();
+    boolean isTold = false;
+    while (true) {
+      KvorumException obstacle;
+      try {
+        return Lock.begin(shared, requests, take(), timer);
+      } catch (KvorumException failed) {
+        obstacle = withDoubt(failed);
+      }
+      do {
+        if (!mayPass(obstacle) || System.nanoTime() - beginNanos >= waitNanos) {
+          throw obstacle;
+        }
+        if (!isTold) {
+          isTold = true;
+          onWait.accept(obstacle);
+        }
+        if (!backoff.pause()) {
+          throw failure(new CallFailedException("the thread is interrupted"));
+        }
+      } while (requests.holder().isPresent());
+    }
+  }
+
+  /** Returns the token. */
+  private Version take() {
+    timer.sending();
+    Reply reply = requests.acquire(SELF);
+    if (reply.problem().isPresent()) {
+      isInDoubt = false;
+      throw held(reply.problem().get());
+    }
+    if (reply.version().isEmpty()) {
+      String reason = "the answer has no ETag, which a lock needs: a proxy must keep that header";
+      throw new OutcomeUnknownException(name(), new CallFailedException(reason));
+    }
+    timer.granted();
+    return reply.version().get();
+  }
+
+  private NotDoneException held(Failure.Answered answer) {
+    String summary =
+        "'%s' is held by %s"
+            .formatted(
+                new String(requests.key(), StandardCharsets.UTF_8),
+                requests.holder().orElse("another"));
+    ProblemDetail detail = answer.detail();
+    var problem = new ProblemDetail(detail.status(), detail.type(), summary, "", detail.outcome());
+    var held = new Failure.Answered(answer.endpoint(), problem, answer.version(), answer.body());
+    return new NotDoneException(name(), new CallFailedException(held, Step.NOT_DONE));
+  }
+
+  /** Whether waiting may remove the obstacle. */
+  private static boolean mayPass(KvorumException obstacle) {
+    Optional<Failure> last = causeOf(obstacle).failure();
+    return last.isPresent()
+        && last.get()
+            .problem()
+            .map(problem -> problem.isFailedCondition() || problem.isTransient())
+            .orElse(true);
+  }
+
+  /** The refusal of a later request says nothing about an earlier one whose answer was lost. */
+  private KvorumException withDoubt(KvorumException failed) {
+    isInDoubt |= failed instanceof OutcomeUnknownException;
+    return isInDoubt ? failure(causeOf(failed)) : failed;
+  }
+
+  private KvorumException failure(CallFailedException cause) {
+    return isInDoubt
+        ? new OutcomeUnknownException(name(), cause)
+        : new NotDoneException(name(), cause);
+  }
+
+  private static CallFailedException causeOf(KvorumException failed) {
+    return (CallFailedException) Objects.requireNonNull(failed.getCause());
+  }
+
+  private String name() {
+    return "lock in keyspace " + requests.keyspace();
+  }
+
+  private static String self() {
+    long pid = ProcessHandle.current().pid();
+    try {
+      return "process %d on %s".formatted(pid, InetAddress.getLocalHost().getHostName());
+    } catch (UnknownHostException nameless) {
+      return "process " + pid;
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.http.ScriptedServer.problem;
+import static dev.kvorum.client.http.ScriptedServer.response;
+import static java.time.Duration.ZERO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.client.call.Transport;
+import dev.kvorum.client.call.TransportSettings;
+import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.client.lock.LeaseTimer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class LockTest {
+  private static final Duration TTL = Duration.ofMinutes(10);
+  private static final String TAKEN = response(201, "", "ETag: \"7\"");
+  private static final String FREED = response(204, "", "ETag: \"8\"");
+  private static final String HELD = problem(412, "precondition-failed");
+  private static final String HOLDER = response(200, "ann", "ETag: \"6\"");
+  private static final String MISSING = problem(404, "key-not-found");
+  private static final String LOST = "";
+
+  private final AtomicLong nanos = new AtomicLong();
+
+  /** A lock on the test's clock, whose request was sent this part of the TTL ago. */
+  private Lock lockOfAge(double part, ScriptedServer node) {
+    var transport =
+        new Transport(
+            new TransportSettings(Endpoint.parseList(node.url()), Optional.empty(), 1, TTL, false));
+    var settings = new CallSettings(Duration.ofSeconds(60), Optional.empty(), Optional.empty());
+    var requests =
+        new LockRequests(new KeyspaceCalls("default", transport, settings), new byte[] {'a'}, TTL);
+    var timer = new LeaseTimer(TTL, nanos::get);
+    timer.sending();
+    age(part);
+    timer.granted();
+    return Lock.begin(transport, requests, new Version(7), timer);
+  }
+
+  private void age(double part) {
+    nanos.addAndGet((long) (part * TTL.toNanos()));
+  }
+
+  private static ScriptedServer renewing(UnaryOperator<String> renewals) throws IOException {
+    return new ScriptedServer(0, head -> head.startsWith("PATCH") ? renewals.apply(head) : FREED);
+  }
+
+  @Test
+  void itWaitsUntilTheKeyIsFreeAndReleasesOnlyItsOwnVersion() throws IOException {
+    try (var node = new ScriptedNode(HELD, HOLDER, HOLDER, MISSING, TAKEN, FREED)) {
+      List<KvorumException> obstacles = new ArrayList<>();
+      Lock lock =
+          node.keyspace().lock("a", TTL, Duration.ofSeconds(Long.MAX_VALUE), obstacles::add);
+      assertEquals(1, obstacles.size());
+      assertTrue(obstacles.get(0).getMessage().contains("'a' is held by ann"));
+      assertEquals(new Version(7), lock.token());
+      assertTrue(lock.isHeld());
+      assertTrue(lock.release());
+      assertFalse(lock.isHeld() || lock.release() || lock.lost().isDone());
+      assertEquals(6, node.requests.size());
+      assertTrue(node.requests.get(5).head().contains("If-Match: \"7\""));
+    }
+  }
+
+  @Test
+  void onlyAnotherHolderMakesTryLockEmpty() throws IOException {
+    try (var node = new ScriptedNode(HELD, HOLDER, problem(403, "forbidden"))) {
+      assertEquals(Optional.empty(), node.keyspace().tryLock("a", TTL, ZERO));
+      assertThrows(NotDoneException.class, () -> node.keyspace().tryLock("a", TTL, TTL));
+      assertThrows(IllegalArgumentException.class, () -> node.keyspace().lock("a", ZERO, ZERO));
+    }
+  }
+
+  @Test
+  void aLostRequestIsRepeatedWithItsWriterOrElseWithAKey() throws IOException {
+    try (var node = new ScriptedNode(LOST, TAKEN, problem(400, "bad-parameter"), LOST, FREED)) {
+      assertTrue(node.keyspace().lock("a", TTL, ZERO).release());
+      List<String> writers = node.parameters("writer");
+      List<String> keys =
+          node.requests.stream().map(each -> each.header("Idempotency-Key")).toList();
+      String taking = writers.get(0);
+      String freeing = writers.get(2);
+      assertFalse(taking.isEmpty() || freeing.isEmpty());
+      assertEquals(List.of(taking, taking, freeing, "", ""), writers);
+      assertEquals(List.of("", "", "", freeing, freeing), keys);
+    }
+  }
+
+  @Test
+  void aRefusalAfterALostRequestLeavesTheOutcomeUnknown() throws IOException {
+    try (var node = new ScriptedNode(LOST, problem(403, "forbidden"))) {
+      assertThrows(OutcomeUnknownException.class, () -> node.keyspace().lock("a", TTL, TTL));
+    }
+  }
+
+  @Test
+  void aLockWhoseKeyIsGoneIsLostAndItsReleaseSaysSo() throws Exception {
+    for (String answer : List.of(MISSING, HELD)) {
+      try (var node = renewing(head -> answer)) {
+        Lock lock = lockOfAge(0.3, node);
+        assertEquals("its key was deleted or changed, or has expired", lock.lost().get());
+        assertFalse(lock.isHeld());
+        assertFalse(lock.release());
+        assertEquals(1, node.requests.get());
+      }
+    }
+  }
+
+  @Test
+  void aRenewalCountsFromItsFirstSend() throws Exception {
+    UnaryOperator<String> answers = ScriptedServer.inTurn(LOST, TAKEN, MISSING);
+    try (var node =
+        renewing(
+            head -> {
+              age(0.125);
+              return answers.apply(head);
+            })) {
+      Lock lock = lockOfAge(0.25, node);
+      lock.lost().get();
+      assertEquals(TTL.multipliedBy(800 - 3 * 125).dividedBy(1000), lock.timeLeft());
+    }
+  }
+
+  @Test
+  void aRenewalThatIsGrantedTooLateSavesNoLock() throws Exception {
+    try (var node =
+        renewing(
+            head -> {
+              age(0.35);
+              return TAKEN;
+            })) {
+      Lock lock = lockOfAge(0.3, node);
+      assertEquals("no node has answered in time", lock.lost().get());
+      assertFalse(lock.release());
+      assertEquals(2, node.requests.get(), "the key is still deleted");
+    }
+  }
+
+  /** The alarm rings after 6 ms; the renewal would give up after a minute. */
+  @Test
+  void aLockIsLostOnTimeWhileItsRenewalHangs() throws Exception {
+    var answer = new CompletableFuture<String>();
+    try (var node = renewing(head -> answer.join())) {
+      assertEquals(
+          "no node has answered in time",
+          lockOfAge(0.59999, node).lost().get(50, TimeUnit.SECONDS));
+      answer.complete(MISSING);
+    }
+  }
+
+  @Test
+  void anInterruptedThreadAndAClosingClientFreeTheirLocks() throws Exception {
+    try (var node = new ScriptedNode(TAKEN, TAKEN, FREED)) {
+      Kvorum client = node.client().build();
+      Keyspace shop = client.keyspace("shop");
+      Lock first = shop.lock("a", TTL, ZERO);
+      Lock second = shop.lock("b", TTL, ZERO);
+      Thread.currentThread().interrupt();
+      assertTrue(first.release());
+      assertTrue(Thread.interrupted());
+      client.close();
+      assertEquals("the client is closed", second.lost().get());
+      assertTrue(node.requests.get(3).head().startsWith("DELETE /kv/shop/b"));
+      assertThrows(NotDoneException.class, () -> shop.lock("c", TTL, TTL));
+    }
+  }
+
+  @Test
+  void aBatchCannotHoldTheLockOfAnotherKeyspace() throws IOException {
+    try (var node = new ScriptedNode(TAKEN, FREED);
+        Lock lock = node.keyspace().lock("a", TTL, ZERO)) {
+      AtomicBatch batch = node.client().build().keyspace("other").atomic();
+      assertThrows(IllegalArgumentException.class, () -> batch.holding(lock));
+    }
+  }
+}

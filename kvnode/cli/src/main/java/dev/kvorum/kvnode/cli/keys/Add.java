@@ -1,0 +1,129 @@
+package dev.kvorum.kvnode.cli.keys;
+
+import static dev.kvorum.client.Option.max;
+import static dev.kvorum.client.Option.min;
+
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.KvorumException;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.EndpointOptions;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.JsonLine;
+import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv add}: adds to a counter. */
+@Command(
+    name = "add",
+    description = {
+      "Add to a key whose value is a whole number, and print the new number.",
+      "A missing key counts as 0. Returns 1 where the result would be out of range."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv add visits                         add 1",
+      "  kv add stock -3 --min 0               take 3, unless fewer are left",
+      "  kv add calls/ada --max 100 --ttl 1m   a rate limit: 100 in a minute",
+      "  kv add balance 250 --idempotency-key payment-7"
+    })
+public final class Add implements Callable<Integer> {
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Parameters(
+      arity = "0..2",
+      paramLabel = "KEY [N]",
+      hideParamSyntax = true,
+      description =
+          "The key as text, unless --key64 is given; and what to add, which may be negative."
+              + " Default: 1.")
+  private List<String> arguments = List.of();
+
+  @Option(
+      names = "--key64",
+      paramLabel = "BASE64",
+      description = "The key in base64, instead of KEY.")
+  private Optional<String> base64 = Optional.empty();
+
+  @Option(
+      names = "--min",
+      paramLabel = "N",
+      description = "Change nothing if the result would be below this.")
+  private Optional<String> lowest = Optional.empty();
+
+  @Option(
+      names = "--max",
+      paramLabel = "N",
+      description = "Change nothing if the result would be above this.")
+  private Optional<String> highest = Optional.empty();
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description =
+          "How long the key lives if this makes it, from 1s to 3650d. A living key keeps its time.")
+  private Optional<String> ttl = Optional.empty();
+
+  @Mixin private WriteOptions writeOptions;
+  @Mixin private EndpointOptions endpointOptions;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  public Add(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  @Override
+  public Integer call() {
+    var words = KeyAndOperand.of(arguments, base64, "kv add takes a key and one number.");
+    long by = words.operand().map(text -> number("N", text)).orElse(1L);
+    var own = new ArrayList<>(WriteOptions.ttl(ttl));
+    lowest.ifPresent(text -> own.add(min(number("--min", text))));
+    highest.ifPresent(text -> own.add(max(number("--max", text))));
+    try (var client = endpointOptions.client(commandEnvironment)) {
+      print(
+          client
+              .keyspace(endpointOptions.keyspace())
+              .addIf(words.key(), by, writeOptions.condition(), writeOptions.options(own))
+              .orElseThrow(
+                  () -> WriteOptions.unchanged("the key has another version, or there is none")));
+      return ExitCode.OK.number();
+    } catch (KvorumException failed) {
+      if (failed.is("out-of-range")) {
+        throw new CommandFailedException(
+            ExitCode.NOT_FOUND,
+            "the result would be out of range",
+            failed.problem().orElseThrow().detail());
+      }
+      throw writeOptions.failure(failed);
+    }
+  }
+
+  private static long number(String name, String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException wrong) {
+      throw CommandFailedException.usage(
+          name + " is a whole number within 64 bits, not '" + text + "'",
+          "For example: kv add stock -3 --min 0");
+    }
+  }
+
+  private void print(Entry counter) {
+    commandEnvironment
+        .out()
+        .println(
+            output.isJson()
+                ? new JsonLine().text("value", counter.text()).etag(counter.version()).end()
+                : counter.text());
+  }
+}

@@ -1,0 +1,71 @@
+package dev.kvorum.kvnode.cli.shell;
+
+import dev.kvorum.client.KvorumException;
+import dev.kvorum.client.OutcomeUnknownException;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Chooses the exit code and the message for a failed call of the Java client. */
+public final class CallFailures {
+
+  private CallFailures() {}
+
+  /** How the last attempt has ended; empty if there was none. */
+  public static Optional<Failure> last(KvorumException failed) {
+    return cause(failed).failure();
+  }
+
+  /** Why it has failed, without the name of the call. */
+  public static String reason(KvorumException failed) {
+    return cause(failed).getMessage();
+  }
+
+  private static CallFailedException cause(KvorumException failed) {
+    return (CallFailedException) Objects.requireNonNull(failed.getCause());
+  }
+
+  /** For a call that has changed nothing. */
+  public static CommandFailedException notDone(KvorumException failed) {
+    return switch (last(failed).orElse(null)) {
+      case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
+      case Failure.Answered answered when isOfOldNode(answered.detail()) ->
+          new CommandFailedException(
+              ExitCode.FAILED,
+              "the cluster is too old for this command",
+              "Nothing was done. Upgrade its nodes; 'kv upgrade' shows their releases.");
+      case Failure.Answered answered -> RequestFailures.of(answered.detail());
+      case Failure.Lost lost ->
+          new CommandFailedException(
+              ExitCode.FAILED,
+              lost.reason(),
+              "Reading changes nothing: try again, or another --endpoints.");
+      case null -> new CommandFailedException(ExitCode.FAILED, reason(failed), "Nothing was sent.");
+    };
+  }
+
+  /** A node of this release knows each parameter that {@code kv} sends. */
+  private static boolean isOfOldNode(ProblemDetail problem) {
+    return problem.is("bad-parameter") && problem.detail().contains("' is not known here");
+  }
+
+  /**
+   * @param ifUnknown the advice if the write may have been applied
+   */
+  public static CommandFailedException ofWrite(KvorumException failed, String ifUnknown) {
+    if (!(failed instanceof OutcomeUnknownException)) {
+      return notDone(failed);
+    }
+    if (!(last(failed).orElse(null) instanceof Failure.Answered answered)) {
+      String what = reason(failed) + "; it is not known whether the write was applied";
+      return new CommandFailedException(ExitCode.UNKNOWN, what, ifUnknown);
+    }
+    // The advice of a node's 504 names headers, and that of a refusal says that nothing was done.
+    return answered.detail().is("outcome-unknown")
+            || answered.detail().isFromNode() && !answered.isOutcomeUnknown()
+        ? new CommandFailedException(ExitCode.UNKNOWN, answered.reason(), ifUnknown)
+        : RequestFailures.unknown(answered.detail(), ifUnknown);
+  }
+}

@@ -25,7 +25,8 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The services on each of a node's ports. Only {@code /health} and {@code /metrics} pass no gate.
+ * The services on each of a node's ports. Only {@code /health}, {@code /metrics} and {@code
+ * /openapi.json} pass no gate.
  */
 final class PortServices {
 
@@ -47,6 +48,7 @@ final class PortServices {
   private final Listener.Resources clientResources;
   private final Service keys;
   private final Service watches;
+  private final Service openApi = new OpenApiService();
   private final AdminService admin;
   private final Service metricsService;
   private final HealthService clientHealth;
@@ -92,12 +94,12 @@ final class PortServices {
 
   Service plainClient() {
     return security.requiresTlsOfClients()
-        ? client(_ -> CLIENTS_NEED_TLS, _ -> CLIENTS_NEED_TLS)
+        ? client(_ -> CLIENTS_NEED_TLS, _ -> CLIENTS_NEED_TLS, _ -> CLIENTS_NEED_TLS)
         : tlsClient();
   }
 
   Service tlsClient() {
-    return client(keys, watches);
+    return client(keys, watches, openApi);
   }
 
   Service plainAdmin() {
@@ -108,11 +110,12 @@ final class PortServices {
     return admin(gate.guard(admin));
   }
 
-  private Service client(Service kv, Service watch) {
+  private Service client(Service kv, Service watch, Service document) {
     return PathRoutes.of(
         new Route("/kv", kv),
         new Route("/health", clientHealth),
         new Route("/watch", watch),
+        new Route(OpenApiService.PATH, document),
         new Route(PathRoutes.ROOT, clientHealth::ofRoot));
   }
 

@@ -23,7 +23,7 @@ public final class OutcomeResponses {
       HeaderValues.createCached("Kvorum-Outcome", "unknown");
 
   /** The content type of the answer to an add. */
-  public static final Header NUMBER =
+  public static final Header TEXT =
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "text/plain");
 
   /** The maximum age of a stale read; absent if it is unknown, and on current reads. */
@@ -222,7 +222,7 @@ public final class OutcomeResponses {
   private static HttpResponse.Whole number(Outcome.Added added) {
     return new HttpResponse.Whole(
         added.created() ? Status.CREATED_201 : Status.OK_200,
-        List.of(Etag.header(added.version()), NUMBER, CacheControl.NO_CACHE),
+        List.of(Etag.header(added.version()), TEXT, CacheControl.NO_CACHE),
         Long.toString(added.value()).getBytes(StandardCharsets.US_ASCII));
   }
 

@@ -61,7 +61,7 @@ final class BatchResponses {
       } else if (header.headerName().equals(TimeToLive.HEADER)) {
         json.writeNumberField("ttlMs", Long.parseLong(header.get()));
       } else if (header == HeaderValues.CONTENT_TYPE_OCTET_STREAM
-          || header == OutcomeResponses.NUMBER) {
+          || header == OutcomeResponses.TEXT) {
         lines.member(json, "value", response.body());
       }
     }

@@ -21,6 +21,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.List;
@@ -166,7 +167,11 @@ public final class KvService implements Gate.Guarded {
                   + " PUT writes a value.")
           .asException();
     }
-    return write(writesFor(keyspace, queryParameters), keyspace, command, options);
+    HttpResponse response = write(writesFor(keyspace, queryParameters), keyspace, command, options);
+    // The OpenAPI document promises text for each 200 of a PATCH, even if it is empty.
+    return !adds && response.status() == Status.OK_200
+        ? response.with(OutcomeResponses.TEXT)
+        : response;
   }
 
   private static Command.Add add(

@@ -62,8 +62,8 @@ public sealed interface AtomicResult {
    *
    * @param step its place in the batch, from 0
    * @param key its key, as text
-   * @param problem {@code precondition-failed}, {@code key-not-found}, {@code not-a-number}, {@code
-   *     out-of-range} or {@code body-too-large}
+   * @param problem {@code precondition-failed}, also for the touch of a missing key; {@code
+   *     not-a-number}, {@code out-of-range} or {@code body-too-large}
    * @param current the version of the key, if it exists and a check of it has failed
    */
   record Aborted(int step, String key, Problem problem, Optional<Version> current)

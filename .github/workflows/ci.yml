@@ -28,7 +28,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25
+          java-version: | # the last one builds; the client is also tested on the first
+            17
+            25
           cache: maven
       - name: Install micromamba, with which .ci/s3 gets a MinIO server
         uses: mamba-org/setup-micromamba@v2

@@ -134,7 +134,10 @@ class JavaClientProcessTest {
 
   @Test
   void theExamplesOfTheManualPrintWhatItSays() throws Exception {
-    var program = PageProgram.of(Files.readString(Checkout.file("docs/java-client.md")));
+    var program =
+        PageProgram.of(
+            Files.readString(Checkout.file("docs/java-client.md"))
+                + Files.readString(Checkout.file("README.md")));
     Path source = Files.writeString(folder.resolve("Examples.java"), program.source());
     var command =
         new ProcessBuilder(

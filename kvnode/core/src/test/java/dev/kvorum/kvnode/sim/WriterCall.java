@@ -153,6 +153,9 @@ final class WriterCall {
       Line line = open.get(i);
       Step step = line.rules().after(endOf(outcomes.get(i)));
       boolean goesOn = step == Step.AGAIN || step == Step.AGAIN_WITHOUT_WRITER;
+      if (goesOn && line.rules().giveUp() == Step.NOT_DONE) {
+        history.refused(line.command());
+      }
       step = goesOn && context.now() >= deadlineNanos ? line.rules().giveUp() : step;
       context.totals().count("writes of writers: " + step);
       switch (step) {

@@ -68,10 +68,15 @@ final class WriterHistory {
     count(command, unknown);
   }
 
-  void notDone(Command command) {
+  /** All attempts so far were refused. */
+  void refused(Command command) {
     String name = nameOf(command);
-    SimFailure.check(!applied.containsKey(name), "a write that is not done was not applied", name);
-    notDone.add(name);
+    SimFailure.check(!applied.containsKey(name), "a refused write was not applied", name);
+  }
+
+  void notDone(Command command) {
+    refused(command);
+    notDone.add(nameOf(command));
   }
 
   /** At the end of a run. */

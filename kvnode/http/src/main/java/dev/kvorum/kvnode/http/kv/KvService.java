@@ -136,7 +136,7 @@ public final class KvService implements Gate.Guarded {
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
     OptionalLong ttl = TimeToLive.of(queryParameters);
-    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
+    WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
     // none in vain.
@@ -157,7 +157,7 @@ public final class KvService implements Gate.Guarded {
     if (adds) {
       caller.require(Right.READ, keyspace, key); // the answer tells the value
     }
-    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
+    WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     Command.Write command =
         adds ? add(key, queryParameters, options) : touch(key, queryParameters, options);
     if (BodyReader.discard(request, limits.valueBytesMax()) > 0) {
@@ -175,14 +175,14 @@ public final class KvService implements Gate.Guarded {
   }
 
   private static Command.Add add(
-      byte[] key, QueryParameters queryParameters, WriteOptions options) {
+      byte[] key, QueryParameters queryParameters, WriteParameters options) {
     return Increment.parse("add", queryParameters::text, QueryParameters::bad)
         .command(key, TimeToLive.of(queryParameters), options.condition(), options.requestId());
   }
 
   /** Gives a key another TTL, and changes nothing else. */
   private static Command.Touch touch(
-      byte[] key, QueryParameters queryParameters, WriteOptions options) {
+      byte[] key, QueryParameters queryParameters, WriteParameters options) {
     for (String bound : List.of("min", "max")) {
       if (queryParameters.has(bound)) {
         throw QueryParameters.bad(bound, "is a bound of add: give add too, as in add=1.");
@@ -201,7 +201,7 @@ public final class KvService implements Gate.Guarded {
     QueryParameters queryParameters = query(request, DELETE_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
-    WriteOptions options = WriteOptions.of(queryParameters, request.headers(), limits);
+    WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // A body has no meaning here (RFC 9110 §9.3.5), but a request after a malformed one must not
     // run.
@@ -218,7 +218,7 @@ public final class KvService implements Gate.Guarded {
   }
 
   private HttpResponse write(
-      ConditionalWrites writes, String keyspace, Command.Write command, WriteOptions options) {
+      ConditionalWrites writes, String keyspace, Command.Write command, WriteParameters options) {
     Preconditions preconditions = options.preconditions();
     try {
       Outcome outcome =

@@ -12,9 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** What all writes of a single key take. */
-record WriteOptions(Preconditions preconditions, Optional<RequestId> requestId, Duration timeout) {
+record WriteParameters(
+    Preconditions preconditions, Optional<RequestId> requestId, Duration timeout) {
 
-  static WriteOptions of(
+  static WriteParameters of(
       QueryParameters parameters, ServerRequestHeaders headers, HttpLimits limits) {
     Preconditions preconditions = Preconditions.ofWrite(headers);
     Optional<RequestId> requestId = RequestIds.of(parameters, headers);
@@ -25,7 +26,8 @@ record WriteOptions(Preconditions preconditions, Optional<RequestId> requestId, 
                   + " If-None-Match: the shard remembers one condition for a key.")
           .asException();
     }
-    return new WriteOptions(preconditions, requestId, RequestOptions.timeout(parameters, limits));
+    return new WriteParameters(
+        preconditions, requestId, RequestOptions.timeout(parameters, limits));
   }
 
   Condition condition() {

@@ -44,7 +44,7 @@ class RangeRulesTest {
     LEADERLESS
   }
 
-  private record Setup(Mode mode, EngineKind engine) {}
+  record Setup(Mode mode, EngineKind engine) {}
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final NavigableSet<String> keys = new TreeSet<>();

@@ -98,10 +98,13 @@ class AddOverHttpTest {
   @Test
   void aRefusalSaysWhy() throws IOException {
     patch("add=5");
-    String range = "The number is 5, and adding 2 would not give one from 0 to 6.";
+    String range = "The number is 5, and adding 2 would give 7, which is above the maximum 6.";
     assertSays(409, range, patch("add=2&min=0&max=6"));
     assertSays(200, range, batch(false, ",'by':2,'min':0,'max':6"));
     assertSays(412, range, batch(true, ",'by':2,'min':0,'max':6"));
+    assertSays(409, "give -1, which is below the minimum 0.", patch("add=-6&min=0"));
+    assertSays(
+        409, "give 9223372036854775812, which is above", patch("min=0&add=" + Long.MAX_VALUE));
     SERVERS.client("PUT /kv/default/n", "five");
     assertSays(409, ":not-a-number", patch("add=1"));
   }

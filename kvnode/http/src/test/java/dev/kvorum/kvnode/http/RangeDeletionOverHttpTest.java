@@ -64,7 +64,7 @@ class RangeDeletionOverHttpTest {
     "?all=false, bad-key",
     "/?prefix=a, bad-key",
     "/?prefix=, bad-key",
-    "/?all=true, bad-parameter",
+    "/?all=true, bad-key",
     "?prefix=, bad-parameter",
     "?prefix, bad-parameter",
     "?prefix64=, bad-parameter",

@@ -9,6 +9,7 @@ import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
@@ -127,8 +128,9 @@ public final class OutcomeResponses {
       problem(
           ProblemType.IDEMPOTENCY_TABLE_FULL,
           "Nothing was done. Idempotency keys and writers are forgotten after ten minutes: send the"
-              + " request later, or without one. More shards and more memory for the nodes make room"
-              + " for more.");
+              + " request later. Send it without one only if no earlier attempt may have been applied."
+              + " More memory for the nodes makes room, and for idempotency keys so do more"
+              + " shards.");
 
   private static final HttpResponse.Whole NOT_DONE =
       problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
@@ -212,11 +214,22 @@ public final class OutcomeResponses {
   public static HttpResponse.Whole ofOperation(Outcome outcome, Transaction.Op operation) {
     return outcome instanceof Outcome.OutOfRange(long current)
             && operation instanceof Command.Add add
-        ? problem(
-            ProblemType.OUT_OF_RANGE,
-            "Nothing was changed. The number is %d, and adding %d would not give one from %d to %d."
-                .formatted(current, add.by(), add.min(), add.max()))
+        ? outOfRange(current, add)
         : of(outcome);
+  }
+
+  private static HttpResponse.Whole outOfRange(long current, Command.Add add) {
+    BigInteger sum = BigInteger.valueOf(current).add(BigInteger.valueOf(add.by()));
+    boolean isHigh = sum.compareTo(BigInteger.valueOf(add.max())) > 0;
+    return problem(
+        ProblemType.OUT_OF_RANGE,
+        "Nothing was changed. The number is %d, and adding %d would give %d, which is %s %d."
+            .formatted(
+                current,
+                add.by(),
+                sum,
+                isHigh ? "above the maximum" : "below the minimum",
+                isHigh ? add.max() : add.min()));
   }
 
   private static HttpResponse.Whole number(Outcome.Added added) {

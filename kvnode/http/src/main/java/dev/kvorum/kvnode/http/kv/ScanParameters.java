@@ -46,7 +46,7 @@ public record ScanParameters(
     return prologue.hasQuery()
         && Arrays.stream(prologue.query().rawValue().split("&"))
             .map(parameter -> parameter.split("=", 2)[0])
-            .anyMatch(OWN::contains);
+            .anyMatch(name -> OWN.contains(name) || name.equals("all"));
   }
 
   /** Also checks the right to read the range, be it that of a cursor. */

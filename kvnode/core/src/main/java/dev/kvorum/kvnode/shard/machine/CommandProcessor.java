@@ -89,14 +89,16 @@ record CommandProcessor(
     if (writers.isSuperseded(request)) {
       return Collections.nCopies(writes.size(), new Outcome.Superseded());
     }
-    Optional<WriterRecord> before = writers.find(request);
-    List<WriterRecord.AppliedWrite> applied =
-        new ArrayList<>(before.map(WriterRecord::writes).orElse(List.of()));
-    Optional<Outcome.OfWrite> refusal = refusal(request, writes, applied.size());
+    WriterRecord before =
+        writers
+            .find(request)
+            .orElseGet(() -> new WriterRecord(request.sequence(), nowMillis, List.of()));
+    Optional<Outcome.OfWrite> refusal = refusal(request, writes, before);
+    List<WriterRecord.AppliedWrite> applied = new ArrayList<>(before.writes());
     List<Outcome.OfWrite> outcomes = new ArrayList<>(writes.size());
     for (Command write : writes) {
       WriteDigest digest = writers.digestOf(write);
-      Optional<Outcome.OfWrite> first = before.flatMap(record -> record.outcomeOf(digest));
+      Optional<Outcome.OfWrite> first = before.outcomeOf(digest);
       if (first.isPresent()) {
         outcomes.add(repeat(write, first.get()));
       } else if (refusal.isPresent()) {
@@ -108,17 +110,16 @@ record CommandProcessor(
       }
     }
     if (refusal.isEmpty()) {
-      var record = new WriterRecord(request.sequence(), nowMillis, applied);
-      writers.remember(request.writer(), record, batch);
+      writers.remember(request.writer(), new WriterRecord(request.sequence(), nowMillis, applied));
     }
     return outcomes;
   }
 
   private Optional<Outcome.OfWrite> refusal(
-      WriterRequest request, List<? extends Command> writes, int appliedBefore) {
+      WriterRequest request, List<? extends Command> writes, WriterRecord before) {
     WriterTable writers = tables.writers();
     List<? extends Command> added = writers.newWrites(request, writes);
-    if (appliedBefore + added.size() > WriterRequest.WRITES_MAX) {
+    if (!added.isEmpty() && !before.hasRoomFor(added)) {
       return Optional.of(new Outcome.TooManyWrites());
     }
     return writers.isFull() && writers.addedBytes(request, added) > 0

@@ -104,9 +104,9 @@ final class DedupeTable {
       batch.delete(oldest.engineKey());
       byName.computeIfPresent(
           ByteBuffer.wrap(oldest.name()), (_, records) -> without(records, oldest.record()));
-    }
-    if (oldestFirst.isEmpty()) {
-      rebuild(List.of()); // the collections never shrink
+      if (oldestFirst.isEmpty()) {
+        rebuild(List.of()); // the collections never shrink
+      }
     }
   }
 

@@ -294,6 +294,7 @@ public final class KeyValueMachine implements StateMachine {
         case SHARD -> throw new Invariant.Broken("a shard command is a batch of its own");
       }
     }
+    requestTables.writers().writeChanged(batch);
     long earliestRow = versionedValues.batchEnds();
     expiryIndex.added(earliestRow);
     nextExpiryMillis = Math.min(nextExpiryMillis, earliestRow);

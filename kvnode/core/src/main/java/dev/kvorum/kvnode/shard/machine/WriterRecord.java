@@ -18,8 +18,8 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
   /** The heap of a record, without its writes. */
   static final int BYTES = 176;
 
-  /** The heap of a write, and of each further operation of a transaction. */
-  private static final int WRITE_BYTES = 80;
+  /** The heap of a single write, and of each operation of a transaction. */
+  static final long OPERATION_BYTES = 80;
 
   record AppliedWrite(WriteDigest digest, Outcome.OfWrite outcome) {}
 
@@ -37,18 +37,30 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
   }
 
   long heapBytes() {
-    long outcomes = 0;
-    for (AppliedWrite write : writes) {
-      outcomes +=
-          write.outcome() instanceof Outcome.OfTransaction judged ? judged.operations().size() : 1;
-    }
-    return BYTES + outcomes * WRITE_BYTES;
+    return BYTES + OPERATION_BYTES * operations();
   }
 
-  /** What a write adds to {@link #heapBytes}. */
-  static long heapBytes(Command write) {
-    return (long) WRITE_BYTES
-        * (write instanceof Transaction transaction ? transaction.operations().size() : 1);
+  /** Whether a request may have so many writes, and no more operations than one transaction. */
+  boolean hasRoomFor(List<? extends Command> added) {
+    return writes.size() + added.size() <= WriterRequest.WRITES_MAX
+        && operations() + operationsOf(added) <= Transaction.OPERATIONS_MAX;
+  }
+
+  private int operations() {
+    int count = 0;
+    for (AppliedWrite write : writes) {
+      count +=
+          write.outcome() instanceof Outcome.OfTransaction judged ? judged.operations().size() : 1;
+    }
+    return count;
+  }
+
+  static int operationsOf(List<? extends Command> writes) {
+    int count = 0;
+    for (Command write : writes) {
+      count += write instanceof Transaction transaction ? transaction.operations().size() : 1;
+    }
+    return count;
   }
 
   /** The same record with a later stamp. */

@@ -11,10 +11,12 @@ import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 
 /**
  * The latest request of each writer, as part of the replicated state (safety rule A18). It is held
@@ -32,6 +34,7 @@ final class WriterTable {
   /** Ordered by stamps, which never decrease. */
   private SequencedMap<WriterId, WriterRecord> oldestFirst = new LinkedHashMap<>();
 
+  private final Set<WriterId> changed = new LinkedHashSet<>();
   private long heapBytes;
   private long firstHash;
 
@@ -75,10 +78,7 @@ final class WriterTable {
 
   /** How much the table grows by the {@link #newWrites} of a request. */
   long addedBytes(WriterRequest request, List<? extends Command> newWrites) {
-    long bytes = 0;
-    for (Command write : newWrites) {
-      bytes += WriterRecord.heapBytes(write);
-    }
+    long bytes = WriterRecord.OPERATION_BYTES * WriterRecord.operationsOf(newWrites);
     WriterRecord before = oldestFirst.get(request.writer());
     if (before == null) {
       return WriterRecord.BYTES + bytes;
@@ -103,10 +103,25 @@ final class WriterTable {
         : oldestFirst.firstEntry().getValue().stampMillis() + DedupeTable.KEPT_MILLIS;
   }
 
-  void remember(WriterId writer, WriterRecord record, Batch batch) {
+  /** The engine gets the record with {@link #writeChanged}. */
+  void remember(WriterId writer, WriterRecord record) {
     WriterRecord before = oldestFirst.putLast(writer, record);
     heapBytes += record.heapBytes() - (before == null ? 0 : before.heapBytes());
-    batch.put(EngineKeys.writer(firstHash, writer), record.encode());
+    changed.add(writer);
+  }
+
+  /**
+   * Ends a batch of entries. Each record is written once: a batch may have thousands of small
+   * entries for the same large record.
+   */
+  void writeChanged(Batch batch) {
+    for (WriterId writer : changed) {
+      WriterRecord record = oldestFirst.get(writer);
+      if (record != null) { // otherwise it has expired within the batch
+        batch.put(EngineKeys.writer(firstHash, writer), record.encode());
+      }
+    }
+    changed.clear();
   }
 
   /** Drops expired records, judged by the stamp of the entry that is being applied. */

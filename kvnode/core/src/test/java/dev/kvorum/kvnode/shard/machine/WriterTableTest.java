@@ -1,16 +1,20 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.add;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.delete;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.with;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.writer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -69,6 +73,29 @@ class WriterTableTest {
         written(new Outcome.TooManyWrites(), new Outcome.Created(1)),
         log.apply(group(1, put("one more", ""), put("k0", ""))));
     assertEquals(Optional.empty(), SplitAndMergeTest.read(parent, "one more"));
+  }
+
+  @Test
+  void aRequestHasNoMoreOperationsThanOneAtomicBatch() {
+    List<Transaction.Op> reads =
+        Collections.nCopies(Transaction.OPERATIONS_MAX, new Transaction.Get(bytes("k")));
+    assertInstanceOf(
+        Outcome.Committed.class, log.apply(new Transaction(reads, Optional.of(writer(1, 1)))));
+    assertEquals(new Outcome.TooManyWrites(), log.apply(with(writer(1, 1), put("k", ""))));
+  }
+
+  /** Otherwise a megabyte of small repeats puts a hundred megabytes into the batch. */
+  @Test
+  void aBatchOfEntriesWritesEachRecordOnce() {
+    var tables = new RequestTables();
+    var record = new WriterRecord(1, 0, List.of());
+    for (int entry = 0; entry < 100; entry++) {
+      tables.writers().remember(new WriterId(0, entry % 2), record);
+    }
+    var batch = new Batch(1);
+    tables.writers().writeChanged(batch);
+    tables.writers().writeChanged(batch);
+    assertEquals(2, batch.changes().size());
   }
 
   @Test

@@ -75,7 +75,7 @@ public final class OutcomeResponses {
           ProblemType.TOO_MANY_WRITES,
           "Nothing was done. A writer's number stands for up to "
               + WriterRequest.WRITES_MAX
-              + " different writes: give each new request a higher one.");
+              + " different writes, or one atomic batch: give each new request a higher one.");
   private static final HttpResponse.Whole UNKNOWN =
       problem(
               ProblemType.OUTCOME_UNKNOWN,

@@ -133,8 +133,6 @@ public final class StartupTraining {
     client("put", "greeting", "hello");
     client("get", "greeting");
     client("get", "greeting", "--consistency=stale");
-    client("put", "greeting", "hello", "--ttl=1h", "--json");
-    client("get", "greeting", "--json");
     client("scan", "--prefix=g");
     client("status");
     load("put");

@@ -36,7 +36,7 @@ final class ImportBatchBuilder {
   }
 
   /** Adds a line, and returns the batch before it where that is full. */
-  Optional<ImportBatch> add(Row.Pair pair) throws IOException {
+  Optional<ImportBatch> add(Row.Pair pair, int keyHash) throws IOException {
     line.reset();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
@@ -55,7 +55,7 @@ final class ImportBatchBuilder {
     Optional<ImportBatch> full = fits ? Optional.empty() : take();
     offsets.add(body.size());
     numbers.add(pair.line());
-    keyHashes.add(KeyPartition.hash(pair.key()));
+    keyHashes.add(keyHash);
     line.writeTo(body);
     return full;
   }

@@ -11,8 +11,8 @@ record KeyPartition(int connections) {
 
   private static final int HASH_BITS = 32;
 
-  int of(Content key) {
-    return (int) (Integer.toUnsignedLong(hash(key)) * connections >>> HASH_BITS);
+  int of(int keyHash) {
+    return (int) (Integer.toUnsignedLong(keyHash) * connections >>> HASH_BITS);
   }
 
   static int hash(Content key) {

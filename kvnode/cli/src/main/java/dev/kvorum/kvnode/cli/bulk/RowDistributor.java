@@ -85,9 +85,10 @@ final class RowDistributor {
       case Row.Malformed(long line, String reason, String content) ->
           rejects.add(line, reason, content);
       case Row.Pair pair -> {
-        int connection = partition.of(pair.key());
+        int keyHash = KeyPartition.hash(pair.key());
+        int connection = partition.of(keyHash);
         ImportBatchBuilder builder = builders.get(connection);
-        Optional<ImportBatch> full = builder.add(pair);
+        Optional<ImportBatch> full = builder.add(pair, keyHash);
         if (builder.size() == 1) {
           state.checkpoint().begin(pair.line());
         }

@@ -31,11 +31,7 @@ public final class CallFailures {
   public static CommandFailedException notDone(KvorumException failed) {
     return switch (last(failed).orElse(null)) {
       case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
-      case Failure.Answered answered when isOfOldNode(answered.detail()) ->
-          new CommandFailedException(
-              ExitCode.FAILED,
-              "the cluster is too old for this command",
-              "Nothing was done. Upgrade its nodes; 'kv upgrade' shows their releases.");
+      case Failure.Answered answered when isOfOldNode(answered.detail()) -> tooOld();
       case Failure.Answered answered -> RequestFailures.of(answered.detail());
       case Failure.Lost lost ->
           new CommandFailedException(
@@ -44,6 +40,14 @@ public final class CallFailures {
               "Reading changes nothing: try again, or another --endpoints.");
       case null -> new CommandFailedException(ExitCode.FAILED, reason(failed), "Nothing was sent.");
     };
+  }
+
+  /** For a request that nodes of an earlier release don't know. */
+  public static CommandFailedException tooOld() {
+    return new CommandFailedException(
+        ExitCode.FAILED,
+        "the cluster is too old for this command",
+        "Nothing was done. Upgrade its nodes; 'kv upgrade' shows their releases.");
   }
 
   /** A node of this release knows each parameter that {@code kv} sends. */
@@ -63,8 +67,8 @@ public final class CallFailures {
       return new CommandFailedException(ExitCode.UNKNOWN, what, ifUnknown);
     }
     // The advice of a node's 504 names headers, and that of a refusal says that nothing was done.
-    return answered.detail().is("outcome-unknown")
-            || answered.detail().isFromNode() && !answered.isOutcomeUnknown()
+    boolean isRefusal = answered.detail().isFromNode() && !answered.isOutcomeUnknown();
+    return isRefusal || answered.detail().is("outcome-unknown")
         ? new CommandFailedException(ExitCode.UNKNOWN, answered.reason(), ifUnknown)
         : RequestFailures.unknown(answered.detail(), ifUnknown);
   }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,7 +47,7 @@ class RetryLoopTest {
     try (var starting = new ScriptedServer(problem(503, "not-ready"));
         var ready = new ScriptedServer(WRITTEN)) {
       var loop = new RetryLoop(at(starting, ready));
-      assertEquals(Optional.of("7"), loop.send(PUT, THREE_TRIES).version());
+      assertEquals(201, loop.send(PUT, THREE_TRIES).status());
       loop.send(PUT, THREE_TRIES);
       assertEquals(List.of(1, 2), List.of(starting.requests.get(), ready.requests.get()));
     }

@@ -74,6 +74,7 @@ final class SimNetwork {
   private static final long TIMEOUT_NANOS = 6 * SECOND;
 
   private static final long HELD_BACK_NANOS_MAX = 15 * SECOND;
+  private static final long BREAK_NANOS_MAX = 100 * MILLI;
 
   private record Link(int from, int to) {}
 
@@ -366,11 +367,20 @@ final class SimNetwork {
                   from,
                   payload,
                   answer -> {
-                    if (!isLost(back, to, from)) {
+                    if (breaksBeforeTheAnswer()) {
+                      from.after(random.nextLong(BREAK_NANOS_MAX), request::cancel);
+                    } else if (!isLost(back, to, from)) {
                       context.events().at(arrival(back), () -> request.replied(answer));
                     }
                   });
             });
+  }
+
+  /** So that nodes often repeat a writer's request while its shard splits or merges. */
+  private boolean breaksBeforeTheAnswer() {
+    return context.scenario().hasWriters()
+        && context.now() < context.scenario().nanos()
+        && random.nextInt(6) == 0;
   }
 
   private long heldBack() {

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * One call of a {@link WriterClient}. The Java client's {@link RetryRules} decide on each line. A
@@ -75,7 +77,7 @@ final class WriterCall {
             attemptEnded(outcomes, end);
           }
         };
-    long timeoutNanos = random.nextLong(10 * MILLI, 800 * MILLI);
+    long timeoutNanos = random.nextLong(10 * MILLI, (random.nextBoolean() ? 120 : 800) * MILLI);
     context
         .events()
         .after(
@@ -100,23 +102,29 @@ final class WriterCall {
       return;
     }
     SimNode node = running.get(random.nextInt(running.size()));
-    node.serve(
-        store -> {
-          Map<Command, Outcome.OfWrite> outcomes =
-              write(lines, store, () -> node.clock().nanos() + timeoutNanos);
-          node.after(
-              node.shortly(),
-              () -> {
-                outcomes.forEach(history::ended);
-                answer.accept(lines.keySet().stream().map(outcomes::get).toList());
-              });
-        });
+    Map<Command, Outcome.OfWrite> outcomes = new HashMap<>();
+    BiConsumer<Command, Outcome.OfWrite> ended =
+        (line, outcome) ->
+            node.after(
+                node.shortly(),
+                () -> {
+                  history.ended(line, outcome);
+                  outcomes.put(line, outcome);
+                  if (outcomes.size() == lines.size()) {
+                    answer.accept(lines.keySet().stream().map(outcomes::get).toList());
+                  }
+                });
+    node.serve(store -> write(lines, store, node, node.clock().nanos() + timeoutNanos, ended));
   }
 
-  /** As a node does: the lines of one shard go together. */
-  private Map<Command, Outcome.OfWrite> write(
-      Map<Command, Boolean> lines, KeyValueStore store, LongSupplier deadline) {
-    Map<Command, Outcome.OfWrite> outcomes = new LinkedHashMap<>();
+  /** As a node does: the lines of one shard go together, and each group has a thread. */
+  private void write(
+      Map<Command, Boolean> lines,
+      KeyValueStore store,
+      SimNode node,
+      long untilNanos,
+      BiConsumer<Command, Outcome.OfWrite> ended) {
+    Executor threads = node.requestThreads();
     Map<Long, List<Command.Write>> groups = new TreeMap<>();
     lines.forEach(
         (line, hasWriter) -> {
@@ -127,16 +135,18 @@ final class WriterCall {
                 .add((Command.Write) line);
           } else {
             Command command = hasWriter ? withWriter(line) : line;
-            outcomes.put(line, store.write(keyspace, command, deadline.getAsLong()));
+            threads.execute(() -> ended.accept(line, store.write(keyspace, command, untilNanos)));
           }
         });
     for (List<Command.Write> writes : groups.values()) {
       var group = new WriteGroup(writes, Optional.of(request));
-      Iterator<Outcome.OfWrite> ended =
-          store.writeGroup(keyspace, group, deadline.getAsLong()).iterator();
-      writes.forEach(write -> outcomes.put(write, ended.next()));
+      threads.execute(
+          () -> {
+            Iterator<Outcome.OfWrite> outcomes =
+                store.writeGroup(keyspace, group, untilNanos).iterator();
+            writes.forEach(write -> ended.accept(write, outcomes.next()));
+          });
     }
-    return outcomes;
   }
 
   private Command withWriter(Command line) {

@@ -305,4 +305,9 @@ class VerbsTest {
       return "http://127.0.0.1:" + socket.getLocalPort();
     }
   }
+
+  @Test
+  void aLockWithTooLongATtlIsAUsageError() {
+    assertEquals(2, typed().run("lock", "a", "--ttl", "3651d", "--", "true"));
+  }
 }

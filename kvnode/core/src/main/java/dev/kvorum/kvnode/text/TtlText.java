@@ -11,7 +11,7 @@ public final class TtlText {
   public static final String FORM = "a duration from 1s to 3650d, such as 30s, 15m or 7d, or none";
 
   private static final Duration MIN = Duration.ofSeconds(1);
-  private static final Duration MAX = Duration.ofDays(3650);
+  public static final Duration MAX = Duration.ofDays(3650);
 
   private TtlText() {}
 

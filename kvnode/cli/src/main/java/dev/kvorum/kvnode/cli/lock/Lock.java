@@ -4,6 +4,7 @@ import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.KvorumException;
 import dev.kvorum.client.OutcomeUnknownException;
+import dev.kvorum.client.http.DurationText;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.keys.KeyEncoding;
@@ -16,6 +17,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.text.TtlText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -105,6 +107,9 @@ public final class Lock implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (ttl.compareTo(TTL_MIN) < 0) {
       throw CommandFailedException.usage("--ttl is at least 5s", "");
+    }
+    if (ttl.compareTo(TtlText.MAX) > 0) {
+      throw CommandFailedException.usage("--ttl is at most " + DurationText.of(TtlText.MAX), "");
     }
     if (command.stream().anyMatch(word -> word.indexOf('\ufffd') >= 0)) {
       throw CommandFailedException.usage(

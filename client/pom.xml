@@ -37,6 +37,22 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <!-- Otherwise programs with modules require a name that comes from the jar's file. -->
+                  <Automatic-Module-Name>dev.kvorum.client</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- These two run in "mvn verify" and "mvn install", so that "mvn package" stays quick. -->
       <plugin>
         <artifactId>maven-source-plugin</artifactId>

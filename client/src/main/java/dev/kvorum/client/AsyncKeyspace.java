@@ -24,6 +24,7 @@ import java.util.function.Function;
  *   <li>The timeout includes the time in the queue. While the queue has 32 MiB, new calls fail as
  *       not done: limit how many you have under way.
  *   <li>Cancelling a future does not stop its call.
+ *   <li>A callback that blocks holds up other futures: give it an executor of its own.
  * </ul>
  */
 public final class AsyncKeyspace {

@@ -60,7 +60,7 @@ public sealed interface AtomicResult {
   /**
    * Nothing was changed, as one step of the batch has failed.
    *
-   * @param step its place in the batch, from 0
+   * @param step its place in the batch, from 0. A check of {@link Condition#always} is no step.
    * @param key its key, as text
    * @param problem {@code precondition-failed}, also for the touch of a missing key; {@code
    *     not-a-number}, {@code out-of-range} or {@code body-too-large}

@@ -4,7 +4,9 @@ import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -32,7 +34,7 @@ final class Batcher {
 
   private final KeyspaceCalls calls;
   private final CallQueue queue = new CallQueue();
-  private int senders;
+  private final Set<Thread> senders = new HashSet<>();
   private int idleSenders;
   private boolean isSweepDue;
   private boolean isClosed;
@@ -63,11 +65,8 @@ final class Batcher {
     }
     if (idleSenders > 0) {
       notifyAll();
-    } else if (senders < SENDERS_MAX) {
-      var thread = new Thread(this::sendUntilIdle, "kvorum-sender-" + calls.keyspace());
-      thread.setDaemon(true);
-      thread.start();
-      senders++;
+    } else if (senders.size() < SENDERS_MAX) {
+      senders.add(Daemons.start("kvorum-sender-" + calls.keyspace(), this::sendUntilIdle));
     }
   }
 
@@ -77,7 +76,7 @@ final class Batcher {
         List<QueuedCall<?>> alone =
             batch.size() == 1 ? batch : new BulkCall(calls, this::finish).run(batch);
         alone.forEach(this::sendAlone);
-      } catch (RuntimeException | Error unexpected) {
+      } catch (Throwable unexpected) {
         // Such as from the source of tokens. No future may stay open.
         List<QueuedCall<?>> open = batch.stream().filter(call -> !call.isFinished).toList();
         open.stream().filter(call -> !call.hasEnded()).forEach(call -> call.end(unexpected));
@@ -99,7 +98,7 @@ final class Batcher {
       boolean goesOn = !isClosed && await(idleUntilNanos);
       idleSenders--;
       if (!goesOn && !queue.hasReady()) {
-        senders--;
+        senders.remove(Thread.currentThread());
         notifyAll();
         return batch;
       }
@@ -155,8 +154,9 @@ final class Batcher {
     isClosed = true;
     notifyAll();
     long untilNanos = System.nanoTime() + CLOSE_NANOS;
-    boolean mayWait = true;
-    while (senders > 0 && mayWait) {
+    // A listener, or a callback on a direct executor, would wait for itself.
+    boolean mayWait = !senders.contains(Thread.currentThread());
+    while (!senders.isEmpty() && mayWait) {
       mayWait = await(untilNanos);
     }
   }

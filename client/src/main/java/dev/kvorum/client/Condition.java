@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.http.Request;
 import java.util.Optional;
 
 /** What must hold of a key at the moment when a write is applied. Immutable. */
@@ -55,7 +56,7 @@ public final class Condition {
    * @param header as {@code "7", "9"}
    */
   public static Condition ifMatch(String header) {
-    return new Condition(Optional.of(header), false);
+    return new Condition(Optional.of(Request.checkHeader("If-Match", header)), false);
   }
 
   /** Whether it is none, {@code *} or one version: writers and atomic batches take no other. */

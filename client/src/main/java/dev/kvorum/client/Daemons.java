@@ -1,6 +1,6 @@
 package dev.kvorum.client;
 
-/** Starts the threads of watches and locks, which must not keep a program alive. */
+/** Starts the threads of the client, which must not keep a program alive. */
 final class Daemons {
   private Daemons() {}
 

@@ -55,7 +55,8 @@ public final class Keyspace {
   }
 
   /**
-   * Writes a key. When it returns, a majority of the replicas has the write on disk.
+   * Writes a key. When it returns, a majority of the replicas has the write on disk, unless {@link
+   * Option#w} asks for fewer.
    *
    * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#w}, {@link
    *     Option#timeout}, {@link Option#idempotencyKey}, {@link Option#atLeastOnce}
@@ -336,13 +337,14 @@ public final class Keyspace {
   }
 
   /**
-   * Copies the keys with a prefix into memory, up to {@link Mirror#BYTES_MAX}, and keeps the copy
-   * current by a {@link #watch(String, From, WatchListener) watch}. It returns when it has all.
+   * Copies the keys with a prefix into memory, up to {@link Mirror#DEFAULT_LIMIT_BYTES}, and keeps
+   * the copy current by a {@link #watch(String, From, WatchListener) watch}. It returns when it has
+   * all.
    *
    * @throws NotDoneException if the watch can't begin, or the keys exceed the limit
    */
   public Mirror mirror(String prefix) {
-    return mirror(prefix, Mirror.BYTES_MAX);
+    return mirror(prefix, Mirror.DEFAULT_LIMIT_BYTES);
   }
 
   /** As {@link #mirror(String)}, with another limit. */

@@ -8,9 +8,9 @@ import dev.kvorum.client.call.ClientLog;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.Transport;
+import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RetryLoop.AnswerReader;
 import java.time.Duration;
 
 /** Sends the requests of a keyspace, tells the listener, and throws the public exceptions. */
@@ -100,7 +100,7 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
           .listener()
           .get()
           .onEnd(new CallListener.Event(keyspace, begun.operation(), outcome, attempts, time));
-    } catch (RuntimeException broken) {
+    } catch (Throwable broken) {
       // The caller must learn the outcome of its write, not the fault of its metrics.
       ClientLog.warn("The call listener has failed", broken);
     }

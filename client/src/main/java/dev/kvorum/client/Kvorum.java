@@ -45,8 +45,9 @@ public final class Kvorum implements AutoCloseable {
   }
 
   /**
-   * Waits for the asynchronous calls that have begun, ends watches, releases locks, and closes the
-   * connections. Later calls fail as not done.
+   * Waits for the asynchronous calls that have begun, ends watches, and closes the connections.
+   * Later calls fail as not done. Release locks first: one that is still held is {@linkplain
+   * Lock#lost lost}, and free only after its TTL.
    */
   @Override
   public void close() {

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.call.ClientLog;
 import dev.kvorum.client.lock.LeaseTimer;
 import java.time.Duration;
 import java.util.Objects;
@@ -81,7 +82,18 @@ final class Lease {
     return state.get() == State.LOST;
   }
 
+  /** Nothing else completes {@link #lost} for a holder that doesn't ask. */
   private void renew() {
+    try {
+      renewWhileHeld();
+    } catch (Throwable fatal) {
+      ClientLog.warn("The renewal of a lock has ended", fatal);
+    } finally {
+      lose("its renewal has ended with an error");
+    }
+  }
+
+  private void renewWhileHeld() {
     while (!isLost() && state.get() == State.HELD) {
       long nanos = timer.nanosToRenewal();
       if (nanos > 0) {

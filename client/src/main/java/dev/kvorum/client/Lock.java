@@ -23,7 +23,7 @@ public final class Lock implements AutoCloseable {
   private final LockRequests requests;
   private final Version token;
   private final Lease lease;
-  private final AtomicBoolean isReleased = new AtomicBoolean();
+  private final AtomicBoolean isEnded = new AtomicBoolean();
   private final Runnable closeAction = this::endWithClient;
 
   private Lock(Transport shared, LockRequests requests, Version token, LeaseTimer timer) {
@@ -56,7 +56,7 @@ public final class Lock implements AutoCloseable {
 
   /** Returns false once the lock is lost or released. It sends nothing. */
   public boolean isHeld() {
-    return !isReleased.get() && !lease.isLost();
+    return !isEnded.get() && !lease.isLost();
   }
 
   /**
@@ -72,20 +72,21 @@ public final class Lock implements AutoCloseable {
 
   /**
    * Returns how long the holder has to end its work: until four fifths of the TTL after the last
-   * renewal. Until then nobody else gets the lock, unless its key is deleted or changed.
+   * renewal. Until then nobody else gets the lock, unless it is released, or its key is deleted or
+   * changed.
    */
   public Duration timeLeft() {
     return lease.timeLeft();
   }
 
   /**
-   * Frees the lock.
+   * Frees the lock. Once the client is closed, only the TTL does.
    *
    * @return false if it was lost, so that another may have held it meanwhile; or released before
    * @throws KvorumException if no node has answered: then the lock is free after its TTL
    */
   public boolean release() {
-    if (isReleased.getAndSet(true)) {
+    if (isEnded.getAndSet(true)) {
       return false;
     }
     shared.forget(closeAction);
@@ -104,7 +105,7 @@ public final class Lock implements AutoCloseable {
   @Override
   public void close() {
     try {
-      if (!isReleased.get() && !release()) {
+      if (!isEnded.get() && !release()) {
         ClientLog.warn("The " + this + " was lost before its release");
       }
     } catch (KvorumException unanswered) {
@@ -112,9 +113,14 @@ public final class Lock implements AutoCloseable {
     }
   }
 
+  /** The key stays: the holder may still be at work, and {@link #timeLeft} has promised it time. */
   private void endWithClient() {
-    lease.lose(Transport.CLOSED);
-    close();
+    if (!isEnded.getAndSet(true)) {
+      lease.lose(Transport.CLOSED);
+      lease.end();
+      requests.close();
+      ClientLog.warn("The " + this + " has outlived its client, and is free after its TTL");
+    }
   }
 
   String keyspace() {

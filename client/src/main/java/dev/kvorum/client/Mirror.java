@@ -16,12 +16,11 @@ import java.util.Optional;
  *
  * <p>It holds all keys and values with the prefix, up to its limit of bytes, and a second copy
  * while it lists them again after a long outage. If they outgrow it, or its watch ends with an
- * error, or it is closed, each read throws {@link IllegalStateException} with the reason. So a
- * program never works with a copy that has stopped following.
+ * error, or it is closed, each read throws {@link IllegalStateException} with the reason.
  */
 public final class Mirror implements AutoCloseable {
   /** The default limit, 64 MiB. An entry counts as its key, its value and 128 bytes. */
-  public static final long BYTES_MAX = 64 << 20;
+  public static final long DEFAULT_LIMIT_BYTES = 64 << 20;
 
   private final MirrorEntries entries;
   private final KeyspaceCalls calls;

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.http.Request;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -91,7 +92,10 @@ public final class Option {
     return new Option(Kind.W, replicas.name().toLowerCase(Locale.ROOT));
   }
 
-  /** For any call: how long it may take, at most 60 s. For a range, it counts for each page. */
+  /**
+   * For each call that takes options: how long it may take, at most 60 s. For a range, it counts
+   * for each page.
+   */
   public static Option timeout(Duration timeout) {
     return new Option(
         Kind.TIMEOUT, timeout.toString(), CallSettings.checkTimeout(timeout).toNanos());
@@ -104,7 +108,7 @@ public final class Option {
    * @param key 1 to 64 printable ASCII characters
    */
   public static Option idempotencyKey(String key) {
-    return new Option(Kind.IDEMPOTENCY_KEY, key);
+    return new Option(Kind.IDEMPOTENCY_KEY, Request.checkHeader("Idempotency-Key", key));
   }
 
   /**

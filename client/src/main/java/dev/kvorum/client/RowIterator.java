@@ -31,6 +31,7 @@ final class RowIterator<T> implements Iterator<T> {
   @Override
   public boolean hasNext() {
     while (!rows.hasNext() && rest.isPresent()) {
+      rows = Collections.emptyIterator(); // frees the last page, which may have 32 MiB
       Range range = rest.get();
       Page<T> page = pages.apply(range);
       rows = page.rows().iterator();

@@ -1,8 +1,8 @@
 package dev.kvorum.client;
 
 /**
- * The version of a key: its {@code ETag} in HTTP. Each write gives the key a higher one. Versions
- * of different keys say nothing about the order of their writes.
+ * The version of a key: its {@code ETag} in HTTP. Each write but a touch gives the key a higher
+ * one. Versions of different keys say nothing about the order of their writes.
  *
  * @param unsigned all 64 bits count, so it may look negative: use {@link #compareTo} and {@link
  *     #toString}

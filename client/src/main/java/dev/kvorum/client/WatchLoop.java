@@ -4,6 +4,7 @@ import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.http.ServerEvents;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class WatchLoop {
     this.calls = calls;
     this.prefix = prefix;
     this.from = from;
-    this.listener = listener;
+    this.listener = Objects.requireNonNull(listener);
     this.begun = begun;
     rules = new WatchRules(from);
     cursor = from == From.NOW || from == From.START ? Optional.empty() : Optional.of(from.text);
@@ -53,8 +54,8 @@ final class WatchLoop {
           throw WatchStream.notDone(calls, new CallFailedException("the thread is interrupted"));
         }
       }
-    } catch (RuntimeException | Error end) {
-      if (!begun.completeExceptionally(end)) {
+    } catch (Throwable end) { // a listener in Kotlin may throw a checked exception
+      if (!begun.completeExceptionally(end) && !isClosed) {
         listener.onError(end);
       }
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -122,5 +123,39 @@ class AsyncKeyspaceTest {
       assertInstanceOf(IllegalStateException.class, failure(shop.add("a", 1)));
       assertEquals(2, shop.add("a", 2).join());
     }
+  }
+
+  /** Waiting for its own thread would take 70 s. */
+  @Test
+  void aCallbackOnTheSendingThreadMayCloseTheClient() throws Exception {
+    try (var node = new ScriptedNode(this::answer)) {
+      Kvorum kvorum = node.client().executor(Runnable::run).build();
+      var closed = kvorum.keyspace("shop").async().add("a", 1).thenRun(kvorum::close);
+      firstAnswer.complete("");
+      closed.get(60, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void noFaultOfTheCallListenerHidesAResult() throws IOException {
+    firstAnswer.complete("");
+    try (var node = new ScriptedNode(this::answer)) {
+      for (Throwable fault : List.of(new IOException(), new NoClassDefFoundError())) {
+        Keyspace shop =
+            node.client()
+                .listener(call -> WatchTest.throwUnchecked(fault))
+                .build()
+                .keyspace("shop");
+        assertEquals(1, shop.add("a", 1));
+        assertEquals(2, shop.async().add("a", 2).join());
+      }
+    }
+  }
+
+  /** On the sending thread, it would count as an unknown write and fail those behind it. */
+  @Test
+  void anUnprintableHeaderFailsBeforeItIsQueued() {
+    assertThrows(IllegalArgumentException.class, () -> Option.idempotencyKey("a\n"));
+    assertThrows(IllegalArgumentException.class, () -> Condition.ifMatch("\"7\"\n"));
   }
 }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,9 +40,12 @@ class LockTest {
 
   /** A lock on the test's clock, whose request was sent this part of the TTL ago. */
   private Lock lockOfAge(double part, ScriptedServer node) {
+    return lockOfAge(part, node, Optional.empty());
+  }
+
+  private Lock lockOfAge(double part, ScriptedServer node, Optional<Supplier<String>> token) {
     var transport =
-        new Transport(
-            new TransportSettings(Endpoint.parseList(node.url()), Optional.empty(), 1, TTL, false));
+        new Transport(new TransportSettings(Endpoint.parseList(node.url()), token, 1, TTL, false));
     var settings = new CallSettings(Duration.ofSeconds(60), Optional.empty(), Optional.empty());
     var requests =
         new LockRequests(new KeyspaceCalls("default", transport, settings), new byte[] {'a'}, TTL);
@@ -164,7 +168,7 @@ class LockTest {
   }
 
   @Test
-  void anInterruptedThreadAndAClosingClientFreeTheirLocks() throws Exception {
+  void anInterruptedThreadFreesItsLockButAClosingClientLeavesItToItsHolder() throws Exception {
     try (var node = new ScriptedNode(TAKEN, TAKEN, FREED)) {
       Kvorum client = node.client().build();
       Keyspace shop = client.keyspace("shop");
@@ -175,7 +179,8 @@ class LockTest {
       assertTrue(Thread.interrupted());
       client.close();
       assertEquals("the client is closed", second.lost().get());
-      assertTrue(node.requests.get(3).head().startsWith("DELETE /kv/shop/b"));
+      assertFalse(second.isHeld() || second.timeLeft().isZero() || second.release());
+      assertEquals(3, node.requests.size());
       assertThrows(NotDoneException.class, () -> shop.lock("c", TTL, TTL));
     }
   }
@@ -186,6 +191,19 @@ class LockTest {
         Lock lock = node.keyspace().lock("a", TTL, ZERO)) {
       AtomicBatch batch = node.client().build().keyspace("other").atomic();
       assertThrows(IllegalArgumentException.class, () -> batch.holding(lock));
+    }
+  }
+
+  @Test
+  void aLockWhoseRenewalDiesIsLost() throws Exception {
+    Supplier<String> token =
+        () -> {
+          throw new NoClassDefFoundError();
+        };
+    try (var node = renewing(head -> TAKEN)) {
+      assertEquals(
+          "its renewal has ended with an error",
+          lockOfAge(0.3, node, Optional.of(token)).lost().get());
     }
   }
 }

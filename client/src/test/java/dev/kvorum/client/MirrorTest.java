@@ -46,7 +46,7 @@ class MirrorTest {
 
   @Test
   void readersKeepTheOldListUntilTheNewOneIsComplete() {
-    var entries = new MirrorEntries(Mirror.BYTES_MAX);
+    var entries = new MirrorEntries(Mirror.DEFAULT_LIMIT_BYTES);
     entries.onChange(written("a"));
     entries.onListed();
     entries.onChange(written("b"));
@@ -90,7 +90,7 @@ class MirrorTest {
 
   @Test
   void aMirrorThatNoLongerFollowsCannotBeRead() {
-    var entries = new MirrorEntries(Mirror.BYTES_MAX);
+    var entries = new MirrorEntries(Mirror.DEFAULT_LIMIT_BYTES);
     entries.onListed();
     var cause = new NotDoneException("forbidden");
     entries.onError(cause);

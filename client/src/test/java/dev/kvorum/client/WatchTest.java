@@ -186,4 +186,46 @@ class WatchTest {
     assertEquals(WatchRules.Step.RESUME, rules.after(rejected, 7 * minute - 1));
     assertEquals(WatchRules.Step.FAIL, rules.after(rejected, 7 * minute));
   }
+
+  /** As a listener in Kotlin may. */
+  @SuppressWarnings("unchecked")
+  static <T extends Throwable> void throwUnchecked(Throwable checked) throws T {
+    throw (T) checked;
+  }
+
+  @Test
+  void aCheckedExceptionOfTheListenerIsReported() throws Exception {
+    var thrown = new IOException();
+    var throwing =
+        new Calls() {
+          @Override
+          public void onListed() {
+            throwUnchecked(thrown);
+          }
+        };
+    try (var node = new ScriptedNode(stream(LISTED))) {
+      node.keyspace().watch("", From.START, throwing);
+      assertSame(thrown, throwing.error.get());
+    }
+  }
+
+  @Test
+  void aListenerThatFailsBecauseItsClientIsClosedGetsNoError() throws Exception {
+    var thread = new CompletableFuture<Thread>();
+    try (var node = new ScriptedNode(stream(LISTED))) {
+      Kvorum client = node.client().build();
+      var closing =
+          new Calls() {
+            @Override
+            public void onListed() {
+              thread.complete(Thread.currentThread());
+              client.close();
+              client.keyspace("shop").get("a");
+            }
+          };
+      client.keyspace("shop").watch("", From.START, closing);
+      thread.get().join();
+      assertFalse(closing.error.isDone());
+    }
+  }
 }

@@ -1,10 +1,10 @@
 package dev.kvorum.client.call;
 
 import dev.kvorum.client.call.RetryRules.Step;
+import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
-import dev.kvorum.client.http.RetryLoop.AnswerReader;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,6 @@
 package dev.kvorum.client.call;
 
+import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.ConnectFailedException;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
@@ -7,7 +8,6 @@ import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
-import dev.kvorum.client.http.RetryLoop.AnswerReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -120,7 +120,10 @@ final class Exchanges {
       isReusable = connection.http.reusableAfter(response);
       return attempt;
     } catch (IOException lost) {
-      pool.lostAt(connection.address);
+      // The interrupt of a virtual thread closes its socket, which says nothing about the node.
+      if (!Thread.currentThread().isInterrupted()) {
+        pool.lostAt(connection.address);
+      }
       return Attempt.failed(AttemptEnd.LOST, new Failure.Lost(connection.http.endpoint(), lost));
     } finally {
       if (isDetached) {

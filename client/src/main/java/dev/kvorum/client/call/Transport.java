@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** What the calls of one client share. Making one opens nothing. Thread-safe. */
@@ -25,7 +26,7 @@ public final class Transport implements AutoCloseable {
   private final Semaphore slots;
 
   private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
-  private volatile boolean isClosing;
+  private final AtomicBoolean isClosing = new AtomicBoolean();
   private volatile boolean isClosed;
 
   public Transport(TransportSettings settings) {
@@ -119,7 +120,7 @@ public final class Transport implements AutoCloseable {
    */
   public boolean onClose(Runnable action) {
     closeActions.add(action);
-    return !isClosing || !closeActions.remove(action);
+    return !isClosing.get() || !closeActions.remove(action);
   }
 
   /** Takes back {@link #onClose}. */
@@ -134,7 +135,9 @@ public final class Transport implements AutoCloseable {
   /** Calls that are under way end with their present attempt. */
   @Override
   public void close() {
-    isClosing = true;
+    if (isClosing.getAndSet(true)) {
+      return; // the actions of the first call may still need the transport
+    }
     try {
       for (Runnable action : List.copyOf(closeActions)) {
         if (closeActions.remove(action)) {

@@ -1,6 +1,5 @@
 package dev.kvorum.client.http;
 
-
 /** A node's success that was read to its end. */
 public record BufferedResponse(int status, byte[] body) {
 

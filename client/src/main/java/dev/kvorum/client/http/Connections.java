@@ -38,7 +38,7 @@ final class Connections {
   }
 
   /** Sends the request at most once, over a kept connection or a new one. */
-  <T> Attempt<T> attempt(Endpoints order, Request request, RetryLoop.AnswerReader<T> reader) {
+  <T> Attempt<T> attempt(Endpoints order, Request request, AnswerReader<T> reader) {
     HttpConnection kept = idle.poll();
     try {
       return exchange(kept != null ? kept : open(order), request, reader);
@@ -65,7 +65,7 @@ final class Connections {
   }
 
   private <T> Attempt<T> exchange(
-      HttpConnection connection, Request request, RetryLoop.AnswerReader<T> reader) {
+      HttpConnection connection, Request request, AnswerReader<T> reader) {
     boolean isKept = false;
     try {
       Response response = connection.exchange(request);

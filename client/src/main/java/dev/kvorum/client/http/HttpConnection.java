@@ -27,12 +27,6 @@ public final class HttpConnection implements Closeable {
 
   /**
    * @param timeout for the connection, and then for each wait for bytes
-   */
-  static HttpConnection open(Endpoint endpoint, Duration timeout) throws ConnectFailedException {
-    return open(endpoint, timeout, 0);
-  }
-
-  /**
    * @param turn with which of the host's addresses to begin: a headless Service has one for each
    *     node
    */

@@ -30,14 +30,18 @@ public record Request(String method, String target, Map<String, String> headers,
    * @throws IllegalArgumentException where the value has characters that would end or garble its
    *     line
    */
-  public Request with(String header, String value) {
+  public static String checkHeader(String header, String value) {
     for (int i = 0; i < value.length(); i++) {
       if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
         throw new IllegalArgumentException(header + " may only have printable ASCII characters");
       }
     }
+    return value;
+  }
+
+  public Request with(String header, String value) {
     Map<String, String> more = new LinkedHashMap<>(headers);
-    more.put(header, value);
+    more.put(header, checkHeader(header, value));
     return new Request(method, target, more, body);
   }
 

@@ -14,10 +14,6 @@ public final class RequestFailedException extends Exception {
     this.isOutcomeUnknown = isOutcomeUnknown;
   }
 
-  public FailedAttempt lastAttempt() {
-    return lastAttempt;
-  }
-
   /** That of the last attempt. */
   public Failure failure() {
     return lastAttempt.failure();

@@ -1,6 +1,5 @@
 package dev.kvorum.client.http;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -22,12 +21,6 @@ public final class RetryLoop implements AutoCloseable {
     KEEP,
     /** It is kept; if it has ended, the next request goes to another node. */
     KEEP_OR_MOVE_ON
-  }
-
-  /** Reads a node's success while it arrives. An {@link IOException} fails the attempt. */
-  @FunctionalInterface
-  public interface AnswerReader<T> {
-    T read(Response response) throws IOException;
   }
 
   /** With a new connection for each attempt. */

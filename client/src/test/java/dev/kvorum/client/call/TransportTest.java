@@ -1,19 +1,24 @@
 package dev.kvorum.client.call;
 
 import static dev.kvorum.client.ScriptedNode.ok;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.ScriptedNode;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,6 +90,43 @@ class TransportTest {
       assertEquals("", node.requests.get(1).parameter("timeout"));
       new Thread(watch::close).start();
       assertThrows(IOException.class, watch.response().body()::read);
+    }
+  }
+
+  @Test
+  void aSecondCloseLeavesTheActionsOfTheFirstTheirCalls() throws Exception {
+    try (var node = new ScriptedNode(ok(1, ""))) {
+      Transport transport = transport(node);
+      transport.onClose(
+          () -> {
+            transport.close();
+            assertDoesNotThrow(() -> put(transport, Repetition.NEVER));
+          });
+      transport.close();
+      assertEquals(1, node.requests.size());
+    }
+  }
+
+  @Test
+  void aNodeIsNotAvoidedForTheInterruptOfACaller() throws Exception {
+    Thread caller = Thread.currentThread();
+    var isFirst = new AtomicBoolean(true);
+    Function<ScriptedNode.Received, String> interrupting =
+        request -> {
+          if (!isFirst.getAndSet(false)) {
+            return ok(1, "");
+          }
+          caller.interrupt();
+          return ScriptedNode.BREAK;
+        };
+    try (var first = new ScriptedNode(interrupting);
+        var second = new ScriptedNode(ScriptedServer.response(200, "", "ETag: \"1\""));
+        var transport = transport(first, second)) {
+      assertThrows(CallFailedException.class, () -> put(transport, Repetition.WRITER));
+      assertTrue(Thread.interrupted());
+      put(transport, Repetition.NEVER);
+      put(transport, Repetition.NEVER);
+      assertEquals(List.of(2, 1), List.of(first.requests.size(), second.requests.size()));
     }
   }
 }

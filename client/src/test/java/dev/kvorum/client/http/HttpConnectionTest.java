@@ -18,7 +18,7 @@ class HttpConnectionTest {
 
   private static String bodyOf(String script) throws IOException {
     try (ScriptedServer server = new ScriptedServer(script);
-        HttpConnection connection = HttpConnection.open(Endpoint.parse(server.url()), TIMEOUT)) {
+        HttpConnection connection = HttpConnection.open(Endpoint.parse(server.url()), TIMEOUT, 0)) {
       return new String(connection.exchange(Request.get("/")).bytes(), StandardCharsets.UTF_8);
     }
   }
@@ -95,7 +95,7 @@ class HttpConnectionTest {
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         HttpConnection connection =
             HttpConnection.open(
-                new Endpoint("127.0.0.1", silent.getLocalPort()), Duration.ofMillis(50))) {
+                new Endpoint("127.0.0.1", silent.getLocalPort()), Duration.ofMillis(50), 0)) {
       NoResponseException late =
           assertThrows(NoResponseException.class, () -> connection.exchange(Request.get("/")));
       assertEquals(NoResponseException.Kind.LATE, late.kind());
@@ -106,11 +106,11 @@ class HttpConnectionTest {
   void refusedConnectionSaysThatNothingWasSent() {
     assertThrows(
         ConnectFailedException.class,
-        () -> HttpConnection.open(new Endpoint("127.0.0.1", 1), TIMEOUT));
+        () -> HttpConnection.open(new Endpoint("127.0.0.1", 1), TIMEOUT, 0));
     ConnectFailedException unknown =
         assertThrows(
             ConnectFailedException.class,
-            () -> HttpConnection.open(new Endpoint("nowhere.invalid", 80), TIMEOUT));
+            () -> HttpConnection.open(new Endpoint("nowhere.invalid", 80), TIMEOUT, 0));
     assertTrue(unknown.getMessage().endsWith("no such host"), unknown.getMessage());
   }
 
@@ -119,7 +119,7 @@ class HttpConnectionTest {
     try (ScriptedServer server =
             new ScriptedServer(
                 "HTTP/1.1 201 Created\r\nX-ETag: no\r\neTAG:  \"7\" \r\nContent-Length: 0\r\n\r\n");
-        HttpConnection connection = HttpConnection.open(Endpoint.parse(server.url()), TIMEOUT)) {
+        HttpConnection connection = HttpConnection.open(Endpoint.parse(server.url()), TIMEOUT, 0)) {
       Response response = connection.exchange(Request.get("/"));
       assertEquals(201, response.status());
       assertEquals("\"7\"", response.header("ETag").orElseThrow());

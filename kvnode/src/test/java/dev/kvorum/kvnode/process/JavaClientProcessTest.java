@@ -61,6 +61,7 @@ class JavaClientProcessTest {
     ProcessCluster.await(
         "the newest feature level",
         () -> kv("upgrade --json").out().matches("(?s).*\"level\":(\\d+),\"newestLevel\":\\1.*"));
+    administer("keyspaces set default --history 1h");
     administer("keyspaces create carts --mode leaderless");
     administer("users add app --grant default::read,write --grant carts::read,write");
     token = Files.writeString(folder.resolve("token"), administer("tokens create app"));
@@ -137,7 +138,9 @@ class JavaClientProcessTest {
     var program =
         PageProgram.of(
             Files.readString(Checkout.file("docs/java-client.md"))
-                + Files.readString(Checkout.file("README.md")));
+                + Files.readString(Checkout.file("README.md"))
+                + Files.readString(Checkout.file("docs/locks.md"))
+                + Files.readString(Checkout.file("docs/watch.md")));
     Path source = Files.writeString(folder.resolve("Examples.java"), program.source());
     var command =
         new ProcessBuilder(

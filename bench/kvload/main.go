@@ -55,11 +55,12 @@ func (c *kvorum) send(method, path string, body []byte) ([]byte, error) {
 	request, response := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(request)
 	defer fasthttp.ReleaseResponse(response)
-	request.SetRequestURI(c.base + path + c.query)
+	query := c.query
 	if c.writer != "" && method != "GET" {
 		c.sequence++
-		request.URI().QueryArgs().Add("writer", c.writer+"."+strconv.FormatInt(c.sequence, 10))
+		query = "?writer=" + c.writer + "." + strconv.FormatInt(c.sequence, 10) + strings.Replace(query, "?", "&", 1)
 	}
+	request.SetRequestURI(c.base + path + query)
 	request.Header.SetMethod(method)
 	if c.token != "" {
 		request.Header.Set("Authorization", c.token)

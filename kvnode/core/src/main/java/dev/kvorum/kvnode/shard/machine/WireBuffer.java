@@ -8,6 +8,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,15 @@ public final class WireBuffer {
   private static final byte CLOSED = 1;
   private static final byte LOADING = 2;
 
-  private ByteBuffer out = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
+  private ByteBuffer out;
+
+  public WireBuffer() {
+    this(256);
+  }
+
+  WireBuffer(int expectedBytes) {
+    out = ByteBuffer.allocate(expectedBytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
 
   public WireBuffer u8(int value) {
     room(1).put((byte) value);
@@ -88,6 +97,12 @@ public final class WireBuffer {
                       .map(limit -> OptionalLong.of(limit.toNanos()))
                       .orElse(OptionalLong.empty()));
     };
+  }
+
+  /** Feeds the content to a digest, and begins again. */
+  void drainTo(MessageDigest digest) {
+    digest.update(out.array(), 0, out.position());
+    out.clear();
   }
 
   public byte[] done() {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -9,28 +10,31 @@ import java.security.MessageDigest;
  * the same whether the write has an entry of its own or is one of a group.
  */
 record WriteDigest(long high, long low) {
-  private static final byte[] TRANSACTION = {0};
+  /** Computes one digest after the other, on one thread. */
+  static final class Hasher {
+    private static final int TRANSACTION = 0;
 
-  /**
-   * @param sha256 is reset when this returns
-   */
-  static WriteDigest of(Command command, MessageDigest sha256) {
-    switch (command) {
-      case Command.Write write -> update(sha256, write);
-      case Transaction transaction -> {
-        sha256.update(TRANSACTION);
-        transaction.operations().forEach(operation -> update(sha256, operation));
+    private final MessageDigest sha256 = Sha256.newDigest();
+    private final WireBuffer buffer = new WireBuffer();
+
+    WriteDigest of(Command command) {
+      switch (command) {
+        case Command.Write write -> update(write);
+        case Transaction transaction -> {
+          buffer.u8(TRANSACTION);
+          transaction.operations().forEach(this::update);
+        }
+        case WriteGroup _ -> throw new Invariant.Broken("each write of a group has its own digest");
       }
-      case WriteGroup _ -> throw new Invariant.Broken("each write of a group has its own digest");
+      ByteBuffer digest = ByteBuffer.wrap(sha256.digest());
+      return new WriteDigest(digest.getLong(), digest.getLong());
     }
-    ByteBuffer digest = ByteBuffer.wrap(sha256.digest());
-    return new WriteDigest(digest.getLong(), digest.getLong());
-  }
 
-  private static void update(MessageDigest sha256, Transaction.Op operation) {
-    sha256.update(TransactionCodec.encodeWithoutValue(operation, new WireBuffer()).done());
-    if (operation instanceof Command.Put put) {
-      sha256.update(put.value());
+    private void update(Transaction.Op operation) {
+      TransactionCodec.encodeWithoutValue(operation, buffer).drainTo(sha256);
+      if (operation instanceof Command.Put put) {
+        sha256.update(put.value());
+      }
     }
   }
 }

@@ -82,7 +82,12 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
   }
 
   public byte[] encode() {
-    var out = new WireBuffer().u8(FORMAT).u64(sequence).u64(stampMillis).u32(writes.size());
+    var out =
+        new WireBuffer(32 * (1 + writes.size()))
+            .u8(FORMAT)
+            .u64(sequence)
+            .u64(stampMillis)
+            .u32(writes.size());
     for (AppliedWrite write : writes) {
       KeptOutcomes.encode(
           write.outcome(), out.u64(write.digest().high()).u64(write.digest().low()));

@@ -1,13 +1,11 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
-import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,7 +27,7 @@ final class WriterTable {
   /** A full table refuses new records and growth. After a merge it may be larger. */
   static final long BYTES_MAX = (long) DedupeTable.KEYS_MAX * DedupeTable.RECORD_BYTES;
 
-  private final MessageDigest sha256 = Sha256.newDigest();
+  private final WriteDigest.Hasher hasher = new WriteDigest.Hasher();
 
   /** Ordered by stamps, which never decrease. */
   private SequencedMap<WriterId, WriterRecord> oldestFirst = new LinkedHashMap<>();
@@ -62,7 +60,7 @@ final class WriterTable {
   }
 
   WriteDigest digestOf(Command write) {
-    return WriteDigest.of(write, sha256);
+    return hasher.of(write);
   }
 
   /** Those writes of a request that would be applied now. */

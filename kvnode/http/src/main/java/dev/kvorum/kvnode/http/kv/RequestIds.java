@@ -5,12 +5,10 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.WriterId;
 import dev.kvorum.kvnode.shard.machine.WriterRequest;
-import dev.kvorum.kvnode.text.Base64Text;
 import io.helidon.http.ServerRequestHeaders;
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Reads what makes a write safe to repeat: the parameter {@code writer}, or an {@code
@@ -28,7 +26,9 @@ final class RequestIds {
    * The last character of an id has two bits. If its other four were ignored, two ids that differ
    * only there would be one writer.
    */
-  private static final Pattern FORM = Pattern.compile("([A-Za-z0-9_-]{21}[AQgw])\\.([1-9][0-9]*)");
+  private static final String LAST_OF_ID = "AQgw";
+
+  private static final int ID_CHARS = 22;
 
   private RequestIds() {}
 
@@ -44,13 +44,20 @@ final class RequestIds {
   }
 
   private static WriterRequest parse(String text) {
-    Matcher parts = FORM.matcher(text);
-    if (!parts.matches()) {
+    if (text.length() < ID_CHARS + 2
+        || LAST_OF_ID.indexOf(text.charAt(ID_CHARS - 1)) < 0
+        || text.charAt(ID_CHARS) != '.'
+        || text.charAt(ID_CHARS + 1) < '1'
+        || text.chars().anyMatch(each -> each > 'z')) {
       throw malformed(text);
     }
-    long sequence = Increment.number(parts.group(2)).orElseThrow(() -> malformed(text));
-    ByteBuffer id = ByteBuffer.wrap(Base64Text.bytes(parts.group(1)));
-    return new WriterRequest(new WriterId(id.getLong(), id.getLong()), sequence);
+    try {
+      ByteBuffer id = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text.substring(0, ID_CHARS)));
+      long sequence = Long.parseLong(text, ID_CHARS + 1, text.length(), 10);
+      return new WriterRequest(new WriterId(id.getLong(), id.getLong()), sequence);
+    } catch (IllegalArgumentException _) {
+      throw malformed(text);
+    }
   }
 
   private static RuntimeException malformed(String text) {

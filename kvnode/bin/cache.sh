@@ -15,6 +15,8 @@ find_cache() {
     cache=
   done
   if [ ! -f "$cache" ]; then cache=; fi
+  # A start loads all that its cache has, so the short commands on keys have one without a node's classes.
+  case ${1:-} in get | put | add | delete | scan) if [ -f "${cache%.aot}.client" ]; then cache=${cache%.aot}.client; fi ;; esac
 }
 
 # A build's own folder, as 'mvn clean' removes it; the user's, where that is another's, and for an installation, which is only
@@ -55,16 +57,24 @@ make_cache() {
     trap 'rm -rf "$scratch"' EXIT
     trap 'exit 130' INT
     printf '%s\n' "$java/bin/java" "$jar" >"$scratch/tried" # a build that comes meanwhile is newer than this
-    if "$java/bin/java" -XX:AOTCacheOutput="$scratch/new.aot" "@$jvm_options" "-Djava.library.path=$program/lib" -Xmx256m -cp "$jar" \
-      dev.kvorum.kvnode.StartupTraining "$scratch" >"$folder/$name.log" 2>&1 9>&- && [ -f "$scratch/new.aot" ]; then
-      mv "$scratch/new.aot" "$cache"
+    : >"$folder/$name.log"
+    train ClientTraining "$folder/$name.client" &
+    if train StartupTraining "$cache" && wait $!; then
       printf ' done\n' >&2
     else
-      rm -f "$cache"
+      wait
       printf ' failed, so starts stay slow; see %s\n' "$folder/$name.log" >&2
     fi
     mv "$scratch/tried" "$tried"
   ) 9>"$folder/.kv-lock"
+}
+
+# train CLASS CACHE: a cache of another build doesn't stay if this fails.
+train() {
+  "$java/bin/java" -XX:AOTCacheOutput="$scratch/$1.aot" "@$jvm_options" "-Djava.library.path=$program/lib" -Xmx256m -cp "$jar" \
+    "dev.kvorum.kvnode.$1" "$scratch" </dev/null >>"$folder/$name.log" 2>&1 9>&- && mv "$scratch/$1.aot" "$2" 2>/dev/null && return
+  rm -f "$2"
+  return 1
 }
 
 # Caches of runtimes and installations that are gone.
@@ -73,7 +83,7 @@ drop_orphans() {
   for each in "$folder"/kvnode-*.tried; do
     [ -f "$each" ] || continue
     while IFS= read -r file; do
-      if [ ! -e "$file" ]; then rm -f "${each%.tried}.aot" "${each%.tried}.log" "$each"; fi
+      if [ ! -e "$file" ]; then rm -f "${each%.tried}".{aot,client,log} "$each"; fi
     done <"$each"
   done
 }

@@ -29,6 +29,7 @@ class LauncherTest {
       #!/bin/sh
       for word; do
         case $word in
+          -XX:AOTCacheOutput=*/ClientTraining.aot) : >"${word#*=}"; exit ;;
           -XX:AOTCacheOutput=*) : >"${word#*=}"; echo made >>"$TRAINING_RUNS"; exit ;;
         esac
       done
@@ -250,7 +251,8 @@ class LauncherTest {
 
   @Test
   void aJvmThatWouldRefuseTheCacheIsNotGivenIt() throws Exception {
-    assertTrue(kv("local").out().contains("<-XX:AOTCache="));
+    assertTrue(kv("local").out().contains(".aot>"));
+    assertTrue(kv("get", "a").out().contains(".client>"));
     for (String options :
         List.of("--add-opens java.base/java.lang=ALL-UNNAMED", "-javaagent:a.jar")) {
       environment.put("JDK_JAVA_OPTIONS", options);

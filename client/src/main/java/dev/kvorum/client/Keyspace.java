@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Keyspace {
   private final KeyspaceCalls calls;
+  private final UpdateLoop updates;
   private volatile @Nullable AsyncKeyspace async;
 
   Keyspace(KeyspaceCalls calls) {
     this.calls = calls;
+    updates = new UpdateLoop(calls);
   }
 
   /** Returns the name of the keyspace. */
@@ -97,7 +99,8 @@ public final class Keyspace {
 
   /**
    * Replaces a value by a function of it. If another client changes the key in between, it reads
-   * and calls the function again, until the timeout.
+   * and calls the function again, until the timeout. Threads of this client that update the same
+   * key take turns.
    *
    * @param next gets the value, or nothing if there is no such key. It may run several times; an
    *     exception of it ends the call.
@@ -106,12 +109,12 @@ public final class Keyspace {
    * @return what was written, without its TTL
    */
   public Entry update(String key, Function<Optional<String>, String> next, Option... options) {
-    return UpdateLoop.run(calls, utf8(key), old -> utf8(next.apply(old.map(Entry::text))), options);
+    return updates.run(utf8(key), old -> utf8(next.apply(old.map(Entry::text))), options);
   }
 
   /** As {@link #update(String, Function, Option...)}. */
   public Entry update(byte[] key, Function<Optional<byte[]>, byte[]> next, Option... options) {
-    return UpdateLoop.run(calls, key, old -> next.apply(old.map(Entry::value)), options);
+    return updates.run(key, old -> next.apply(old.map(Entry::value)), options);
   }
 
   /**

@@ -7,25 +7,50 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads a key, and writes its next value on the condition that it has not changed. */
+/**
+ * Reads a key, and writes its next value on the condition that it has not changed. The threads of
+ * one client take turns at a key: otherwise those that have lost once pause ever longer, and
+ * starve.
+ */
 final class UpdateLoop {
-  private UpdateLoop() {}
+  private final KeyspaceCalls calls;
+  private final KeyLocks locks = new KeyLocks();
 
-  static Entry run(
-      KeyspaceCalls calls, byte[] key, Function<Optional<Entry>, byte[]> next, Option... options) {
+  UpdateLoop(KeyspaceCalls calls) {
+    this.calls = calls;
+  }
+
+  Entry run(byte[] key, Function<Optional<Entry>, byte[]> next, Option... options) {
     CallOptions checked =
         CallOptions.of("update", List.of(Option.Kind.TTL, Option.Kind.TIMEOUT), options);
-    long deadlineNanos = calls.begin("update", true, checked).deadlineNanos();
-    var backoff = new Backoff(deadlineNanos);
+    Begun begun = calls.begin("update", true, checked);
     Operation get = Operation.get(key);
+    return locks
+        .withLock(
+            get.key(), begun.deadlineNanos(), () -> loop(get, next, begun.deadlineNanos(), options))
+        .orElseThrow(
+            () ->
+                calls.failed(
+                    begun,
+                    0,
+                    new CallFailedException(
+                        "it has waited in vain for other threads that update the key")));
+  }
+
+  private Entry loop(
+      Operation get,
+      Function<Optional<Entry>, byte[]> next,
+      long deadlineNanos,
+      Option... options) {
+    var backoff = new Backoff(deadlineNanos);
     Reply written;
     do {
-      Optional<Entry> old = run(calls, get, deadlineNanos).entry(get.key());
+      Optional<Entry> old = send(get, deadlineNanos).entry(get.key());
       if (old.isPresent() && !old.get().version().isKnown()) {
         throw new NotDoneException("update", new CallFailedException("a proxy removes the ETag"));
       }
-      Operation put = Operation.put(key, next.apply(old), Condition.unchanged(old), options);
-      written = run(calls, put, deadlineNanos);
+      Operation put = Operation.put(get.key(), next.apply(old), Condition.unchanged(old), options);
+      written = send(put, deadlineNanos);
       if (written.isSuccess()) {
         return Entry.of(put.key(), put.value(), written.newVersion());
       }
@@ -33,7 +58,7 @@ final class UpdateLoop {
     throw written.notDone("the update of a key that others keep changing");
   }
 
-  private static Reply run(KeyspaceCalls calls, Operation operation, long deadlineNanos) {
+  private Reply send(Operation operation, long deadlineNanos) {
     return calls.run(
         operation,
         new Begun(operation.type().word, operation.isWrite(), System.nanoTime(), deadlineNanos));

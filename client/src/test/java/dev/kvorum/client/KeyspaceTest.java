@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -76,6 +77,27 @@ class KeyspaceTest {
       assertEquals("\"4\"", node.requests.get(3).header("If-Match"));
       assertThrows(OutcomeUnknownException.class, () -> shop.update("k", old -> "c"));
       assertEquals(6, node.requests.size());
+    }
+  }
+
+  @Test
+  void threadsTakeTurnsAtTheUpdateOfAKey() throws IOException {
+    try (var node = new ScriptedNode(ok(4, "a"), ok(1, "x"), ok(2, ""), ok(5, ""))) {
+      Keyspace shop = node.keyspace();
+      shop.update(
+          "k",
+          old -> {
+            CompletableFuture.runAsync(
+                    () -> {
+                      Option brief = Option.timeout(Duration.ofMillis(20));
+                      assertThrows(
+                          NotDoneException.class, () -> shop.update("k", same -> "b", brief));
+                      assertEquals("y", shop.update("other", other -> "y").text());
+                    })
+                .join();
+            return "c";
+          });
+      assertEquals(4, node.requests.size());
     }
   }
 

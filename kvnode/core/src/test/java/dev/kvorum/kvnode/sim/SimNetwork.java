@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +75,7 @@ final class SimNetwork {
   private static final long TIMEOUT_NANOS = 6 * SECOND;
 
   private static final long HELD_BACK_NANOS_MAX = 15 * SECOND;
-  private static final long BREAK_NANOS_MAX = 100 * MILLI;
+  private static final long BREAK_NANOS_MAX = 300 * MILLI;
 
   private record Link(int from, int to) {}
 
@@ -363,11 +364,16 @@ final class SimNetwork {
               if (CutRequest.decode(payload).orElse(null) instanceof CutRequest.Hold hold) {
                 context.history().keys().holdArrives(hold.cut());
               }
+              Optional<byte[]> busy = RouteTestAccess.busyAnswerTo(payload);
+              if (busy.isPresent() && disturbsWriters()) {
+                context.events().at(arrival(back), () -> request.replied(busy.get()));
+                return;
+              }
               to.receive(
                   from,
                   payload,
                   answer -> {
-                    if (breaksBeforeTheAnswer()) {
+                    if (busy.isPresent() && disturbsWriters()) {
                       from.after(random.nextLong(BREAK_NANOS_MAX), request::cancel);
                     } else if (!isLost(back, to, from)) {
                       context.events().at(arrival(back), () -> request.replied(answer));
@@ -376,11 +382,11 @@ final class SimNetwork {
             });
   }
 
-  /** So that nodes often repeat a writer's request while its shard splits or merges. */
-  private boolean breaksBeforeTheAnswer() {
+  /** Forwarded writes are refused or lose their answers, often while shards split or merge. */
+  private boolean disturbsWriters() {
     return context.scenario().hasWriters()
         && context.now() < context.scenario().nanos()
-        && random.nextInt(6) == 0;
+        && random.nextInt(5) == 0;
   }
 
   private long heldBack() {

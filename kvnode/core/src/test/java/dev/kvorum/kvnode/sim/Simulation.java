@@ -24,7 +24,7 @@ final class Simulation {
   private static final int LOCK_CLIENTS = 3;
   private static final int BATCH_CLIENTS = 2;
   private static final int WATCHING_CLIENTS = 2;
-  private static final int WRITER_CLIENTS = 6;
+  private static final int WRITER_CLIENTS = 10;
 
   private final SimContext context;
   private final List<SimNode> nodes = new ArrayList<>();

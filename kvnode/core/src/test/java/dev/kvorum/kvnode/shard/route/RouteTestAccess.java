@@ -47,4 +47,10 @@ public final class RouteTestAccess {
       case ShardRead.KeyNotInShard _ -> Optional.empty();
     };
   }
+
+  /** The answer of a node that has too much to do, if the request is a forwarded write. */
+  public static Optional<byte[]> busyAnswerTo(byte[] request) {
+    boolean isWrite = request[0] == 1 && request[1] == 1;
+    return isWrite ? Optional.of(ReplyCodec.encode(new Outcome.Busy())) : Optional.empty();
+  }
 }

@@ -79,7 +79,8 @@ public final class KvorumBuilder {
   /**
    * Sets a source of the user's token, in place of a file.
    *
-   * @param source is asked for each request, by many threads; it must neither block nor throw
+   * @param source is asked for each request, by many threads; it must not block. If it throws for
+   *     the first request of a call, the call ends with that exception, and nothing is sent
    */
   public KvorumBuilder token(Supplier<String> source) {
     variables.remove(CredentialFiles.TOKEN_FILE);

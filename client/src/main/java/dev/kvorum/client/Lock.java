@@ -67,7 +67,7 @@ public final class Lock implements AutoCloseable {
    * fifths of the TTL after the last renewal that a node has granted was first sent.
    */
   public CompletableFuture<String> lost() {
-    return lease.lost();
+    return lease.lost().copy();
   }
 
   /**

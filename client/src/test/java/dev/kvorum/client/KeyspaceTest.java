@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +99,15 @@ class KeyspaceTest {
             return "c";
           });
       assertEquals(4, node.requests.size());
+    }
+  }
+
+  @Test
+  void aSourceOfTokensThatFailsAfterALostAttemptHidesNoOutcome() throws IOException {
+    var tokens = new ArrayDeque<>(List.of("only"));
+    try (var node = new ScriptedNode(BREAK, ok(5, ""))) {
+      Keyspace shop = node.client().token(tokens::remove).build().keyspace("shop");
+      assertEquals(new Version(5), shop.put("k", "v"));
     }
   }
 

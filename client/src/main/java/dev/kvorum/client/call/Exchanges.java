@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
 final class Exchanges {
@@ -37,6 +36,7 @@ final class Exchanges {
   private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
 
   private int count;
+  private Optional<String> lastToken = Optional.empty();
   private int foreignAnswersLeft;
   private Optional<InetSocketAddress> last = Optional.empty();
 
@@ -106,7 +106,7 @@ final class Exchanges {
     boolean isReusable = false;
     boolean isDetached = false;
     try {
-      String token = settings.token().isPresent() ? settings.token().get().get() : "";
+      String token = token();
       Request timed = limit(connection, request, mode);
       Response response =
           connection.http.exchange(
@@ -179,11 +179,23 @@ final class Exchanges {
     if (settings.token().isEmpty()) {
       return false;
     }
-    Supplier<String> token = settings.token().get();
-    if (token instanceof ReloadingCredential<?> file) {
+    if (settings.token().get() instanceof ReloadingCredential<?> file) {
       file.reload();
     }
-    return !token.get().equals(sent);
+    return !token().equals(sent);
+  }
+
+  /** Once a request was sent, a source that throws must not hide what became of it. */
+  private String token() {
+    try {
+      lastToken = Optional.of(settings.token().isPresent() ? settings.token().get().get() : "");
+    } catch (RuntimeException broken) {
+      if (lastToken.isEmpty()) {
+        throw broken;
+      }
+      ClientLog.warn("The source of tokens has failed", broken);
+    }
+    return lastToken.orElseThrow();
   }
 
   private static Optional<Duration> retryAfter(Response response) {

@@ -67,6 +67,26 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
 
     /** The same write on another condition. */
     Write on(Condition other);
+
+    /** The same write with another request id. */
+    default Write with(Optional<RequestId> id) {
+      return switch (this) {
+        case Put(byte[] key, byte[] value, OptionalLong ttl, Condition condition, _) ->
+            new Put(key, value, ttl, condition, id);
+        case Add(
+                byte[] key,
+                long by,
+                long min,
+                long max,
+                OptionalLong ttl,
+                Condition condition,
+                _) ->
+            new Add(key, by, min, max, ttl, condition, id);
+        case Touch(byte[] key, long ttl, Condition condition, _) ->
+            new Touch(key, ttl, condition, id);
+        case Delete(byte[] key, Condition condition, _) -> new Delete(key, condition, id);
+      };
+    }
   }
 
   /**

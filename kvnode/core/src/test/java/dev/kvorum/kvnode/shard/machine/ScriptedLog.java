@@ -70,17 +70,7 @@ public final class ScriptedLog {
   }
 
   public static Command.Write with(RequestId id, Command.Write command) {
-    Optional<RequestId> key = Optional.of(id);
-    return switch (command) {
-      case Command.Add add ->
-          new Command.Add(
-              add.key(), add.by(), add.min(), add.max(), add.ttlMillis(), add.condition(), key);
-      case Command.Put put ->
-          new Command.Put(put.key(), put.value(), put.ttlMillis(), put.condition(), key);
-      case Command.Delete delete -> new Command.Delete(delete.key(), delete.condition(), key);
-      case Command.Touch touch ->
-          new Command.Touch(touch.key(), touch.ttlMillis(), touch.condition(), key);
-    };
+    return command.with(Optional.of(id));
   }
 
   static Transaction transaction(Transaction.Op... operations) {

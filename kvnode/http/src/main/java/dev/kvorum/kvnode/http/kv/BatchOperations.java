@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.InternalErrors;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Preconditions;
-import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.RequestId;
@@ -29,7 +28,11 @@ record BatchOperations(
         case BatchLine.Write(var command, var preconditions) ->
             OutcomeResponses.ofWrite(
                 new ConditionalWrites(store::write)
-                    .write(keyspace, withWriter(command), preconditions, deadlineNanos),
+                    .write(
+                        keyspace,
+                        command.with(writer.map(RequestId.class::cast)),
+                        preconditions,
+                        deadlineNanos),
                 command,
                 preconditions);
         case BatchLine.Get(byte[] key, var preconditions) ->
@@ -44,20 +47,6 @@ record BatchOperations(
           ? failure.with(OutcomeResponses.OUTCOME_UNKNOWN)
           : failure;
     }
-  }
-
-  /** A write that goes alone carries the writer itself. */
-  private Command.Write withWriter(Command.Write write) {
-    Optional<RequestId> id = writer.map(RequestId.class::cast);
-    return switch (write) {
-      case Command.Put(var key, var value, var ttl, var condition, _) ->
-          new Command.Put(key, value, ttl, condition, id);
-      case Command.Add(var key, long by, long min, long max, var ttl, var condition, _) ->
-          new Command.Add(key, by, min, max, ttl, condition, id);
-      case Command.Touch(var key, long ttl, var condition, _) ->
-          new Command.Touch(key, ttl, condition, id);
-      case Command.Delete(var key, var condition, _) -> new Command.Delete(key, condition, id);
-    };
   }
 
   /** The group of a key, as {@link KeyValueStore#groupOf}. */

@@ -139,7 +139,9 @@ final class Batcher {
       isSweepDue = false;
       scheduleSweep();
     }
-    fail(expired, "the timeout has passed in the queue");
+    fail(
+        expired,
+        "it has waited too long in the queue: limit the calls under way, or raise the timeout");
   }
 
   private void fail(List<QueuedCall<?>> neverSent, String reason) {

@@ -23,6 +23,8 @@ final class CallQueue {
   /** A batch has the earliest deadline of its calls: none loses more than this part of its time. */
   private static final int TIMEOUT_PARTS = 10;
 
+  private static final int SENDING_PARTS = 5;
+
   private final Map<ByteBuffer, QueuedCall<?>> lastOfKey = new HashMap<>();
 
   /** The first call of each key that has none under way. */
@@ -71,11 +73,14 @@ final class CallQueue {
   }
 
   private static boolean mayJoin(QueuedCall<?> first, QueuedCall<?> other) {
-    long timeoutNanos = first.begun.deadlineNanos() - first.begun.startNanos();
     return first.isJoinable
         && other.isJoinable
         && Math.abs(other.begun.deadlineNanos() - first.begun.deadlineNanos())
-            <= timeoutNanos / TIMEOUT_PARTS / 2;
+            <= timeoutNanos(first) / TIMEOUT_PARTS / 2;
+  }
+
+  private static long timeoutNanos(QueuedCall<?> call) {
+    return call.begun.deadlineNanos() - call.begun.startNanos();
   }
 
   /**
@@ -104,12 +109,15 @@ final class CallQueue {
     }
   }
 
-  /** Drops the waiting calls whose deadline has passed, and returns them. */
+  /**
+   * Drops the waiting calls that have less than a fifth of their time left, and returns them. If
+   * they were sent, an overloaded client would end them with unknown outcomes.
+   */
   List<QueuedCall<?>> expire(long nowNanos) {
     List<QueuedCall<?>> expired = new ArrayList<>();
     for (Iterator<QueuedCall<?>> all = waiting.iterator(); all.hasNext(); ) {
       QueuedCall<?> call = all.next();
-      if (nowNanos - call.begun.deadlineNanos() >= 0) {
+      if (call.begun.deadlineNanos() - nowNanos < timeoutNanos(call) / SENDING_PARTS) {
         all.remove();
         expired.add(call);
       }

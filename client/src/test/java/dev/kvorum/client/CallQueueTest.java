@@ -104,7 +104,8 @@ class CallQueueTest {
     var behind = add(put("a", 1), 0);
     var young = add(put("b", 1), TIMEOUT / 2);
     assertEquals(List.of(old), queue.take());
-    assertEquals(List.of(behind), queue.expire(TIMEOUT));
+    assertEquals(List.of(), queue.expire(TIMEOUT / 4 * 3));
+    assertEquals(List.of(behind), queue.expire(TIMEOUT / 10 * 9));
     finish(old);
     assertEquals(List.of(young), queue.take());
     assertEquals(List.of(), queue.take());

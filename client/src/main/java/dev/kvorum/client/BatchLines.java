@@ -101,7 +101,7 @@ final class BatchLines {
       return new Reply(
           status,
           Reply.version(row.optional("etag")),
-          row.has("value") || row.has("value64") ? row.bytes("value") : NOTHING,
+          row.hasBytes("value") ? row.bytes("value") : NOTHING,
           row.ttl(),
           Optional.empty(),
           Optional.empty());

@@ -18,8 +18,8 @@ final class CallOptions {
   /** Those that a line of a batch has as members. */
   static final List<Kind> OF_LINE = List.of(Kind.TTL, Kind.MIN, Kind.MAX);
 
-  private static final long TTL_MILLIS_MIN = 1000;
-  private static final long TTL_MILLIS_MAX = 3650L * 24 * 3600 * 1000;
+  static final Duration TTL_MIN = Duration.ofSeconds(1);
+  static final Duration TTL_MAX = Duration.ofDays(3650);
 
   private final List<Option> options;
 
@@ -94,7 +94,7 @@ final class CallOptions {
             case MIN -> option.number <= number(Kind.MAX, Long.MAX_VALUE);
             case TTL ->
                 option.text.equals("none")
-                    || (option.number >= TTL_MILLIS_MIN && option.number <= TTL_MILLIS_MAX);
+                    || (option.number >= TTL_MIN.toMillis() && option.number <= TTL_MAX.toMillis());
             case CONSISTENCY, MAX_STALENESS, R, W, IDEMPOTENCY_KEY -> false;
           };
       if (!fits) {

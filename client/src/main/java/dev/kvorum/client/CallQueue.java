@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.call.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.Set;
  */
 final class CallQueue {
   static final int BYTES_MAX = 32 << 20;
-  private static final int BATCH_LINES_MAX = 256;
   private static final int BATCH_BYTES_MAX = 900 << 10;
 
   /** A batch has the earliest deadline of its calls: none loses more than this part of its time. */
@@ -55,7 +55,7 @@ final class CallQueue {
   List<QueuedCall<?>> take() {
     List<QueuedCall<?>> batch = new ArrayList<>();
     int batchBytes = 0;
-    while (!ready.isEmpty() && batch.size() < BATCH_LINES_MAX) {
+    while (!ready.isEmpty() && batch.size() < Writer.LINES_MAX) {
       QueuedCall<?> call = ready.getFirst();
       if (!batch.isEmpty()
           && (batchBytes + call.bytes > BATCH_BYTES_MAX || !mayJoin(batch.get(0), call))) {

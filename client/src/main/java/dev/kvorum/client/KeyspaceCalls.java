@@ -20,7 +20,12 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
    *
    * @param operation its name for the listener and for messages
    */
-  record Begun(String operation, boolean isWrite, long startNanos, long deadlineNanos) {}
+  record Begun(String operation, boolean isWrite, long startNanos, long deadlineNanos) {
+    /** A request that begins now, with a deadline that its caller has chosen. */
+    static Begun until(long deadlineNanos, Operation request) {
+      return new Begun(request.type().word, request.isWrite(), System.nanoTime(), deadlineNanos);
+    }
+  }
 
   Begun begin(String operation, boolean isWrite, CallOptions options) {
     long now = System.nanoTime();

@@ -74,8 +74,7 @@ final class LockRequests implements AutoCloseable {
   }
 
   private Reply send(Operation operation, Repetition repetition) {
-    long now = System.nanoTime();
-    var begun = new Begun(operation.type().word, operation.isWrite(), now, now + timeout.toNanos());
+    var begun = Begun.until(System.nanoTime() + timeout.toNanos(), operation);
     return calls.run(operation, begun, repetition);
   }
 

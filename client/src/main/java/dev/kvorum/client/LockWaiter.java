@@ -18,8 +18,6 @@ import java.util.function.Consumer;
 
 /** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
 final class LockWaiter {
-  private static final Duration TTL_MIN = Duration.ofSeconds(1);
-  private static final Duration TTL_MAX = Duration.ofDays(3650);
 
   /** Looked up once, as the name of the host may take long. */
   private static final byte[] SELF = Operation.utf8(self());
@@ -43,7 +41,7 @@ final class LockWaiter {
       Duration ttl,
       Duration wait,
       Consumer<KvorumException> onWait) {
-    if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+    if (ttl.compareTo(CallOptions.TTL_MIN) < 0 || ttl.compareTo(CallOptions.TTL_MAX) > 0) {
       throw new IllegalArgumentException("the TTL of a lock is from 1 s to 3650 days, not " + ttl);
     }
     var waiter = new LockWaiter(calls, key, ttl);

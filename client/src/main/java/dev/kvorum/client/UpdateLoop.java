@@ -59,8 +59,6 @@ final class UpdateLoop {
   }
 
   private Reply send(Operation operation, long deadlineNanos) {
-    return calls.run(
-        operation,
-        new Begun(operation.type().word, operation.isWrite(), System.nanoTime(), deadlineNanos));
+    return calls.run(operation, Begun.until(deadlineNanos, operation));
   }
 }

@@ -8,6 +8,9 @@ import java.util.Base64;
 
 /** Names requests so that shards recognize a repeat. It has one request open at a time. */
 public final class Writer {
+  /** How many lines a bulk batch with a writer may have. */
+  public static final int LINES_MAX = 256;
+
   private static final int ID_BYTES = 16;
 
   private final String id = Base64.getUrlEncoder().withoutPadding().encodeToString(randomId());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.call.Writer;
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 final class BatchSender implements Runnable {
 
   private static final long POLL_MILLIS = 100;
-  private static final int WRITER_LINES_MAX = 256;
 
   private final BatchConnection connection;
   private final ImportState state;
@@ -90,7 +90,7 @@ final class BatchSender implements Runnable {
   /** Makes one request of the writer, and repeats it with the lines that haven't ended. */
   private void sendWithWriter(ImportBatch batch, OpenLines open) {
     ResendPolicy policy = new ResendPolicy(Duration.ZERO); // shards drop a late copy
-    List<Integer> lines = open.firstOfEachKey(WRITER_LINES_MAX);
+    List<Integer> lines = open.firstOfEachKey(Writer.LINES_MAX);
     while (!lines.isEmpty() && connection.hasWriter() && !state.isStopped()) {
       lines = attempt(batch, open, lines, policy);
     }

@@ -154,7 +154,7 @@ final class BatchService {
       throw Problem.of(ProblemType.NOT_AVAILABLE, "The parameter explain is not available yet.")
           .asException();
     }
-    return QueryParameters.isTrue("atomic", queryParameters.text("atomic").orElse("false"));
+    return queryParameters.flag("atomic");
   }
 
   /** Ignored, they would promise what a batch doesn't keep. */

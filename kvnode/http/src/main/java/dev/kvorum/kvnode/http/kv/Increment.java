@@ -55,7 +55,7 @@ record Increment(long by, long min, long max) {
   }
 
   /** Empty unless the text is a decimal number within 64 signed bits. */
-  static OptionalLong number(String text) {
+  private static OptionalLong number(String text) {
     try {
       return NUMBER.matcher(text).matches()
           ? OptionalLong.of(Long.parseLong(text.strip()))

@@ -40,7 +40,8 @@ public record KVClusterStatus(
     @JsonPropertyDescription("Only with spec.backup.") BackupStatus backup,
     List<NodeView> nodes,
     List<ShardView> shards,
-    @JsonPropertyDescription("The current or the last operation.") OperationView operation) {
+    @JsonPropertyDescription("The current or the last operation.") OperationView operation)
+    implements HasConditions {
 
   /**
    * A node.

@@ -18,7 +18,8 @@ public record KVKeyspaceStatus(
     Integer shards,
     @JsonPropertyDescription("Size of all replicas in bytes.") Long bytes,
     @JsonPropertyDescription("The settings in force, also those that the spec doesn't name.")
-        Settings settings) {
+        Settings settings)
+    implements HasConditions {
 
   /** A keyspace's settings, as a node shows them. */
   @JsonIgnoreProperties(ignoreUnknown = true)

@@ -17,4 +17,5 @@ public record KVUserStatus(
     @JsonPropertyDescription(
             "Nodes that have not confirmed the last change. They may still go by the former"
                 + " rights, and take a revoked token.")
-        List<String> silentNodes) {}
+        List<String> silentNodes)
+    implements HasConditions {}

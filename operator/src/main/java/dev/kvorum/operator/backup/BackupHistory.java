@@ -99,9 +99,9 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
 
   private static Optional<String> failure(BackupJobs.Run run) {
     return switch (run.state()) {
-      case JobState.Failed(String cause) ->
+      case JobState.Failed(String cause, _) ->
           Optional.of("Job %s has failed: %s".formatted(run.name(), cause));
-      case JobState.Running(Optional<String> earlier) ->
+      case JobState.Running(Optional<String> earlier, _) ->
           earlier.map(
               cause -> "Job %s tries again after a failure: %s".formatted(run.name(), cause));
       case JobState.Starting _, JobState.Stuck _, JobState.Complete _ -> Optional.empty();

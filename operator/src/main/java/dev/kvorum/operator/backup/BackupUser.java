@@ -1,5 +1,6 @@
 package dev.kvorum.operator.backup;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserSpec;
@@ -13,10 +14,8 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Keeps the KVUser of a cluster's backups. It adopts the one that the chart of 0.2.0 made, with its
@@ -100,11 +99,7 @@ public record BackupUser(KubernetesClient client, Applier applier, KVCluster clu
   }
 
   private static Optional<Step.Refuse> refusal(KVUser user) {
-    return Stream.ofNullable(user.getStatus())
-        .flatMap(status -> Stream.ofNullable(status.conditions()))
-        .flatMap(List::stream)
-        .filter(each -> each.getType().equals("Accepted") && each.getStatus().equals("False"))
-        .findFirst()
+    return HasConditions.refusal(user.getStatus())
         .map(
             accepted ->
                 new Step.Refuse(

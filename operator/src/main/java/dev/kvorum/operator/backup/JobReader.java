@@ -16,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the state of a Job from its conditions, its pods and their Events. */
@@ -36,10 +38,15 @@ public final class JobReader {
       return new JobState.Complete(completion.get(), result(pods));
     }
     Optional<String> failure = pods.stream().flatMap(pod -> failure(pod).stream()).findFirst();
+    Set<Integer> exitCodes =
+        pods.stream()
+            .flatMap(JobReader::ends)
+            .map(ContainerStateTerminated::getExitCode)
+            .collect(Collectors.toSet());
     Optional<JobCondition> failed = condition(job, "Failed");
     if (failed.isPresent()) {
       return new JobState.Failed(
-          failure.orElse(failed.get().getReason() + ": " + failed.get().getMessage()));
+          failure.orElse(failed.get().getReason() + ": " + failed.get().getMessage()), exitCodes);
     }
     Optional<String> obstacle =
         pods.isEmpty()
@@ -50,14 +57,7 @@ public final class JobReader {
     }
     return pods.stream().allMatch(JobReader::isPending)
         ? new JobState.Starting()
-        : new JobState.Running(failure);
-  }
-
-  /** Whether one of its pods has ended with this exit code. */
-  public boolean hasExitCode(Job job, int code) {
-    return newestPodsFirst(job).stream()
-        .flatMap(JobReader::ends)
-        .anyMatch(end -> end.getExitCode() == code);
+        : new JobState.Running(failure, exitCodes);
   }
 
   /** When the Job succeeded. */

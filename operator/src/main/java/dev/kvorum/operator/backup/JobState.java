@@ -3,6 +3,7 @@ package dev.kvorum.operator.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /** How far a Job that runs {@code kv backup} has come. */
 public sealed interface JobState {
@@ -17,8 +18,9 @@ public sealed interface JobState {
    * An attempt runs, or the next one is about to.
    *
    * @param earlierFailure why the last attempt failed
+   * @param exitCodes of the attempts that have ended
    */
-  record Running(Optional<String> earlierFailure) implements JobState {}
+  record Running(Optional<String> earlierFailure, Set<Integer> exitCodes) implements JobState {}
 
   /**
    * @param result the termination message; a missing node if the pod is gone or has left none
@@ -26,5 +28,5 @@ public sealed interface JobState {
   record Complete(Instant time, JsonNode result) implements JobState {}
 
   /** No more attempts follow. */
-  record Failed(String cause) implements JobState {}
+  record Failed(String cause, Set<Integer> exitCodes) implements JobState {}
 }

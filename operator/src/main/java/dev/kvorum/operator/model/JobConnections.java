@@ -1,5 +1,6 @@
 package dev.kvorum.operator.model;
 
+import dev.kvorum.client.call.CredentialFiles;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.KVCluster;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
@@ -23,7 +24,7 @@ final class JobConnections {
   JobConnections(JobPod pod) {
     mount("tmp", "/tmp", new VolumeBuilder().withNewEmptyDir().endEmptyDir());
     connectToNodes(pod.cluster(), pod.user());
-    connectToBackups(pod.location());
+    connectToBackups(pod.location(), pod.purpose());
   }
 
   List<EnvFromSource> secrets() {
@@ -47,7 +48,7 @@ final class JobConnections {
     String host = ObjectNames.tlsName(cluster);
     if (NodeSecurity.usesTls(cluster.getSpec())) {
       set("KVORUM_ADMIN", "https://" + host + ":" + ObjectNames.ADMIN_TLS_PORT);
-      set("KVORUM_CA", "/trust/" + ObjectNames.CA_KEY);
+      set(CredentialFiles.CA, "/trust/" + ObjectNames.CA_KEY);
       mount(
           "trust",
           "/trust",
@@ -56,7 +57,7 @@ final class JobConnections {
       set("KVORUM_ADMIN", "http://" + host + ":" + ObjectNames.ADMIN_PORT);
     }
     if (JobPod.needsUser(cluster)) {
-      set("KVORUM_TOKEN_FILE", "/user/token");
+      set(CredentialFiles.TOKEN_FILE, "/user/token");
       mount(
           "user",
           "/user",
@@ -69,7 +70,7 @@ final class JobConnections {
     set("KVORUM_CONNECT_WAIT", "30s");
   }
 
-  private void connectToBackups(BackupLocation location) {
+  private void connectToBackups(BackupLocation location, JobPod.Purpose purpose) {
     if (location.secretName() != null) {
       secrets.add(
           new EnvFromSourceBuilder()
@@ -90,10 +91,11 @@ final class JobConnections {
               .endConfigMap());
     }
     if (location.claimName() != null) {
+      Boolean readOnly = purpose.writesBackups() ? null : Boolean.TRUE;
       mount(
           ObjectNames.volume(),
           NodePod.DATA,
-          new VolumeBuilder().withNewPersistentVolumeClaim(location.claimName(), null));
+          new VolumeBuilder().withNewPersistentVolumeClaim(location.claimName(), readOnly));
     }
   }
 

@@ -48,6 +48,11 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
       this.word = word;
     }
 
+    /** The author of a KVRestore can name any claim of the namespace, and must not change it. */
+    boolean writesBackups() {
+      return this == BACKUP;
+    }
+
     /** They lack the cluster's own label, by which users select the pods of nodes. */
     public Map<String, String> labels(String cluster) {
       return new TreeMap<>(
@@ -121,7 +126,9 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
 
   /** A claim is mounted like a node's volume, so {@code storage.chown} prepares it the same way. */
   private List<Container> volumePermissions(Container main) {
-    if (location.claimName() == null || !cluster.getSpec().storage().chown()) {
+    if (!purpose.writesBackups()
+        || location.claimName() == null
+        || !cluster.getSpec().storage().chown()) {
       return List.of();
     }
     return List.of(

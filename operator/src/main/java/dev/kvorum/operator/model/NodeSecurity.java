@@ -43,7 +43,7 @@ public record NodeSecurity(
     return copy;
   }
 
-  static boolean usesTls(KVClusterSpec spec) {
+  public static boolean usesTls(KVClusterSpec spec) {
     return spec.tls() != null && spec.tls().nodes() != Tls.Nodes.DISABLED;
   }
 

@@ -1,9 +1,7 @@
 package dev.kvorum.operator.observe;
 
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.model.NodeSecurity;
 import dev.kvorum.operator.model.ObjectNames;
-import dev.kvorum.operator.model.PodSecuritySettings;
 import dev.kvorum.operator.tls.CertificateProblem;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -32,8 +30,14 @@ public final class ClusterNodes {
 
   /** Throws {@link IOException} if no node answers. */
   public AdminResponse ask(KVCluster cluster, NodeRequest request) throws IOException {
+    return ask(cluster, pods(cluster), request);
+  }
+
+  /** For several requests, with the result of {@link #pods}. */
+  public AdminResponse ask(KVCluster cluster, List<Pod> pods, NodeRequest request)
+      throws IOException {
     IOException last = new IOException("no node runs");
-    for (Pod pod : pods(cluster)) {
+    for (Pod pod : pods) {
       try {
         Optional<AdminEndpoint> node = endpoints.of(cluster, pod);
         if (node.isPresent()) {
@@ -48,13 +52,8 @@ public final class ClusterNodes {
     throw last;
   }
 
-  /** The settings of TLS and access that the cluster's pods run with. */
-  public List<NodeSecurity> security(KVCluster cluster) {
-    return pods(cluster).stream().map(pod -> PodSecuritySettings.of(pod.getSpec())).toList();
-  }
-
   /** Ready pods come first: a node that is cut off answers, but can change nothing. */
-  private List<Pod> pods(KVCluster cluster) {
+  public List<Pod> pods(KVCluster cluster) {
     return client
         .pods()
         .inNamespace(cluster.getMetadata().getNamespace())

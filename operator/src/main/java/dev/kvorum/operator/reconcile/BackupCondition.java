@@ -16,8 +16,7 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
   /**
    * @param missing an object of the target that doesn't exist
    */
-  Condition of(Optional<String> missing) {
-    BackupStatus status = history.status();
+  Condition of(BackupStatus status, Optional<String> missing) {
     return missing
         .map(what -> failure("TargetIncomplete", "no backup can start: " + what))
         .or(() -> history.obstacle().map(why -> failure("BackupStuck", why)))

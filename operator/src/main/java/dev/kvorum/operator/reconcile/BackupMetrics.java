@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.BackupStatus;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.backup.BackupHistory;
 import dev.kvorum.operator.model.BackupObjects;
@@ -66,9 +67,6 @@ final class BackupMetrics extends Collector {
   }
 
   private static boolean expectsBackups(KVCluster cluster) {
-    return cluster.getStatus() != null
-        && Stream.ofNullable(cluster.getStatus().conditions())
-            .flatMap(List::stream)
-            .anyMatch(each -> each.getType().equals(BackupReport.CONDITION));
+    return HasConditions.find(cluster.getStatus(), BackupReport.CONDITION).isPresent();
   }
 }

@@ -3,7 +3,7 @@ package dev.kvorum.operator.reconcile;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.api.Tls;
+import dev.kvorum.operator.model.NodeSecurity;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.Observation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -61,15 +61,14 @@ final class CommonMetadata {
 
   /** A Secret that {@code tls.secretName} names is the user's. */
   private Stream<HasMetadata> certificates(KVCluster cluster) {
-    Tls tls = cluster.getSpec().tls();
-    if (tls == null || tls.nodes() == Tls.Nodes.DISABLED) {
+    if (!NodeSecurity.usesTls(cluster.getSpec())) {
       return Stream.empty();
     }
     String name = cluster.getMetadata().getName();
     String namespace = cluster.getMetadata().getNamespace();
     List<Resource<? extends HasMetadata>> objects = new ArrayList<>();
     objects.add(client.configMaps().inNamespace(namespace).withName(ObjectNames.trust(name)));
-    if (tls.secretName() == null) {
+    if (cluster.getSpec().tls().secretName() == null) {
       objects.add(client.secrets().inNamespace(namespace).withName(ObjectNames.caSecret(name)));
       objects.add(client.secrets().inNamespace(namespace).withName(ObjectNames.tlsSecret(name)));
     }

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.BackupStatus;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.backup.Applier;
@@ -92,7 +93,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
           new LocationCheck(client)
               .missing(cluster.getMetadata().getNamespace(), cluster.getSpec().backup().target());
       return BackupReport.of(
-          status, new BackupCondition(cluster.getSpec(), history, metadata).of(missing));
+          status, new BackupCondition(cluster.getSpec(), history, metadata).of(status, missing));
     } catch (KubernetesClientException e) {
       // The CronJob that knew of the last backup may be gone already.
       return BackupReport.refused(Optional.of(status), refusal(e), metadata);
@@ -144,10 +145,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       }
     } catch (KubernetesClientException e) {
       // The roles of 0.2.0 forbid these reads, and a cluster without backups doesn't need them.
-      boolean hadBackups =
-          metadata.before().stream()
-              .anyMatch(each -> each.getType().equals(BackupReport.CONDITION));
-      if (hadBackups) {
+      if (HasConditions.find(cluster.getStatus(), BackupReport.CONDITION).isPresent()) {
         throw e;
       }
     }

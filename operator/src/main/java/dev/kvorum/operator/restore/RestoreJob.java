@@ -93,20 +93,13 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
   }
 
   /**
-   * The author of a KVRestore can name any Secret and any claim of the namespace, and must neither
-   * see the one nor change the other. Kubernetes would replace {@code $(KEY)} in the URL by a value
-   * of the Secret, which an error then shows; the init container would take over the claim's files.
+   * The author of a KVRestore can name any Secret of the namespace, and must not see it. Kubernetes
+   * would replace {@code $(KEY)} in the URL by a value of the Secret, which an error then shows.
    */
   private PodTemplateSpec template() {
     var pod = new JobPod(cluster, JobPod.Purpose.RESTORE, target, name(restore));
     boolean isOwn = restore.getSpec().target() != null;
-    PodTemplateSpec template =
-        pod.template(arguments(isOwn ? pod.place().replace("$", "$$") : pod.place()));
-    template.getSpec().setInitContainers(List.of());
-    template.getSpec().getVolumes().stream()
-        .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
-        .forEach(claim -> claim.setReadOnly(true));
-    return template;
+    return pod.template(arguments(isOwn ? pod.place().replace("$", "$$") : pod.place()));
   }
 
   private List<String> arguments(String place) {

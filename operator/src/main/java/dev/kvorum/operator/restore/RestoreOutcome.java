@@ -3,12 +3,11 @@ package dev.kvorum.operator.restore;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
-import dev.kvorum.operator.backup.JobReader;
 import dev.kvorum.operator.backup.JobState;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,14 +39,16 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
             .formatted(restore.getSpec().backup(), time.truncatedTo(ChronoUnit.SECONDS)));
   }
 
-  RestoreState of(Job job, JobReader reader) throws IOException {
+  RestoreState of(JobState job) throws IOException {
     String name = "Job " + RestoreJob.name(restore);
-    return switch (reader.state(job)) {
+    return switch (job) {
       case JobState.Starting _ -> RestoreState.starting(restore);
       case JobState.Stuck(String cause) ->
           RestoreState.running(RestoreState.STUCK, name + " can't start: " + cause);
-      case JobState.Running(Optional<String> failure)
-          when failure.isPresent() && !isAboutToFail(job, reader) ->
+      // Kubernetes marks a Job as failed a moment after its pod has ended.
+      case JobState.Running(Optional<String> failure, Set<Integer> exitCodes)
+          when failure.isPresent()
+              && Collections.disjoint(exitCodes, RestoreJob.FINAL_EXIT_CODES) ->
           RestoreState.running(
               RestoreState.RETRYING,
               name + " tries again; its last attempt failed: " + failure.get());
@@ -55,14 +56,9 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
       case JobState.Complete _ when record.isEmpty() -> restored();
       case JobState.Running _, JobState.Complete _ ->
           RestoreState.running("Loading", name + " loads the backup");
-      case JobState.Failed(String cause) ->
-          reader.hasExitCode(job, RestoreJob.REFUSED) ? refused(cause) : failed(cause);
+      case JobState.Failed(String cause, Set<Integer> exitCodes) ->
+          exitCodes.contains(RestoreJob.REFUSED) ? refused(cause) : failed(cause);
     };
-  }
-
-  /** Kubernetes marks a Job as failed a moment after its pod has ended. */
-  private static boolean isAboutToFail(Job job, JobReader reader) {
-    return RestoreJob.FINAL_EXIT_CODES.stream().anyMatch(code -> reader.hasExitCode(job, code));
   }
 
   /** Other ids don't help against every refusal: a keyspace may have another mode, for example. */

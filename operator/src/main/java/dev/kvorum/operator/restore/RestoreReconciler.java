@@ -129,7 +129,7 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
       boolean hasRun = job.isPresent() || RestorePhase.of(restore) == RestorePhase.RUNNING;
       state = hasRun ? outcome.restored() : outcome.restoredEarlier();
     } else if (job.isPresent()) {
-      state = outcome.of(job.get(), new JobReader(client));
+      state = outcome.of(new JobReader(client).state(job.get()));
     } else {
       state = new RestoreStart(client).attempt(restore, cluster);
     }

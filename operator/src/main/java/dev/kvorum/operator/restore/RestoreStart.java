@@ -3,13 +3,11 @@ package dev.kvorum.operator.restore;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.BackupSpec;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.api.KVKeyspace;
-import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVUser;
-import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.JobPod;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -17,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Creates a restore's Job once all that it needs is there: manifests are applied in any order. */
 final class RestoreStart {
@@ -54,9 +53,7 @@ final class RestoreStart {
 
   private static Optional<RestoreState> awaitCluster(KVCluster cluster) {
     return awaitReady(
-        "ClusterNotReady",
-        "KVCluster " + cluster.getMetadata().getName(),
-        Optional.ofNullable(cluster.getStatus()).map(KVClusterStatus::conditions));
+        "ClusterNotReady", "KVCluster " + cluster.getMetadata().getName(), cluster.getStatus());
   }
 
   /**
@@ -77,7 +74,9 @@ final class RestoreStart {
         .stream()
         .filter(each -> each.getSpec().cluster().equals(cluster.getMetadata().getName()))
         .filter(each -> !created.contains(each.keyspace()))
-        .filter(each -> !each.isMarkedForDeletion() && !isRefused(each))
+        .filter(
+            each ->
+                !each.isMarkedForDeletion() && HasConditions.refusal(each.getStatus()).isEmpty())
         .findFirst()
         .map(
             each ->
@@ -86,39 +85,22 @@ final class RestoreStart {
                     "KVKeyspace %s has no keyspace yet".formatted(each.getMetadata().getName())));
   }
 
-  private static boolean isRefused(KVKeyspace keyspace) {
-    return find(
-            Optional.ofNullable(keyspace.getStatus()).map(KVKeyspaceStatus::conditions), "Accepted")
-        .filter(accepted -> accepted.getStatus().equals("False"))
-        .isPresent();
-  }
-
   private Optional<RestoreState> awaitUser(RestoreJob job) {
     if (!JobPod.needsUser(job.cluster())) {
       return Optional.empty();
     }
     var resource = client.resource(job.user());
     KVUser user = Optional.ofNullable(resource.get()).orElseGet(resource::create);
-    return awaitReady(
-        "UserNotReady",
-        "KVUser " + user.getMetadata().getName(),
-        Optional.ofNullable(user.getStatus()).map(KVUserStatus::conditions));
+    return awaitReady("UserNotReady", "KVUser " + user.getMetadata().getName(), user.getStatus());
   }
 
   private static Optional<RestoreState> awaitReady(
-      String reason, String what, Optional<List<Condition>> conditions) {
-    Optional<Condition> ready = find(conditions, "Ready");
+      String reason, String what, @Nullable HasConditions status) {
+    Optional<Condition> ready = HasConditions.find(status, "Ready");
     if (ready.filter(each -> each.getStatus().equals("True")).isPresent()) {
       return Optional.empty();
     }
     String why = ready.map(each -> ": " + each.getMessage()).orElse("");
     return Optional.of(RestoreState.waiting(reason, what + " is not ready" + why));
-  }
-
-  private static Optional<Condition> find(Optional<List<Condition>> conditions, String type) {
-    return conditions.stream()
-        .flatMap(List::stream)
-        .filter(each -> each.getType().equals(type))
-        .findAny();
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.operator.user;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.model.PodSecuritySettings;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
@@ -11,6 +12,7 @@ import dev.kvorum.operator.reconcile.ApiErrors;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
 import dev.kvorum.operator.tls.ClusterCertificates;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -109,10 +111,13 @@ public final class UserReconciler implements Reconciler<KVUser> {
    */
   private UserState sync(KVUser user, KVCluster cluster, Context<KVUser> context)
       throws IOException {
-    UserSync sync = new UserSync(request -> nodes.ask(cluster, request), user);
+    List<Pod> pods = nodes.pods(cluster);
+    UserSync sync = new UserSync(request -> nodes.ask(cluster, pods, request), user);
     ConnectionKeys connection =
         ConnectionKeys.of(
-            cluster, nodes.security(cluster), ClusterCertificates.publishedCas(client, cluster));
+            cluster,
+            pods.stream().map(pod -> PodSecuritySettings.of(pod.getSpec())).toList(),
+            ClusterCertificates.publishedCas(client, cluster));
     UserState refused;
     try {
       TokenSecret secret = TokenSecret.read(client, user, connection);

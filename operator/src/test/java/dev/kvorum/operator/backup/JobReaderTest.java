@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The causes that only a real kubelet reports. */
@@ -43,22 +44,22 @@ class JobReaderTest {
   @Test
   void failureWithoutJsonIsTheEndOfTheLog() {
     assertEquals(
-        new JobState.Failed("Error with exit code 3: b | kv: 403 | check the key"),
+        new JobState.Failed("Error with exit code 3: b | kv: 403 | check the key", Set.of(3)),
         state(
             FAILED,
             ended(
                 "exitCode: 3, reason: Error, message: \"a\\nb\\nkv: 403\\n  check the key\\n\"")));
     assertEquals(
-        new JobState.Running(Optional.of("OOMKilled with exit code 137")),
+        new JobState.Running(Optional.of("OOMKilled with exit code 137"), Set.of(137)),
         state("{}", ended("exitCode: 137, reason: OOMKilled")));
   }
 
   @Test
   void failureWithoutAContainerIsThatOfThePodOrTheJob() {
     assertEquals(
-        new JobState.Failed("low on memory"),
+        new JobState.Failed("low on memory", Set.of()),
         state(FAILED, "{phase: Failed, message: low on memory}"));
-    assertEquals(new JobState.Failed("DeadlineExceeded: too long"), state(FAILED));
+    assertEquals(new JobState.Failed("DeadlineExceeded: too long", Set.of()), state(FAILED));
   }
 
   private static String ended(String members) {

@@ -67,8 +67,7 @@ final class DamageDrill {
   private void compareWithout(SimNode node, Placement victim) {
     for (SimNode other : nodes) {
       if (other != node) {
-        network.cut(node, other);
-        network.cut(other, node);
+        network.cutBothWays(node, other);
         network.disconnect(node, other);
       }
     }

@@ -172,13 +172,11 @@ final class DirectedCluster implements AutoCloseable {
   // The network.
 
   void cut(SimNode one, SimNode other) {
-    network.cut(one, other);
-    network.cut(other, one);
+    network.cutBothWays(one, other);
   }
 
   void mend(SimNode one, SimNode other) {
-    network.mend(one, other);
-    network.mend(other, one);
+    network.mendBothWays(one, other);
   }
 
   void isolate(SimNode node) {

@@ -324,8 +324,7 @@ final class Nemesis {
     }
     links.forEach(
         link -> {
-          network.cut(link[0], link[1]);
-          network.cut(link[1], link[0]);
+          network.cutBothWays(link[0], link[1]);
           network.disconnect(link[0], link[1]);
         });
     later(
@@ -334,8 +333,7 @@ final class Nemesis {
           partitions--;
           links.forEach(
               link -> {
-                network.mend(link[0], link[1]);
-                network.mend(link[1], link[0]);
+                network.mendBothWays(link[0], link[1]);
               });
         });
     return !links.isEmpty();

@@ -114,6 +114,16 @@ final class SimNetwork {
     cuts.merge(new Link(from.ordinal(), to.ordinal()), 1, Integer::sum);
   }
 
+  void cutBothWays(SimNode one, SimNode other) {
+    cut(one, other);
+    cut(other, one);
+  }
+
+  void mendBothWays(SimNode one, SimNode other) {
+    mend(one, other);
+    mend(other, one);
+  }
+
   void mend(SimNode from, SimNode to) {
     cuts.computeIfPresent(
         new Link(from.ordinal(), to.ordinal()), (_, count) -> count == 1 ? null : count - 1);

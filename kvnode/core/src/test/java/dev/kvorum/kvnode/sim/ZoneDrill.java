@@ -106,8 +106,7 @@ final class ZoneDrill {
     List<SimNode> left = nodes.stream().filter(node -> !lost.contains(node)).toList();
     for (SimNode one : lost) {
       for (SimNode other : left) {
-        network.cut(one, other);
-        network.cut(other, one);
+        network.cutBothWays(one, other);
       }
     }
     long deadline = context.now() + OUTAGE_NANOS_MAX;
@@ -128,8 +127,7 @@ final class ZoneDrill {
     }
     for (SimNode one : lost) {
       for (SimNode other : left) {
-        network.mend(one, other);
-        network.mend(other, one);
+        network.mendBothWays(one, other);
       }
     }
     context.events().runUntil(context.now() + SECOND);

@@ -144,18 +144,26 @@ final class BalanceChecker {
         meta.replicas().stream().filter(place -> place.standing() == IntendedRole.VOTER).count();
     assertTrue(voters % 2 == 1 || voters == 2, "an odd number of voters");
     assertTrue(voters <= ClusterState.META_VOTERS_MAX);
-    boolean areThreeZones =
-        meta.votingNodes().stream()
-                .map(node -> state.node(node).orElseThrow().zone())
-                .distinct()
-                .count()
-            == 3;
     assertTrue(
-        voters >= Math.min(ClusterState.META_VOTERS_MAX, usable.size() - 1) || areThreeZones,
+        voters >= Math.min(ClusterState.META_VOTERS_MAX, usable.size() - 1)
+            || needsOneVoterInEachZone(meta),
         "as many as can be, or one in each zone");
     long dead =
         meta.replicas().stream().map(Placement::node).filter(node -> !isUsable(node)).count();
     assertTrue(dead == 0 || voters > usable.size() - 1, "the dead go when they can be replaced");
+  }
+
+  /** Three zones, of which two have one node: the third would have three of five voters. */
+  private boolean needsOneVoterInEachZone(ShardDescriptor meta) {
+    Map<String, Integer> nodes = new HashMap<>();
+    usable.forEach(node -> nodes.merge(node.zone(), 1, Integer::sum));
+    return nodes.size() == 3
+        && Collections.frequency(nodes.values(), 1) == 2
+        && meta.votingNodes().stream()
+                .map(node -> state.node(node).orElseThrow().zone())
+                .distinct()
+                .count()
+            == 3;
   }
 
   private boolean isUsable(long node) {

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Invariant;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
@@ -108,7 +107,7 @@ public final class CommandCodec {
     return switch (encoded[OPERATION_AT]) {
       case PUT, PUT_WITH_TTL, ADD -> 1;
       case LOAD -> loadedRows(encoded).size();
-      case TRANSACTION, GROUP -> decode(encoded).putCount();
+      case TRANSACTION, GROUP -> decode(encoded, ValueBytes.SKIPPED).putCount();
       default -> 0;
     };
   }
@@ -153,7 +152,7 @@ public final class CommandCodec {
       loadedRows(encoded);
       return FeatureLevel.RESTORES;
     }
-    return decode(encoded).featureLevel();
+    return decode(encoded, ValueBytes.SKIPPED).featureLevel();
   }
 
   /** Whether a command is made by {@link #expire} or {@link #cleanUp}. */
@@ -194,21 +193,25 @@ public final class CommandCodec {
    * bytes that are no command.
    */
   public static Command decode(byte[] encoded) {
-    return WireBuffer.read(encoded, "a command", VERSION, CommandCodec::command);
+    return decode(encoded, ValueBytes.COPIED);
   }
 
-  private static Command command(ByteBuffer in) {
+  static Command decode(byte[] encoded, ValueBytes values) {
+    return WireBuffer.read(encoded, "a command", VERSION, in -> command(in, values));
+  }
+
+  private static Command command(ByteBuffer in, ValueBytes values) {
     in.getLong();
     byte operation = in.get();
     Condition condition = ConditionCodec.decode(in);
     Optional<RequestId> named = RequestIdCodec.decode(in);
-    byte[] key = bytes(in, Short.toUnsignedInt(in.getShort()));
+    byte[] key = ValueBytes.COPIED.read(in, Short.toUnsignedInt(in.getShort()));
     return switch (operation) {
-      case PUT -> new Command.Put(key, bytes(in, in.remaining()), condition, named);
+      case PUT -> new Command.Put(key, values.read(in, in.remaining()), condition, named);
       case DELETE -> new Command.Delete(key, condition, named);
       case PUT_WITH_TTL -> {
         OptionalLong ttl = OptionalLong.of(ttlMillis(in));
-        yield new Command.Put(key, bytes(in, in.remaining()), ttl, condition, named);
+        yield new Command.Put(key, values.read(in, in.remaining()), ttl, condition, named);
       }
       case TOUCH -> new Command.Touch(key, ttlMillis(in), condition, named);
       case ADD -> TransactionCodec.add(key, condition, named, in);
@@ -216,7 +219,7 @@ public final class CommandCodec {
         if (key.length > 0 || condition != Condition.ALWAYS) {
           throw new IllegalArgumentException("a transaction with a key or condition of its own");
         }
-        List<Transaction.Op> operations = TransactionCodec.decode(in);
+        List<Transaction.Op> operations = TransactionCodec.decode(in, values);
         yield operation == TRANSACTION
             ? new Transaction(operations, named)
             : group(operations, named);
@@ -286,14 +289,5 @@ public final class CommandCodec {
 
   private static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
-  private static byte[] bytes(ByteBuffer in, int length) {
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
   }
 }

@@ -47,7 +47,10 @@ record KeyValueFootprint(RequestTables tables) implements Footprint {
   }
 
   private List<? extends Command> newWrites(WriterRequest request, byte[] encoded) {
-    Command command = CommandCodec.decode(encoded);
+    // Only a request that the table knows is compared by its values.
+    boolean isKnown = tables.writers().find(request).isPresent();
+    Command command =
+        CommandCodec.decode(encoded, isKnown ? ValueBytes.COPIED : ValueBytes.SKIPPED);
     return tables
         .writers()
         .newWrites(

@@ -75,11 +75,11 @@ final class TransactionCodec {
     out.bytes(key);
   }
 
-  static List<Op> decode(ByteBuffer in) {
-    return WireBuffer.list(in, TransactionCodec::operation);
+  static List<Op> decode(ByteBuffer in, ValueBytes values) {
+    return WireBuffer.list(in, each -> operation(each, values));
   }
 
-  private static Op operation(ByteBuffer in) {
+  private static Op operation(ByteBuffer in, ValueBytes values) {
     byte kind = in.get();
     Condition condition = ConditionCodec.decode(in);
     byte[] key = WireBuffer.bytes(in);
@@ -91,18 +91,19 @@ final class TransactionCodec {
         yield new Transaction.Get(key);
       }
       case CHECK -> new Transaction.Check(key, condition);
-      default -> write(kind, key, condition, in);
+      default -> write(kind, key, condition, in, values);
     };
   }
 
-  private static Command.Write write(byte kind, byte[] key, Condition condition, ByteBuffer in) {
+  private static Command.Write write(
+      byte kind, byte[] key, Condition condition, ByteBuffer in, ValueBytes values) {
     OptionalLong ttl =
         CommandCodec.hasTtl(kind)
             ? OptionalLong.of(CommandCodec.ttlMillis(in))
             : OptionalLong.empty();
     return switch (kind) {
       case CommandCodec.PUT, CommandCodec.PUT_WITH_TTL ->
-          new Command.Put(key, WireBuffer.bytes(in), ttl, condition, Optional.empty());
+          new Command.Put(key, values.read(in, in.getInt()), ttl, condition, Optional.empty());
       case CommandCodec.DELETE -> new Command.Delete(key, condition, Optional.empty());
       case CommandCodec.TOUCH ->
           new Command.Touch(key, ttl.orElseThrow(), condition, Optional.empty());

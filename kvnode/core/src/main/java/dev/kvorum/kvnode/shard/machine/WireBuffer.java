@@ -106,7 +106,8 @@ public final class WireBuffer {
   }
 
   public byte[] done() {
-    return Arrays.copyOf(out.array(), out.position());
+    // A buffer that has grown for a large last field is exactly full.
+    return out.hasRemaining() ? Arrays.copyOf(out.array(), out.position()) : out.array();
   }
 
   /**

@@ -81,6 +81,9 @@ public final class FeatureLevel {
    */
   public static final int FILLS = 3;
 
+  /** Forwarded reads of several keys. */
+  public static final int READ_GROUPS = 3;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 3;
 

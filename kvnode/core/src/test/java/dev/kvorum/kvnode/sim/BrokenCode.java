@@ -13,6 +13,8 @@ import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -76,5 +78,10 @@ public final class BrokenCode {
     return command instanceof RegisterCommand.Copy copy && state.isPresent()
         ? new RegisterCommand.Copy(state.get().epoch(), copy.key(), copy.value())
         : command;
+  }
+
+  /** Whether the replica has applied a read index that it asked for in the last 100 ms. */
+  public static boolean hasRecentIndex(RaftReplica replica, Clock clock) {
+    return clock.nanos() - replica.freshAsOfNanos() < 100_000_000;
   }
 }

@@ -7,10 +7,16 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One read of a client. */
 final class ClientRead {
@@ -21,10 +27,17 @@ final class ClientRead {
   private final SimNode node;
   private final Optional<Recorder.Call> call;
   private final long begunAt;
+  private final Runnable onEnd;
   private boolean over;
 
   ClientRead(SimClient client, String key, Consistency consistency, SimNode node) {
+    this(client, key, consistency, node, client::done);
+  }
+
+  private ClientRead(
+      SimClient client, String key, Consistency consistency, SimNode node, Runnable onEnd) {
     this.client = client;
+    this.onEnd = onEnd;
     this.key = key;
     this.consistency = consistency;
     this.node = node;
@@ -37,10 +50,66 @@ final class ClientRead {
   }
 
   void begin() {
+    expectAnswer();
+    node.after(node.shortly(), () -> node.serve(this::read));
+  }
+
+  /** Reads keys as a batch does. The client goes on when all have ended. */
+  static void beginTogether(SimClient client, List<String> keys, int bytesMax, SimNode node) {
+    var left = new AtomicInteger(keys.size());
+    Runnable end =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            client.done();
+          }
+        };
+    List<ClientRead> reads =
+        keys.stream()
+            .map(key -> new ClientRead(client, key, Consistency.LINEARIZABLE, node, end))
+            .toList();
+    reads.forEach(ClientRead::expectAnswer);
+    node.after(node.shortly(), () -> node.serve(store -> readTogether(reads, bytesMax, store)));
+  }
+
+  private static void readTogether(List<ClientRead> reads, int bytesMax, KeyValueStore store) {
+    Map<OptionalLong, List<ClientRead>> groups = new LinkedHashMap<>();
+    for (ClientRead read : reads) {
+      OptionalLong group =
+          store.readGroupOf(ClusterState.DEFAULT_KEYSPACE, SimClient.bytes(read.key));
+      groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(read);
+    }
+    groups.forEach(
+        (group, members) -> {
+          if (group.isEmpty()) {
+            members.forEach(read -> read.read(store));
+          } else {
+            readGroup(members, bytesMax, store);
+          }
+        });
+  }
+
+  private static void readGroup(List<ClientRead> left, int bytesMax, KeyValueStore store) {
+    SimNode node = left.getFirst().node;
+    long deadline = node.clock().nanos() + SimClient.DEADLINE_NANOS;
+    while (!left.isEmpty()) {
+      var group =
+          new ReadGroup(left.stream().map(read -> SimClient.bytes(read.key)).toList(), bytesMax);
+      List<Outcome.OfRead> outcomes =
+          store.readGroup(ClusterState.DEFAULT_KEYSPACE, group, deadline);
+      left.getFirst()
+          .client
+          .count(outcomes.size() < left.size() ? "groups of reads cut short" : "groups of reads");
+      for (Outcome.OfRead outcome : outcomes) {
+        ClientRead read = left.removeFirst();
+        node.after(node.shortly(), () -> read.answered(outcome));
+      }
+    }
+  }
+
+  private void expectAnswer() {
     client.note("asks n" + node.ordinal() + ": " + key + " read " + consistency);
     client.context().events().after(SimClient.TIMEOUT_NANOS, () -> end("unanswered"));
     node.onDeath(() -> end("unanswered"));
-    node.after(node.shortly(), () -> node.serve(this::read));
   }
 
   private void read(KeyValueStore store) {
@@ -85,6 +154,6 @@ final class ClientRead {
     over = true;
     client.note("hears: " + key + " read " + how);
     client.count("op get " + how.split(" ")[0].toLowerCase(Locale.ROOT));
-    client.done();
+    onEnd.run();
   }
 }

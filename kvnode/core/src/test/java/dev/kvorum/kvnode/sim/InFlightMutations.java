@@ -4,6 +4,7 @@ import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
 /** The changes of the {@link Mutant}s that confuse the requests in flight. */
@@ -32,5 +33,32 @@ final class InFlightMutations {
         (code, _) ->
             code.invokestatic(
                 Mutation.type("shard.replica.WrongReadCredited"), "isInFlight", type));
+  }
+
+  static Mutation olderIndex() {
+    String shard = "shard.route.LocalShard";
+    var proven = Mutation.type(shard + "$ReadPermission$Proven");
+    var replica = Mutation.type("shard.replica.RaftReplica");
+    var clock = Mutation.type("shard.replica.Clock");
+    return Mutation.replaces(
+        shard,
+        "readGroup",
+        shard + ".proveLeadership",
+        (code, call) -> {
+          Mutation.field(code.aload(0), shard, "replica", replica);
+          Mutation.field(code.aload(0), shard, "clock", clock);
+          code.invokestatic(
+                  Mutation.type("sim.BrokenCode"),
+                  "hasRecentIndex",
+                  MethodTypeDesc.of(ConstantDescs.CD_boolean, replica, clock))
+              .ifThenElse(
+                  recent ->
+                      recent
+                          .pop2()
+                          .pop2()
+                          .getstatic(proven, "UNLIMITED", proven)
+                          .checkcast(Mutation.type(shard + "$ReadPermission")),
+                  old -> old.with(call));
+        });
   }
 }

@@ -169,6 +169,8 @@ enum Mutant {
 
   /** The answer to one request for a read index counts for a later one (safety rule 5). */
   CREDITS_THE_WRONG_READ(InFlightMutations.wrongRead()),
+  /** A group of reads uses a read index of before its arrival (safety rule A22). */
+  READS_A_GROUP_BY_AN_OLDER_INDEX(InFlightMutations.olderIndex()),
 
   /** With relaxed sync, not even terms and votes are forced (safety rule 12). */
   RELAXES_RAFT_TOO(Mutation.returns("log.WalAppend", "mustBeForced", false)),

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A client that sends one request at a time. A request without an answer has an unknown outcome;
@@ -39,6 +40,9 @@ final class SimClient {
 
   private static final int SCANS_ONE_IN = 30;
   private static final int GROUP_MAX = 5;
+
+  /** A few values, so that some groups of reads are cut short. */
+  private static final int GROUP_BYTES_MAX = 30;
 
   /** So few rows that most scans have several pages. */
   private static final int PAGE_ROWS_MAX = 5;
@@ -105,6 +109,10 @@ final class SimClient {
       ClientWrite.beginTogether(this, someWrites(), node.get());
     } else if (dice < 45) {
       write(key, node.get());
+    } else if (dice < 70 && random.nextInt(4) == 0) {
+      List<String> keys =
+          Stream.generate(this::someKey).limit(random.nextInt(2, GROUP_MAX)).toList();
+      ClientRead.beginTogether(this, keys, random.nextInt(GROUP_BYTES_MAX), node.get());
     } else {
       new ClientRead(this, key, consistency(dice), node.get()).begin();
     }

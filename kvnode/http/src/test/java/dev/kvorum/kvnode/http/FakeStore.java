@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.Transaction;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +46,8 @@ public final class FakeStore implements KeyValueStore {
 
   /** All groups so far. */
   final Queue<WriteGroup> groups = new ConcurrentLinkedQueue<>();
+
+  final Queue<ReadGroup> readGroups = new ConcurrentLinkedQueue<>();
 
   volatile long version;
   volatile Command lastCommand;
@@ -241,6 +244,20 @@ public final class FakeStore implements KeyValueStore {
     return row == null
         ? new Outcome.Missing(age)
         : new Outcome.Found(row.value(), row.version(), row.ttlMillis(), age);
+  }
+
+  @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return isLeaderless ? OptionalLong.empty() : groupOf(keyspace, key);
+  }
+
+  /** Ignores the limit of bytes, which the caller must not rely on for its memory. */
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    readGroups.add(group);
+    return group.keys().stream()
+        .map(key -> read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos))
+        .toList();
   }
 
   @Override

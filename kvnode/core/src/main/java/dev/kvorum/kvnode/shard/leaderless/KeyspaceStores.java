@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,6 +28,11 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
     if (map.shardsOf(keyspace).isEmpty()) {
       var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
     }
+    return known(keyspace);
+  }
+
+  /** Never waits: a batch asks for the group of one line after the other. */
+  private KeyValueStore known(String keyspace) {
     return isLeaderless(keyspace) ? leaderless : raft;
   }
 
@@ -47,7 +53,7 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
 
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
-    return of(keyspace).groupOf(keyspace, key);
+    return known(keyspace).groupOf(keyspace, key);
   }
 
   @Override
@@ -59,6 +65,16 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     return of(keyspace).read(keyspace, key, consistency, deadlineNanos);
+  }
+
+  @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return known(keyspace).readGroupOf(keyspace, key);
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    return of(keyspace).readGroup(keyspace, group, deadlineNanos);
   }
 
   @Override

@@ -10,10 +10,12 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.StopCheck;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Transfer;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Write;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -78,6 +80,9 @@ public final class ForwardHandler implements RequestHandler {
               request,
               reply,
               () -> ReplyCodec.encode(shard.read(read.key(), read.consistency(), deadline)));
+      case Reads reads ->
+          replyFromThread(
+              request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
       case Scan scan ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.scan(scan.request(), deadline)));
@@ -159,6 +164,7 @@ public final class ForwardHandler implements RequestHandler {
     return switch (request) {
       case Write _, Transfer _ ->
           ReplyCodec.encode(new WriteResult.NotLeader(OptionalLong.empty()));
+      case Reads _ -> ReplyCodec.encode(List.of(new Outcome.NoLeader()));
       case Read _, Scan _, Changes _ -> ReplyCodec.encode(new Outcome.NoLeader());
       case StopCheck check ->
           ReplyCodec.encode(StopSafetyCheck.unsafe(check.shard(), "its leader has moved"));

@@ -27,6 +27,8 @@ sealed interface ForwardedRequest {
   record Read(long shard, int remainingMillis, Consistency consistency, byte[] key)
       implements ForwardedRequest {}
 
+  record Reads(long shard, int remainingMillis, ReadGroup group) implements ForwardedRequest {}
+
   record Scan(long shard, int remainingMillis, ScanRequest request) implements ForwardedRequest {}
 
   record Changes(long shard, int remainingMillis, ChangesRequest request)

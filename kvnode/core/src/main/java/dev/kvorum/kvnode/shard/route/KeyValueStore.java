@@ -48,6 +48,21 @@ public interface KeyValueStore {
 
   Outcome.OfRead read(String keyspace, byte[] key, Consistency consistency, long deadlineNanos);
 
+  /** As {@link #groupOf}, if reads may be grouped. */
+  default OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Returns the outcomes of the first keys: at least one.
+   *
+   * @param group whose keys have the same {@link #readGroupOf}
+   */
+  default List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    return List.of(
+        read(keyspace, group.keys().getFirst(), Consistency.LINEARIZABLE, deadlineNanos));
+  }
+
   /**
    * One page of a range. Each page is linearizable for each shard, but several pages are no
    * snapshot.

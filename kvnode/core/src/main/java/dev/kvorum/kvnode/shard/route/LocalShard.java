@@ -22,6 +22,7 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -110,6 +111,29 @@ public final class LocalShard implements Shard {
       }
       case ReadPermission.Refused(Outcome.Refusal why) -> new ShardRead.Answered(why);
     };
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
+    return switch (proveLeadership(PendingRead.Proof.ROUND, deadlineNanos)) {
+      case ReadPermission.Granted permission -> {
+        List<Outcome.OfRead> outcomes = inEngine(group, deadlineNanos);
+        yield stillHolds(permission) ? outcomes : readGroup(group, deadlineNanos);
+      }
+      case ReadPermission.Refused(Outcome.Refusal why) -> List.of(why);
+    };
+  }
+
+  private List<Outcome.OfRead> inEngine(ReadGroup group, long deadlineNanos) {
+    BooleanSupplier isOverdue = () -> clock.nanos() - deadlineNanos >= 0;
+    try {
+      return inEngine(
+              () -> group.read(key -> reader.find(key, OptionalLong::empty), isOverdue),
+              deadlineNanos)
+          .orElseGet(() -> List.of(new Outcome.Busy()));
+    } catch (EngineException e) {
+      return List.of(outcomeOfRemovedReplica(e));
+    }
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -85,6 +86,15 @@ final class RemoteShard implements Shard {
           new ShardRead.Answered(new Outcome.Missing(OptionalLong.of(age.getAsLong() + nanos)));
       case ShardRead.Answered _, ShardRead.KeyNotInShard _ -> read;
     };
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
+    return ask(
+        new ForwardedRequest.Reads(shard, remaining(deadlineNanos), group),
+        ReplyCodec::reads,
+        List::of,
+        deadlineNanos);
   }
 
   @Override

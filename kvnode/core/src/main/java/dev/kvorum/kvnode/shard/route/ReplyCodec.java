@@ -34,6 +34,7 @@ final class ReplyCodec {
   private static final int HISTORY_GONE = 72;
   private static final int HISTORY_OFF = 73;
   private static final int ROWS_WITH_SIZES = 74;
+  private static final int READS = 76;
 
   private ReplyCodec() {}
 
@@ -51,6 +52,10 @@ final class ReplyCodec {
       case ShardRead.Answered(Outcome.OfRead outcome) -> encode(outcome);
       case ShardRead.KeyNotInShard _ -> begin(MOVED).done();
     };
+  }
+
+  static byte[] encode(List<Outcome.OfRead> reads) {
+    return put(reads, begin(READS)).done();
   }
 
   static byte[] encode(Outcome outcome) {
@@ -102,7 +107,7 @@ final class ReplyCodec {
     };
   }
 
-  private static WireBuffer put(List<Outcome> operations, WireBuffer out) {
+  private static WireBuffer put(List<? extends Outcome> operations, WireBuffer out) {
     out.u32(operations.size());
     operations.forEach(operation -> put(operation, out));
     return out;
@@ -194,6 +199,17 @@ final class ReplyCodec {
           return kind == MOVED
               ? new ShardRead.KeyNotInShard()
               : new ShardRead.Answered(outcome(kind, in, Outcome.OfRead.class));
+        });
+  }
+
+  static List<Outcome.OfRead> reads(byte[] reply) {
+    return read(
+        reply,
+        in -> {
+          if (in.get() != READS) {
+            throw new IllegalArgumentException("an answer to another kind of request");
+          }
+          return WireBuffer.list(in, each -> outcome(each.get(), each, Outcome.OfRead.class));
         });
   }
 

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.StopCheck;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Transfer;
@@ -24,6 +25,7 @@ final class RequestCodec {
   private static final byte VERSION = 1;
   private static final byte CHANGES = 6;
   private static final byte PROJECTED_SCAN = 7;
+  private static final byte READS = 9;
 
   private RequestCodec() {}
 
@@ -38,6 +40,11 @@ final class RequestCodec {
       case Write write ->
           out.u8(write.diskSpace() == PendingWrite.DiskSpace.USED ? 1 : 0).bytes(write.command());
       case Read read -> out.consistency(read.consistency()).bytes(read.key());
+      case Reads(long _, int _, ReadGroup group) -> {
+        out.u32(group.keys().size());
+        group.keys().forEach(out::bytes);
+        out.u32(group.bytesMax());
+      }
       case Scan(long _, int _, ScanRequest scan) -> {
         out.range(scan.range()).u8(scan.direction() == Direction.FORWARD ? 0 : 1);
         out.consistency(scan.consistency()).u32(scan.rowsMax()).u32(scan.bytesMax());
@@ -81,6 +88,9 @@ final class RequestCodec {
         yield new Write(shard, remaining, diskSpace, WireBuffer.bytes(in));
       }
       case 2 -> new Read(shard, remaining, WireBuffer.consistency(in), WireBuffer.bytes(in));
+      case READS ->
+          new Reads(
+              shard, remaining, new ReadGroup(WireBuffer.list(in, WireBuffer::bytes), in.getInt()));
       case 3 -> new Scan(shard, remaining, scan(in));
       case PROJECTED_SCAN -> new Scan(shard, remaining, scan(in).with(projection(in)));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
@@ -127,6 +137,7 @@ final class RequestCodec {
     return switch (request) {
       case Write _ -> 1;
       case Read _ -> 2;
+      case Reads _ -> READS;
       case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;

@@ -138,6 +138,22 @@ public final class Router implements KeyValueStore {
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
   }
 
+  @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return map.allows(FeatureLevel.READ_GROUPS) ? groupOf(keyspace, key) : OptionalLong.empty();
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    List<Outcome.OfRead> outcomes =
+        RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(group.keys().getFirst()))
+            .run(new ReadGroupRequest(group, replicas, () -> notFound(keyspace)), deadlineNanos);
+    return outcomes.getFirst() instanceof Outcome.Refusal why
+        ? Collections.nCopies(
+            group.keys().size(), isClosed(keyspace, why) ? new Outcome.KeyspaceNotReady() : why)
+        : outcomes;
+  }
+
   /** Whether nobody served a request because its keyspace is being dropped or restored. */
   private boolean isClosed(String keyspace, Outcome outcome) {
     return outcome instanceof Outcome.NoLeader

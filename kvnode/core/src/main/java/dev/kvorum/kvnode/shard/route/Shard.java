@@ -2,12 +2,14 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.ShardRead;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import java.util.List;
 
 /**
  * Access to one shard, by the replica here or one on another node. Calls block their virtual
@@ -21,6 +23,9 @@ public sealed interface Shard permits LocalShard, RemoteShard {
   WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos);
 
   ShardRead read(byte[] key, Consistency consistency, long deadlineNanos);
+
+  /** The outcomes of the first keys, or one refusal; none if the first key is of another shard. */
+  List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos);
 
   ShardScan scan(ScanRequest request, long deadlineNanos);
 

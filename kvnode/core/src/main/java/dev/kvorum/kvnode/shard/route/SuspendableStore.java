@@ -74,6 +74,18 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   }
 
   @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return store.readGroupOf(keyspace, key);
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    return unlessSuspended(
+        () -> store.readGroup(keyspace, group, deadlineNanos),
+        Collections.nCopies(group.keys().size(), new Outcome.NotAMember()));
+  }
+
+  @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     return unlessSuspended(
         () -> store.scan(keyspace, request, deadlineNanos),

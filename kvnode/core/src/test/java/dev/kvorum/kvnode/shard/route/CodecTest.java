@@ -197,6 +197,15 @@ class CodecTest {
         new Kind(
             "write-reply", writeReplies(), bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
         new Kind("read-reply", readReplies(), bytes -> ReplyCodec.encode(ReplyCodec.read(bytes))),
+        new Kind(
+            "reads-request",
+            List.of(
+                RequestCodec.encode(
+                    new ForwardedRequest.Reads(
+                        2, 9, new ReadGroup(List.of(bytes("a"), bytes("bc")), 1000)))),
+            bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
+        new Kind(
+            "reads-reply", readsReplies(), bytes -> ReplyCodec.encode(ReplyCodec.reads(bytes))),
         new Kind("scan-reply", scanReplies(), bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
         new Kind(
             "projected-request",
@@ -485,6 +494,16 @@ class CodecTest {
     outcomes.forEach(outcome -> reads.add(new ShardRead.Answered(outcome)));
     reads.add(new ShardRead.KeyNotInShard());
     return reads.stream().map(ReplyCodec::encode).toList();
+  }
+
+  private static List<byte[]> readsReplies() {
+    Outcome.OfRead found = new Outcome.Found(bytes("value"), 5, OptionalLong.empty());
+    return Stream.<List<Outcome.OfRead>>of(
+            List.of(found, new Outcome.Missing(OptionalLong.empty())),
+            List.of(new Outcome.Busy()),
+            List.of())
+        .map(ReplyCodec::encode)
+        .toList();
   }
 
   private static List<byte[]> scanReplies() {

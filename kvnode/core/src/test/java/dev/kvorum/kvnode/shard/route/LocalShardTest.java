@@ -66,6 +66,18 @@ class LocalShardTest {
     assertSame(CURRENT, blocking(() -> shard.read(bytes("k"), LEASE, deadline())));
   }
 
+  @Test
+  void eachGroupOfReadsNeedsARoundOfItsOwn() {
+    LocalShard shard = leaderOfThreeWithAKey().shard();
+    var reads = new ReadGroup(List.of(bytes("k"), bytes("other"), bytes("k")), 100);
+    assertEquals(
+        List.of(Outcome.Found.class, Outcome.Missing.class, Outcome.Found.class),
+        blocking(() -> shard.readGroup(reads, deadline())).stream().map(Object::getClass).toList());
+    group.delivers = _ -> false;
+    assertEquals(
+        List.of(new Outcome.NoLeader()), blocking(() -> shard.readGroup(reads, deadline())));
+  }
+
   /** The replica doesn't run meanwhile. */
   @Test
   void aGroupOfOneAnswersWhileItsReplicaDoesNotRun() {

@@ -119,6 +119,11 @@ class RouterRetryTest {
   }
 
   @Test
+  void readsAreNotGroupedBelowTheirFeatureLevel() {
+    assertEquals(OptionalLong.empty(), router.readGroupOf("default", new byte[] {1}));
+  }
+
+  @Test
   void withoutAPlanANewerMapIsWaitedFor() {
     peers.script =
         (_, request) -> {

@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.shard.replica.TestGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -132,6 +133,19 @@ class RouterTest {
                 : new PeerResponse.Lost("the lane broke");
     assertEquals(new Outcome.Missing(OptionalLong.empty()), read());
     assertEquals(List.of(100L, 101L, 102L), peers.asked);
+  }
+
+  @Test
+  void aGroupOfReadsIsTriedElsewhereAndRefusedAsAWhole() {
+    var group = new ReadGroup(List.of(bytes("a"), bytes("b")), 100);
+    peers.script =
+        (node, _) ->
+            new PeerResponse.Replied(
+                ReplyCodec.encode(
+                    List.of(node == 101 ? new Outcome.Busy() : new Outcome.NoLeader())));
+    assertEquals(
+        Collections.nCopies(2, new Outcome.Busy()), router.readGroup("default", group, in(10_000)));
+    assertEquals(List.of(100L, 101L), peers.asked);
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.MemoryQueue;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -20,8 +21,10 @@ import java.util.function.Supplier;
  */
 final class BatchCapacity {
 
-  /** The thread of a line under way. It is counted, and limited by the number of lines. */
-  private static final int THREAD_BYTES = 4 << 10;
+  /**
+   * A line under way, which may have a thread. It is counted, and limited by the number of lines.
+   */
+  private static final int LINE_BYTES = 4 << 10;
 
   private final HeapAccount account;
   private final Semaphore lines;
@@ -44,32 +47,53 @@ final class BatchCapacity {
     valueBytesMax = limits.valueBytesMax();
   }
 
-  /** Whether the line may be carried out now; then {@link #end} and {@link #written} follow. */
-  boolean tryBegin(BatchLine line) {
+  int valueBytesMax() {
+    return valueBytesMax;
+  }
+
+  /**
+   * Whether a line may be carried out now; then {@link #end} follows for its group.
+   *
+   * @param answerBytes for the values of the group that the line begins
+   */
+  boolean tryBegin(int answerBytes) {
     if (!lines.tryAcquire()) {
       return false;
     }
-    if (hasValue(line) && !earlyBytes.tryReserve(valueBytesMax)) {
+    if (answerBytes > 0 && !earlyBytes.tryReserve(answerBytes)) {
       lines.release();
       return false;
     }
-    account.add(THREAD_BYTES);
+    account.add(LINE_BYTES);
     return true;
   }
 
-  /** The line has its response, which takes memory until it is written. */
-  void end(BatchLine line, HttpResponse response) {
-    if (hasValue(line)) {
-      earlyBytes.release(valueBytesMax - bytes(response));
+  /**
+   * Returns the first responses that fit into the group's memory, and gives back the rest of that.
+   * Each takes its part until it is {@link #written}.
+   */
+  List<HttpResponse.Whole> end(BatchGroup group, List<HttpResponse.Whole> responses) {
+    int free = group.answerBytesMax();
+    int kept = 0;
+    while (kept < responses.size() && earlyBytes(group, responses.get(kept)) <= free) {
+      free -= earlyBytes(group, responses.get(kept++));
     }
-    account.release(THREAD_BYTES);
-    lines.release();
+    if (free > 0) {
+      earlyBytes.release(free);
+    }
+    account.release((long) LINE_BYTES * group.lines().size());
+    lines.release(group.lines().size());
+    return responses.subList(0, kept);
   }
 
-  void written(BatchLine line, HttpResponse response) {
-    if (hasValue(line)) {
+  void written(BatchGroup group, HttpResponse response) {
+    if (group.answerBytesMax() > 0) {
       earlyBytes.release(bytes(response));
     }
+  }
+
+  private int earlyBytes(BatchGroup group, HttpResponse response) {
+    return group.answerBytesMax() > 0 ? bytes(response) : 0;
   }
 
   /**
@@ -78,7 +102,7 @@ final class BatchCapacity {
    */
   HttpResponse.Whole answerDue(
       BatchLine line, Supplier<HttpResponse.Whole> answer, long deadlineNanos) {
-    if (!hasValue(line)) {
+    if (!line.isRead()) {
       return answer.get();
     }
     return Optional.of(answer.get())
@@ -96,19 +120,12 @@ final class BatchCapacity {
   }
 
   void dueWritten(BatchLine line, HttpResponse response) {
-    if (hasValue(line)) {
+    if (line.isRead()) {
       dueValues.release(bytes(response));
     }
   }
 
   private int bytes(HttpResponse response) {
     return Math.min(response.bytes(), valueBytesMax);
-  }
-
-  private static boolean hasValue(BatchLine line) {
-    return switch (line) {
-      case BatchLine.Get _, BatchLine.Check _ -> true;
-      case BatchLine.Write _, BatchLine.Refused _ -> false;
-    };
   }
 }

@@ -5,80 +5,87 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Groups lines of a batch that begin at the same time and go to the same shard. */
 final class BatchGroups {
 
-  private static final int LINES_MAX = 128;
-
-  /** So that a group is no larger than a single value may be. */
-  private static final int BYTES_MAX = 256 << 10;
-
-  /** Lines that are carried out together; they have different keys. */
-  static final class Group {
-
-    private final List<Integer> lines = new ArrayList<>();
-    private final List<BatchLine.Write> writes = new ArrayList<>();
-    private int bytes;
-
-    List<Integer> lines() {
-      return lines;
-    }
-
-    List<BatchLine.Write> writes() {
-      return writes;
-    }
-
-    private boolean hasRoom(int more) {
-      return lines.size() < LINES_MAX && bytes + more <= BYTES_MAX;
-    }
-
-    private void add(int line, BatchLine.Write write, int size) {
-      lines.add(line);
-      writes.add(write);
-      bytes += size;
-    }
-  }
-
   /**
    * @param kind a group is refused as a whole, so it has one kind of write: deletions are accepted
    *     while disk space is short, and puts below the feature level of adds
    */
-  private record Target(long shard, Class<? extends Command.Write> kind) {}
+  private record Target(long shard, Class<?> kind) {}
 
   private final BatchOperations operations;
-  private final List<Group> all = new ArrayList<>();
-  private final Map<Target, Group> open = new HashMap<>();
+  private final BatchCapacity capacity;
+  private final int groupAnswerBytes;
+  private final List<BatchGroup> all = new ArrayList<>();
+  private final Map<Target, BatchGroup> open = new HashMap<>();
 
-  BatchGroups(BatchOperations operations) {
+  /**
+   * @param groupAnswerBytes the memory that a group of reads reserves for its values
+   */
+  BatchGroups(BatchOperations operations, BatchCapacity capacity, int groupAnswerBytes) {
     this.operations = operations;
+    this.capacity = capacity;
+    this.groupAnswerBytes = groupAnswerBytes;
   }
 
-  /** Returns false if the line has to be carried out alone. */
-  boolean add(int number, BatchLine line) {
+  /** Returns the line's group; empty if the node has no room for the line now. */
+  Optional<BatchGroup> tryAdd(int number, BatchLine line) {
+    Optional<Target> target = target(line);
+    Optional<BatchGroup> known = target.map(open::get).filter(group -> group.hasRoom(line));
+    if (known.isPresent()) {
+      return tryJoin(known.get(), number, line) ? known : Optional.empty();
+    }
+    BatchGroup group = target.isPresent() ? shared(line) : single(line);
+    if (!capacity.tryBegin(group.answerBytesMax())) {
+      return Optional.empty();
+    }
+    group.add(number, line);
+    all.add(group);
+    target.ifPresent(each -> open.put(each, group));
+    return Optional.of(group);
+  }
+
+  boolean tryJoin(BatchGroup group, int number, BatchLine line) {
+    boolean hasRoom = group.hasRoom(line) && capacity.tryBegin(0);
+    if (hasRoom) {
+      group.add(number, line);
+    }
+    return hasRoom;
+  }
+
+  List<BatchGroup> all() {
+    return all;
+  }
+
+  private BatchGroup shared(BatchLine line) {
+    return line.isRead()
+        ? new BatchGroup(BatchGroup.Kind.READS, groupAnswerBytes)
+        : new BatchGroup(BatchGroup.Kind.WRITES, 0);
+  }
+
+  private BatchGroup single(BatchLine line) {
+    return new BatchGroup(BatchGroup.Kind.SINGLE, line.isRead() ? capacity.valueBytesMax() : 0);
+  }
+
+  /** Empty if the line has to be carried out alone. */
+  private Optional<Target> target(BatchLine line) {
+    if (line.isRead()) {
+      return target(operations.readGroupOf(line.key()), BatchLine.Get.class);
+    }
     if (!(line instanceof BatchLine.Write write)
         || write.command() instanceof Command.Touch
-        || write.preconditions().needsSeveralTries()) {
-      return false;
+        || write.preconditions().needsSeveralTries()
+        || write.valueBytes() > BatchGroup.BYTES_MAX) {
+      return Optional.empty();
     }
-    OptionalLong shard = operations.groupOf(write.key());
-    int size = write.command() instanceof Command.Put put ? put.value().length : 0;
-    if (shard.isEmpty() || size > BYTES_MAX) {
-      return false;
-    }
-    var target = new Target(shard.getAsLong(), write.command().getClass());
-    Group group = open.get(target);
-    if (group == null || !group.hasRoom(size)) {
-      group = new Group();
-      open.put(target, group);
-      all.add(group);
-    }
-    group.add(number, write, size);
-    return true;
+    return target(operations.groupOf(write.key()), write.command().getClass());
   }
 
-  List<Group> all() {
-    return all;
+  private static Optional<Target> target(OptionalLong shard, Class<?> kind) {
+    return shard.isPresent() ? Optional.of(new Target(shard.getAsLong(), kind)) : Optional.empty();
   }
 }

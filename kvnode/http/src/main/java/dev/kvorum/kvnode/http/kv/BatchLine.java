@@ -13,6 +13,15 @@ sealed interface BatchLine {
 
   Preconditions preconditions();
 
+  default boolean isRead() {
+    return this instanceof Get || this instanceof Check;
+  }
+
+  /** Of the value that it stores. */
+  default int valueBytes() {
+    return this instanceof Write(Command.Put put, _) ? put.value().length : 0;
+  }
+
   /** An add needs both rights, as its answer tells the value. */
   default boolean isRefused(Caller caller, String keyspace) {
     if (!(this instanceof Write write)) {

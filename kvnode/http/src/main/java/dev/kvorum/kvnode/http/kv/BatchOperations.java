@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.RequestId;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Carries out single lines of a batch; any thread. */
+/** Carries out lines of a batch; any thread. */
 record BatchOperations(
     KeyValueStore store, String keyspace, Optional<WriterRequest> writer, ServerRequest request) {
 
@@ -35,17 +36,13 @@ record BatchOperations(
                         deadlineNanos),
                 command,
                 preconditions);
-        case BatchLine.Get(byte[] key, var preconditions) ->
-            OutcomeResponses.ofRead(read(key, deadlineNanos), preconditions);
-        case BatchLine.Check(byte[] key, var preconditions) ->
-            checked(read(key, deadlineNanos), preconditions);
+        case BatchLine.Get _, BatchLine.Check _ ->
+            response(
+                line, store.read(keyspace, line.key(), Consistency.LINEARIZABLE, deadlineNanos));
         case BatchLine.Refused refused -> refused.response();
       };
     } catch (RuntimeException | Error e) {
-      HttpResponse.Whole failure = InternalErrors.answer(e, request);
-      return line instanceof BatchLine.Write
-          ? failure.with(OutcomeResponses.OUTCOME_UNKNOWN)
-          : failure;
+      return failure(line, e);
     }
   }
 
@@ -54,26 +51,57 @@ record BatchOperations(
     return store.groupOf(keyspace, key);
   }
 
-  /** As {@link #answer}, for writes of one group. */
-  List<HttpResponse.Whole> answers(List<BatchLine.Write> writes, long deadlineNanos) {
+  OptionalLong readGroupOf(byte[] key) {
+    return store.readGroupOf(keyspace, key);
+  }
+
+  /** As {@link #answer}. Of reads, only the first may get a response. */
+  List<HttpResponse.Whole> answers(BatchGroup group, long deadlineNanos) {
+    List<BatchLine> lines = group.lines();
     try {
-      var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList(), writer);
-      List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
-      List<HttpResponse.Whole> responses = new ArrayList<>(writes.size());
-      for (int i = 0; i < writes.size(); i++) {
-        BatchLine.Write write = writes.get(i);
-        responses.add(
-            OutcomeResponses.ofWrite(outcomes.get(i), write.command(), write.preconditions()));
-      }
-      return responses;
+      return switch (group.kind()) {
+        case SINGLE -> List.of(answer(lines.getFirst(), deadlineNanos));
+        case WRITES ->
+            write(lines.stream().map(BatchLine.Write.class::cast).toList(), deadlineNanos);
+        case READS -> read(lines, group.answerBytesMax(), deadlineNanos);
+      };
     } catch (RuntimeException | Error e) {
-      return Collections.nCopies(
-          writes.size(), InternalErrors.answer(e, request).with(OutcomeResponses.OUTCOME_UNKNOWN));
+      return Collections.nCopies(lines.size(), failure(lines.getFirst(), e));
     }
   }
 
-  private Outcome.OfRead read(byte[] key, long deadlineNanos) {
-    return store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
+  private List<HttpResponse.Whole> write(List<BatchLine.Write> writes, long deadlineNanos) {
+    var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList(), writer);
+    List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
+    List<HttpResponse.Whole> responses = new ArrayList<>(writes.size());
+    for (int i = 0; i < writes.size(); i++) {
+      BatchLine.Write write = writes.get(i);
+      responses.add(
+          OutcomeResponses.ofWrite(outcomes.get(i), write.command(), write.preconditions()));
+    }
+    return responses;
+  }
+
+  private List<HttpResponse.Whole> read(List<BatchLine> reads, int bytesMax, long deadlineNanos) {
+    var group = new ReadGroup(reads.stream().map(BatchLine::key).toList(), bytesMax);
+    List<HttpResponse.Whole> responses = new ArrayList<>(reads.size());
+    for (Outcome.OfRead outcome : store.readGroup(keyspace, group, deadlineNanos)) {
+      responses.add(response(reads.get(responses.size()), outcome));
+    }
+    return responses;
+  }
+
+  private HttpResponse.Whole failure(BatchLine line, Throwable cause) {
+    HttpResponse.Whole failure = InternalErrors.answer(cause, request);
+    return line instanceof BatchLine.Write
+        ? failure.with(OutcomeResponses.OUTCOME_UNKNOWN)
+        : failure;
+  }
+
+  private static HttpResponse.Whole response(BatchLine read, Outcome.OfRead outcome) {
+    return read instanceof BatchLine.Check
+        ? checked(outcome, read.preconditions())
+        : OutcomeResponses.ofRead(outcome, read.preconditions());
   }
 
   /** A write on the same condition would be refused exactly if this is. */

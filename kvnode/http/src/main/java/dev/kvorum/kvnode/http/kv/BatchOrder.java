@@ -29,6 +29,12 @@ final class BatchOrder {
   /** For each line the next one of the same key. */
   private final int[] successors;
 
+  /** Lines whose key has no earlier one that is yet to end. */
+  private final BitSet unblocked = new BitSet();
+
+  private final BitSet begun = new BitSet();
+
+  /** Invariant: those that are unblocked and have not begun. */
   private final BitSet ready = new BitSet();
 
   /** Invariant: no ready line is below it. */
@@ -44,7 +50,7 @@ final class BatchOrder {
     for (int line = 0; line < successors.length; line++) {
       Integer earlier = last.put(ByteBuffer.wrap(keys.get(line)), line);
       if (earlier == null) {
-        ready.set(line);
+        unblock(line);
       } else {
         successors[earlier] = line;
       }
@@ -58,16 +64,40 @@ final class BatchOrder {
     return line < 0 ? OptionalInt.empty() : OptionalInt.of(line);
   }
 
+  /**
+   * The next line of the same key. It may begin early if it is carried out right after this one.
+   */
+  OptionalInt successor(int line) {
+    return successors[line] == NONE ? OptionalInt.empty() : OptionalInt.of(successors[line]);
+  }
+
   void begin(int line) {
+    begun.set(line);
     ready.clear(line);
+  }
+
+  boolean hasBegun(int line) {
+    return begun.get(line);
+  }
+
+  /** The line has had no effect, and is to begin again. */
+  void postpone(int line) {
+    begun.clear(line);
+    if (unblocked.get(line)) {
+      unblock(line);
+    }
   }
 
   /** The line has ended, and it is known whether it was applied. */
   void endCertain(int line) {
-    int successor = successors[line];
-    if (successor != NONE) {
-      ready.set(successor);
-      lowest = Math.min(lowest, successor);
+    successor(line).ifPresent(this::unblock);
+  }
+
+  private void unblock(int line) {
+    unblocked.set(line);
+    if (!begun.get(line)) {
+      ready.set(line);
+      lowest = Math.min(lowest, line);
     }
   }
 

@@ -8,8 +8,9 @@ import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -20,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Carries out the lines of one batch, up to {@link #UNDER_WAY_MAX} at a time, and writes their
- * answers in order. Each line or group of lines has a virtual thread; everything else happens on
- * the thread of the request. While the client doesn't take the answer, no further line begins.
+ * answers in order. Each {@link BatchGroup} has a virtual thread, unless it is the whole batch;
+ * everything else happens on the thread of the request. While the client doesn't take the answer,
+ * no further line begins.
  */
 public final class BatchRun {
 
@@ -64,20 +66,27 @@ public final class BatchRun {
 
   private record Ended(int line, HttpResponse.Whole response, Runnable written) {}
 
+  /**
+   * @param postponed reads that have got no answer, and begin again
+   */
+  private record GroupEnd(List<Ended> answered, List<Integer> postponed) {}
+
   private final List<BatchLine> lines;
   private final BatchOperations operations;
   private final BatchCapacity capacity;
   private final Deadlines deadlines;
   private final Memory memory;
   private final BatchOrder order;
-  private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
+  private final BlockingQueue<GroupEnd> ended = new LinkedBlockingQueue<>();
 
   /** The answers of lines that have ended, until they are written. */
   private final Ended[] answers;
 
-  private final BitSet begun = new BitSet();
   private int underWay;
   private boolean isGrouping;
+
+  /** Little at first, so that many groups fit into the node's memory; then enough for any value. */
+  private int groupAnswerBytes;
 
   /** The line whose answer is to be written next. */
   private int due;
@@ -96,6 +105,7 @@ public final class BatchRun {
     this.deadlines = deadlines;
     this.memory = memory;
     order = new BatchOrder(lines.stream().map(BatchLine::key).toList());
+    groupAnswerBytes = Math.min(BatchGroup.BYTES_MAX, capacity.valueBytesMax());
     answers = new Ended[lines.size()];
   }
 
@@ -121,45 +131,63 @@ public final class BatchRun {
     if (isGrouping && underWay > GROUPED_REFILL) {
       return;
     }
-    var groups = new BatchGroups(operations);
+    var groups = new BatchGroups(operations, capacity, groupAnswerBytes);
     while (underWay < UNDER_WAY_MAX && !isOver()) {
       OptionalInt next = order.next();
       if (next.isEmpty()) {
         break;
       }
       int line = next.getAsInt();
-      boolean hasRoom = capacity.tryBegin(lines.get(line));
-      if (!hasRoom && line != due) {
+      Optional<BatchGroup> group = groups.tryAdd(line, lines.get(line));
+      if (group.isEmpty() && line != due) {
         break;
       }
-      order.begin(line);
-      begun.set(line);
-      underWay++;
-      if (!hasRoom) {
-        threads.execute(() -> ended.add(carryOutDue(line)));
-      } else if (!groups.add(line, lines.get(line))) {
-        threads.execute(() -> ended.add(carryOut(line)));
+      begin(line);
+      if (group.isEmpty()) {
+        threads.execute(() -> ended.add(new GroupEnd(List.of(carryOutDue(line)), List.of())));
+      } else if (group.get().kind() == BatchGroup.Kind.READS) {
+        addRepeatedReads(line, group.get(), groups);
       }
     }
-    isGrouping = !groups.all().isEmpty();
-    groups.all().forEach(group -> threads.execute(() -> carryOut(group)));
-  }
-
-  private void carryOut(BatchGroups.Group group) {
-    List<HttpResponse.Whole> responses = operations.answers(group.writes(), lineDeadlineNanos());
-    for (int i = 0; i < responses.size(); i++) {
-      ended.add(carriedOut(group.lines().get(i), responses.get(i)));
+    isGrouping = false;
+    for (BatchGroup group : groups.all()) {
+      isGrouping |= group.kind() != BatchGroup.Kind.SINGLE;
+      Executor thread = group.lines().size() == lines.size() ? Runnable::run : threads;
+      thread.execute(() -> ended.add(carryOut(group)));
     }
   }
 
-  private Ended carryOut(int line) {
-    return carriedOut(line, operations.answer(lines.get(line), lineDeadlineNanos()));
+  private void begin(int line) {
+    order.begin(line);
+    underWay++;
   }
 
-  private Ended carriedOut(int line, HttpResponse.Whole response) {
-    BatchLine operation = lines.get(line);
-    capacity.end(operation, response);
-    return new Ended(line, response, () -> capacity.written(operation, response));
+  /** A group reads in order. Lines far ahead stay out: their values would hold memory for long. */
+  private void addRepeatedReads(int first, BatchGroup group, BatchGroups groups) {
+    for (OptionalInt next = order.successor(first);
+        next.isPresent();
+        next = order.successor(next.getAsInt())) {
+      int line = next.getAsInt();
+      if (underWay == UNDER_WAY_MAX
+          || line - first >= UNDER_WAY_MAX
+          || !lines.get(line).isRead()
+          || !groups.tryJoin(group, line, lines.get(line))) {
+        return;
+      }
+      begin(line);
+    }
+  }
+
+  private GroupEnd carryOut(BatchGroup group) {
+    List<Integer> numbers = group.numbers();
+    List<Ended> answered = new ArrayList<>(numbers.size());
+    for (HttpResponse.Whole response :
+        capacity.end(group, operations.answers(group, lineDeadlineNanos()))) {
+      answered.add(
+          new Ended(
+              numbers.get(answered.size()), response, () -> capacity.written(group, response)));
+    }
+    return new GroupEnd(answered, numbers.subList(answered.size(), numbers.size()));
   }
 
   /** Without a share of the capacity, so that each batch gets on. */
@@ -178,6 +206,15 @@ public final class BatchRun {
     return own - deadlines.batchNanos() < 0 ? own : deadlines.batchNanos();
   }
 
+  private void end(GroupEnd group) {
+    underWay -= group.answered().size() + group.postponed().size();
+    group.answered().forEach(this::end);
+    group.postponed().forEach(order::postpone);
+    if (!group.postponed().isEmpty()) {
+      groupAnswerBytes = capacity.valueBytesMax();
+    }
+  }
+
   private void end(Ended line) {
     answers[line.line()] = line;
     if (!line.response().headers().contains(OutcomeResponses.OUTCOME_UNKNOWN)) {
@@ -185,7 +222,7 @@ public final class BatchRun {
       return;
     }
     for (int later : order.endUnknown(line.line())) {
-      begun.set(later);
+      order.begin(later);
       answers[later] = answered(later, WITHHELD);
     }
   }
@@ -194,13 +231,12 @@ public final class BatchRun {
   private void awaitDue(BatchResponses responses) throws IOException {
     try {
       while (answers[due] == null && underWay > 0 && !isTooLate(due)) {
-        Ended first = ended.poll(FLUSH_NANOS, TimeUnit.NANOSECONDS);
+        GroupEnd first = ended.poll(FLUSH_NANOS, TimeUnit.NANOSECONDS);
         if (first == null) {
           flush(responses);
           continue;
         }
-        for (Ended each = first; each != null; each = ended.poll()) {
-          underWay--;
+        for (GroupEnd each = first; each != null; each = ended.poll()) {
           end(each);
         }
         return;
@@ -234,7 +270,7 @@ public final class BatchRun {
   }
 
   private boolean isTooLate(int line) {
-    return !begun.get(line) && isOver();
+    return !order.hasBegun(line) && isOver();
   }
 
   private boolean isOver() {
@@ -246,7 +282,7 @@ public final class BatchRun {
   }
 
   private void releaseUnwritten() {
-    ended.forEach(each -> each.written().run());
+    ended.forEach(group -> group.answered().forEach(each -> each.written().run()));
     for (Ended answer : answers) {
       if (answer != null) {
         answer.written().run();

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +51,16 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
     Outcome.OfRead outcome = store.read(keyspace, key, consistency, deadlineNanos);
     count(keyspace, RequestKind.GET, consistencyLabel(consistency), outcome);
     return outcome;
+  }
+
+  @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return store.readGroupOf(keyspace, key);
+  }
+
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    return store.readGroup(keyspace, group, deadlineNanos);
   }
 
   @Override

@@ -82,6 +82,11 @@ class BatchOrderTest {
   }
 
   private static void end(int line, Random random, BatchOrder order, Rule rule, String seed) {
+    if (random.nextInt(6) == 0) {
+      order.postpone(line);
+      rule.states()[line] = State.WAITING;
+      return;
+    }
     if (random.nextInt(6) > 0) {
       order.endCertain(line);
       rule.states()[line] = State.CERTAIN;

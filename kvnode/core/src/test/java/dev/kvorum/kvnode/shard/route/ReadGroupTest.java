@@ -1,0 +1,43 @@
+package dev.kvorum.kvnode.shard.route;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ShardRead;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A key is the length of its value; 0 is of another shard. */
+class ReadGroupTest {
+
+  @Test
+  void itEndsBeforeAValueThatDoesNotFitUnlessThatIsTheFirst() {
+    assertEquals(3, answered(() -> false, 3, 3, 4));
+    assertEquals(2, answered(() -> false, 3, 3, 5, 1));
+    assertEquals(1, answered(() -> false, 11, 1));
+  }
+
+  @Test
+  void itEndsBeforeAKeyOfAnotherShard() {
+    assertEquals(1, answered(() -> false, 1, 0, 1));
+    assertEquals(0, answered(() -> false, 0, 1));
+  }
+
+  @Test
+  void itReadsOneKeyAfterItsDeadline() {
+    assertEquals(1, answered(() -> true, 1, 1));
+  }
+
+  private static int answered(BooleanSupplier isOverdue, int... keys) {
+    return new ReadGroup(IntStream.of(keys).mapToObj(byte[]::new).toList(), 10)
+        .read(
+            key ->
+                key.length == 0
+                    ? new ShardRead.KeyNotInShard()
+                    : new ShardRead.Answered(new Outcome.Found(key, 1, OptionalLong.empty())),
+            isOverdue)
+        .size();
+  }
+}

@@ -1,0 +1,90 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The store has two shards: for keys of even and of odd length. */
+class BatchReadsTest {
+
+  private final TestServers fake =
+      new TestServers(
+          new HttpLimits(
+              1 << 10,
+              1 << 20,
+              10_000,
+              new HttpLimits.Concurrency(100, 1000, 3 << 20, 1 << 20),
+              HttpLimits.Timeouts.DEFAULT));
+
+  @AfterEach
+  void close() {
+    fake.close();
+  }
+
+  @Test
+  void readsOfOneShardAreOneGroupEvenIfTheyRepeatAKey() throws IOException {
+    batch(Stream.of("a", "bb", "c", "a", "dd").map(BatchReadsTest::get));
+    assertEquals(List.of("a a c", "bb dd"), groups());
+  }
+
+  @Test
+  void aReadAfterAWriteOfItsKeyIsInALaterGroup() throws IOException {
+    List<String> answers =
+        batch(Stream.of(get("a"), "{\"key\":\"a\",\"value\":\"x\"}", get("a"), get("a")));
+    assertEquals(List.of("a", "a a"), groups());
+    assertTrue(answers.getFirst().contains("404"), answers.getFirst());
+    assertEquals("{\"status\":200,\"etag\":\"\\\"1\\\"\",\"value\":\"x\"}", answers.get(3));
+  }
+
+  /** Were memory not given back, later batches would read line by line, without groups. */
+  @Test
+  void valuesThatDoNotFitTheirGroupAreReadAgain() throws IOException {
+    for (int key = 0; key < 4; key++) {
+      fake.store.rows.put(
+          RawConnection.latin1("" + key),
+          new FakeStore.Row(RawConnection.latin1("v".repeat(400_000)), key));
+    }
+    for (int round = 0; round < 4; round++) {
+      fake.store.readGroups.clear();
+      List<String> answers = batch(IntStream.of(0, 1, 2, 2, 3).mapToObj(key -> get("" + key)));
+      assertEquals(
+          "01223",
+          answers.stream()
+              .limit(5)
+              .map(line -> line.substring(24, 25))
+              .collect(Collectors.joining()));
+      assertEquals(List.of("0 1 2 2 3", "0 1 2 2 3", "2 2 3", "3"), groups());
+    }
+  }
+
+  private static String get(String key) {
+    return "{\"op\":\"get\",\"key\":\"%s\"}".formatted(key);
+  }
+
+  private List<String> batch(Stream<String> lines) throws IOException {
+    return fake.client("POST /kv/default", lines.collect(Collectors.joining("\n")))
+        .text()
+        .lines()
+        .toList();
+  }
+
+  private List<String> groups() {
+    return fake.store.readGroups.stream()
+        .map(
+            group ->
+                group.keys().stream()
+                    .map(key -> new String(key, StandardCharsets.UTF_8))
+                    .collect(Collectors.joining(" ")))
+        .sorted()
+        .toList();
+  }
+}

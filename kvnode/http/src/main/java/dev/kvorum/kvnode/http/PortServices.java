@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.console.ConsoleService;
 import dev.kvorum.kvnode.http.kv.KvService;
+import dev.kvorum.kvnode.http.kv.RoutesService;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.MeteredStore;
 import dev.kvorum.kvnode.http.metrics.Metrics;
@@ -75,12 +76,15 @@ final class PortServices {
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     keys =
         gate.guard(
-            KvService.of(
-                new MeteredStore(store, metrics),
-                cluster::state,
-                options,
-                clientResources.memory(),
-                metrics));
+            new RoutesService(
+                node,
+                options.limits(),
+                KvService.of(
+                    new MeteredStore(store, metrics),
+                    cluster::state,
+                    options,
+                    clientResources.memory(),
+                    metrics)));
     watches = gate.guard(new WatchService(store, options.heap(), draining::get, metrics));
     admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);

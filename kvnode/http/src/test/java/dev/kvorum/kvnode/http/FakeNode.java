@@ -35,6 +35,15 @@ public final class FakeNode implements NodeControl {
   }
 
   @Override
+  public Routes routes(String keyspace) {
+    List<ShardRoute> known =
+        List.of(
+            new ShardRoute(1, 0, 1L << 31, Optional.of(BIG_ID), Optional.of(5L)),
+            new ShardRoute(2, 1L << 31, 1L << 32, Optional.empty(), Optional.empty()));
+    return new Routes("demo", 7, phase, false, keyspace.equals("default") ? known : List.of());
+  }
+
+  @Override
   public boolean isOnKubernetes() {
     return false;
   }

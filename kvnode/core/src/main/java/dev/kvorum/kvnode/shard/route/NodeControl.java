@@ -11,6 +11,9 @@ public interface NodeControl {
 
   NodeStatus status();
 
+  /** Costs less than {@link #status}: clients ask for it every second. */
+  Routes routes(String keyspace);
+
   boolean isOnKubernetes();
 
   /**
@@ -38,6 +41,19 @@ public interface NodeControl {
    * @param reasons why not, one for each shard; empty when it is safe
    */
   record SafeToStop(boolean safe, List<String> reasons) {}
+
+  /**
+   * @param clusterId empty before a cluster has been formed
+   * @param shards of the keyspace; none if this node knows no such keyspace that serves
+   */
+  record Routes(
+      String clusterId, long nodeId, Phase phase, boolean isLeaderless, List<ShardRoute> shards) {}
+
+  /**
+   * @param term of the Raft replica here; without one the leader isn't known either
+   */
+  record ShardRoute(
+      long id, long hashFrom, long hashTo, Optional<Long> leaderNode, Optional<Long> term) {}
 
   /** Where a node is in its life. */
   enum Phase {

@@ -87,6 +87,25 @@ public final class NodeView implements NodeControl {
   }
 
   @Override
+  public Routes routes(String keyspace) {
+    return new Routes(
+        map.state().map(known -> known.clusterId().toString()).orElse(""),
+        self.node(),
+        self.phase().get(),
+        map.isLeaderless(keyspace),
+        map.shardsOf(keyspace).stream().map(this::route).toList());
+  }
+
+  private ShardRoute route(ShardDescriptor shard) {
+    return new ShardRoute(
+        shard.id(),
+        shard.range().from(),
+        shard.range().to(),
+        leaderNode(shard),
+        local.shard(shard.id()).map(here -> here.replica().status().term()));
+  }
+
+  @Override
   public boolean isOnKubernetes() {
     return self.onKubernetes();
   }

@@ -52,7 +52,7 @@ public sealed interface KvPath {
       return RequestKind.OTHER;
     }
     return switch (prologue.method().text()) {
-      case "GET", "HEAD" -> isRange(prologue) ? RequestKind.SCAN : RequestKind.GET;
+      case "GET", "HEAD" -> isRange(prologue) ? kindOfListing(prologue) : RequestKind.GET;
       case "PUT" -> RequestKind.PUT;
       // The deletion of a range takes seconds, which would hide the latency of single ones.
       case "DELETE" -> isRange(prologue) ? RequestKind.BATCH : RequestKind.DELETE;
@@ -60,6 +60,12 @@ public sealed interface KvPath {
       case "POST" -> isRange(prologue) ? RequestKind.BATCH : RequestKind.OTHER;
       case String _ -> RequestKind.OTHER;
     };
+  }
+
+  private static RequestKind kindOfListing(HttpPrologue prologue) {
+    return prologue.hasQuery() && ("&" + prologue.query().rawValue()).contains("&routes=true")
+        ? RequestKind.OTHER
+        : RequestKind.SCAN;
   }
 
   static KvPath parse(HttpPrologue prologue) {

@@ -33,7 +33,15 @@ public record ScanParameters(
       with(RANGE, "limit", "cursor", "values", "delimiter", "delimiter64", "count");
 
   public static final Set<String> KNOWN =
-      with(OWN, "format", "consistency", "max-staleness", "r", "timeout", "explain");
+      with(
+          OWN,
+          RoutesService.PARAMETER,
+          "format",
+          "consistency",
+          "max-staleness",
+          "r",
+          "timeout",
+          "explain");
 
   private static final String ROWS_DEFAULT = "1000";
 

@@ -7,15 +7,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * The calls of a {@link Keyspace} that return at once. They take the same options and have the same
  * results and exceptions. Thread-safe.
  *
- * <p>Calls that wait at the same time go to a node as one batch, so many calls under way are
- * cheaper than as many blocking ones. Each still succeeds or fails by itself.
+ * <p>Calls that wait at the same time go to a node as one batch for each shard. Each still succeeds
+ * or fails by itself.
  *
  * <ul>
  *   <li>The calls for one key take effect in the order in which they were made. Their futures may
@@ -28,17 +26,10 @@ import java.util.function.Function;
  * </ul>
  */
 public final class AsyncKeyspace {
-  private final KeyspaceCalls calls;
-  private final Batcher batcher;
-  private final Executor executor;
+  private final Dispatcher dispatcher;
 
-  AsyncKeyspace(KeyspaceCalls calls) {
-    this.calls = calls;
-    batcher = new Batcher(calls);
-    executor = calls.settings().executor().orElse(Batcher.SHARED_POOL);
-    if (!calls.transport().onClose(batcher::close)) {
-      batcher.close();
-    }
+  AsyncKeyspace(Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
   }
 
   /** As {@link Keyspace#get(String, Option...)}. */
@@ -49,7 +40,7 @@ public final class AsyncKeyspace {
   /** As {@link Keyspace#get(byte[], Option...)}. */
   public CompletableFuture<Optional<Entry>> get(byte[] key, Option... options) {
     Operation get = Operation.get(key, options);
-    return submit(get, reply -> reply.entry(get.key()));
+    return dispatcher.submit(get, reply -> reply.entry(get.key()));
   }
 
   /** As {@link Keyspace#put(String, String, Option...)}. */
@@ -64,7 +55,7 @@ public final class AsyncKeyspace {
 
   /** As {@link Keyspace#put(byte[], byte[], Option...)}. */
   public CompletableFuture<Version> put(byte[] key, byte[] value, Option... options) {
-    return submit(Operation.put(key, value, always(), options), Reply::newVersion);
+    return dispatcher.submit(Operation.put(key, value, always(), options), Reply::newVersion);
   }
 
   /** As {@link Keyspace#putIf(String, String, Condition, Option...)}. */
@@ -82,7 +73,7 @@ public final class AsyncKeyspace {
   /** As {@link Keyspace#putIf(byte[], byte[], Condition, Option...)}. */
   public CompletableFuture<WriteResult> putIf(
       byte[] key, byte[] value, Condition condition, Option... options) {
-    return submit(Operation.put(key, value, condition, options), Reply::writeResult);
+    return dispatcher.submit(Operation.put(key, value, condition, options), Reply::writeResult);
   }
 
   /** As {@link Keyspace#delete(String, Option...)}. */
@@ -92,7 +83,7 @@ public final class AsyncKeyspace {
 
   /** As {@link Keyspace#delete(byte[], Option...)}. */
   public CompletableFuture<Boolean> delete(byte[] key, Option... options) {
-    return submit(Operation.delete(key, always(), options), Reply::isSuccess);
+    return dispatcher.submit(Operation.delete(key, always(), options), Reply::isSuccess);
   }
 
   /** As {@link Keyspace#deleteIf(String, Condition, Option...)}. */
@@ -104,7 +95,7 @@ public final class AsyncKeyspace {
   /** As {@link Keyspace#deleteIf(byte[], Condition, Option...)}. */
   public CompletableFuture<WriteResult> deleteIf(
       byte[] key, Condition condition, Option... options) {
-    return submit(Operation.delete(key, condition, options), Reply::writeResult);
+    return dispatcher.submit(Operation.delete(key, condition, options), Reply::writeResult);
   }
 
   /** As {@link Keyspace#touch(String, Duration, Option...)}. */
@@ -114,7 +105,8 @@ public final class AsyncKeyspace {
 
   /** As {@link Keyspace#touch(byte[], Duration, Option...)}. */
   public CompletableFuture<Boolean> touch(byte[] key, Duration ttl, Option... options) {
-    return submit(Operation.touch(key, Option.ttl(ttl), always(), options), Reply::isSuccess);
+    return dispatcher.submit(
+        Operation.touch(key, Option.ttl(ttl), always(), options), Reply::isSuccess);
   }
 
   /** As {@link Keyspace#add(String, long, Option...)}. */
@@ -124,7 +116,7 @@ public final class AsyncKeyspace {
 
   /** As {@link Keyspace#add(byte[], long, Option...)}. */
   public CompletableFuture<Long> add(byte[] key, long by, Option... options) {
-    return submit(Operation.add(key, by, always(), options), Reply::number);
+    return dispatcher.submit(Operation.add(key, by, always(), options), Reply::number);
   }
 
   /** As {@link Keyspace#tryAdd(String, long, Option...)}. */
@@ -134,12 +126,6 @@ public final class AsyncKeyspace {
 
   /** As {@link Keyspace#tryAdd(byte[], long, Option...)}. */
   public CompletableFuture<OptionalLong> tryAdd(byte[] key, long by, Option... options) {
-    return submit(Operation.add(key, by, always(), options), Reply::numberInRange);
-  }
-
-  private <T> CompletableFuture<T> submit(Operation operation, Function<Reply, T> result) {
-    var call = new QueuedCall<>(operation, calls.begin(operation), result, executor);
-    batcher.submit(call);
-    return call.future;
+    return dispatcher.submit(Operation.add(key, by, always(), options), Reply::numberInRange);
   }
 }

@@ -1,54 +1,97 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.Lane.Batch;
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.Daemons;
 import dev.kvorum.client.call.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Carries out the queued calls of a keyspace. Up to four threads each send what has gathered
- * meanwhile as one batch; none waits for more. They start when they are needed, and end when idle.
- * Thread-safe; it neither sends nor completes a future under its lock.
+ * Carries out the calls of a keyspace, blocking and asynchronous ones. Senders take what has
+ * gathered in the {@link CallQueue} as batches; none waits for more. They start when they are
+ * needed, and end when idle. Thread-safe; it neither sends nor completes a call under its lock.
  */
 final class Batcher {
-  /** Daemon threads that end when idle. It makes up for one that waits for a future. */
-  static final Executor SHARED_POOL =
-      new ForkJoinPool(
-          Math.max(4, Runtime.getRuntime().availableProcessors()),
-          ForkJoinPool.defaultForkJoinWorkerThreadFactory,
-          null,
-          true);
-
-  private static final int SENDERS_MAX = 4;
-  private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long IDLE_SECONDS = 30;
   private static final long CLOSE_NANOS = Duration.ofSeconds(70).toNanos();
-  private static final Executor NEXT_SWEEP =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, SHARED_POOL);
+  private static final long TICK_NANOS = Lane.PATIENCE_NANOS / 2;
+
+  /** A long queue is searched less often for calls that are out of time. */
+  private static final long SWEEP_NANOS_PER_CALL = 1000;
 
   private final KeyspaceCalls calls;
-  private final CallQueue queue = new CallQueue();
+  private final CallQueue queue;
+  private final ThreadPoolExecutor threads;
   private final Set<Thread> senders = new HashSet<>();
-  private int idleSenders;
-  private boolean isSweepDue;
-  private boolean isClosed;
+  private int startingSenders;
+  private boolean isTicking;
+  private long sweptAtNanos = System.nanoTime();
+  private volatile boolean isClosed;
 
   Batcher(KeyspaceCalls calls) {
     this.calls = calls;
+    queue = new CallQueue(calls.transport()::hasSpareConnections);
+    threads =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> Daemons.create("kvorum-sender-" + calls.keyspace(), task));
   }
 
-  void submit(QueuedCall<?> call) {
+  /** A call that has nothing to wait for leaves at once, on this thread. */
+  Reply run(BlockingCall call) {
+    Optional<Batch> own = Optional.empty();
+    boolean passes = !call.mayWait();
+    if (!passes) {
+      synchronized (this) {
+        passes = isClosed || queue.shouldPass(call);
+        if (!passes) {
+          own = queueNow().beginOrAdd(call);
+          startThreads();
+        }
+      }
+    }
+    if (!passes && own.isEmpty()) {
+      return call.await(this::withdraw);
+    }
+    try {
+      return call.runAlone();
+    } finally {
+      own.ifPresent(this::endOwn);
+    }
+  }
+
+  private synchronized void endOwn(Batch batch) {
+    queueNow().end(batch);
+    startThreads();
+  }
+
+  private void withdraw(BlockingCall call) {
+    synchronized (this) {
+      if (!queue.drop(call)) {
+        return;
+      }
+    }
+    fail(List.of(call), Transport.INTERRUPTED);
+  }
+
+  void submit(AsyncCall<?> call) {
     String refusal;
     synchronized (this) {
-      if (!isClosed && queue.add(call)) {
-        wakeSender();
-        scheduleSweep();
+      if (!isClosed && queueNow().offer(call)) {
+        startThreads();
         return;
       }
       refusal =
@@ -59,119 +102,142 @@ final class Batcher {
     fail(List.of(call), refusal);
   }
 
-  private void wakeSender() {
-    if (!queue.hasReady()) {
-      return;
+  private CallQueue queueNow() {
+    return queue.at(System.nanoTime());
+  }
+
+  private void startThreads() {
+    while (startingSenders < queue.dueLanes()
+        && startingSenders + senders.size() < calls.transport().connectionsMax()) {
+      threads.execute(this::sendWhileDue);
+      startingSenders++;
     }
-    if (idleSenders > 0) {
+    if (!isTicking && queue.waitingCalls() > 0) {
+      threads.execute(this::tickWhileCallsWait);
+      isTicking = true;
+    }
+  }
+
+  private void sendWhileDue() {
+    Optional<Batch> batch = takeFirst();
+    while (batch.isPresent()) {
+      send(batch.get());
+      batch = takeAfter(batch.get());
+    }
+  }
+
+  private synchronized Optional<Batch> takeFirst() {
+    startingSenders--;
+    senders.add(Thread.currentThread());
+    return take();
+  }
+
+  private synchronized Optional<Batch> takeAfter(Batch ended) {
+    queueNow().end(ended);
+    return take();
+  }
+
+  private Optional<Batch> take() {
+    Optional<Batch> batch = queueNow().take();
+    if (batch.isEmpty()) {
+      senders.remove(Thread.currentThread());
       notifyAll();
-    } else if (senders.size() < SENDERS_MAX) {
-      senders.add(Daemons.start("kvorum-sender-" + calls.keyspace(), this::sendUntilIdle));
     }
+    startThreads();
+    return batch;
   }
 
-  private void sendUntilIdle() {
-    for (List<QueuedCall<?>> batch = take(); !batch.isEmpty(); batch = take()) {
-      try {
-        List<QueuedCall<?>> alone =
-            batch.size() == 1 ? batch : new BulkCall(calls, this::finish).run(batch);
-        alone.forEach(this::sendAlone);
-      } catch (Throwable unexpected) {
-        // Such as from the source of tokens. No future may stay open.
-        List<QueuedCall<?>> open = batch.stream().filter(call -> !call.isFinished).toList();
-        open.stream().filter(call -> !call.hasEnded()).forEach(call -> call.end(unexpected));
-        finish(open);
-      }
-    }
-  }
-
-  /** Returns no calls when the thread is to end. */
-  private synchronized List<QueuedCall<?>> take() {
-    long idleUntilNanos = System.nanoTime() + IDLE_NANOS;
-    while (true) {
-      List<QueuedCall<?>> batch = queue.take();
-      if (!batch.isEmpty()) {
-        wakeSender();
-        return batch;
-      }
-      idleSenders++;
-      boolean goesOn = !isClosed && await(idleUntilNanos);
-      idleSenders--;
-      if (!goesOn && !queue.hasReady()) {
-        senders.remove(Thread.currentThread());
-        notifyAll();
-        return batch;
-      }
-    }
-  }
-
-  private void sendAlone(QueuedCall<?> call) {
+  private void send(Batch batch) {
+    boolean isBlocking = batch.lane.id.isBlocking();
     try {
-      call.end(calls.run(call.operation, call.begun));
-    } catch (KvorumException failed) {
-      call.end(failed);
+      // A waiting thread would send its call itself, and the lane would not know when it ends.
+      List<QueuedCall> alone =
+          batch.calls.size() == 1 && !isBlocking
+              ? batch.calls
+              : new BulkCall(calls, this::finish, () -> isBlocking && isClosed).run(batch.calls);
+      for (QueuedCall call : alone) {
+        call.endAlone();
+        finish(List.of(call));
+      }
+    } catch (Throwable unexpected) {
+      // Such as from the source of tokens. No call may stay open.
+      List<QueuedCall> open = batch.calls.stream().filter(call -> !call.isFinished).toList();
+      open.stream().filter(call -> !call.hasEnded()).forEach(call -> call.end(unexpected));
+      finish(open);
     }
-    finish(List.of(call));
   }
 
-  private void finish(List<QueuedCall<?>> ended) {
-    List<QueuedCall<?>> dropped = new ArrayList<>();
+  private void finish(List<QueuedCall> ended) {
+    List<QueuedCall> dropped = new ArrayList<>();
     synchronized (this) {
-      ended.forEach(call -> queue.finish(call, dropped));
-      wakeSender();
+      CallQueue now = queueNow();
+      ended.forEach(call -> now.finish(call, dropped));
+      startThreads();
     }
     ended.forEach(QueuedCall::complete);
     fail(dropped, "an earlier write of the key has an unknown outcome");
   }
 
-  /** While all senders wait for nodes, queued calls still end at their deadlines. */
-  private void scheduleSweep() {
-    if (!isSweepDue && !queue.isEmpty()) {
-      isSweepDue = true;
-      NEXT_SWEEP.execute(this::sweep);
-    }
+  /** While senders wait for nodes, the calls behind them still leave, or end at their deadlines. */
+  private void tickWhileCallsWait() {
+    do {
+      LockSupport.parkNanos(TICK_NANOS);
+    } while (tick());
   }
 
-  private void sweep() {
-    List<QueuedCall<?>> expired;
-    synchronized (this) {
-      expired = queue.expire(System.nanoTime());
-      isSweepDue = false;
-      scheduleSweep();
+  private synchronized boolean tick() {
+    long now = System.nanoTime();
+    queue.at(now).tick();
+    if (now - sweptAtNanos >= queue.waitingCalls() * SWEEP_NANOS_PER_CALL) {
+      sweptAtNanos = now;
+      List<QueuedCall> expired = queue.expire();
+      if (!expired.isEmpty()) {
+        String reason =
+            "it has waited too long in the queue: limit the calls under way, or raise the timeout";
+        threads.execute(() -> fail(expired, reason));
+        notifyAll();
+      }
     }
-    fail(
-        expired,
-        "it has waited too long in the queue: limit the calls under way, or raise the timeout");
+    startThreads();
+    isTicking = queue.waitingCalls() > 0;
+    return isTicking;
   }
 
-  private void fail(List<QueuedCall<?>> neverSent, String reason) {
-    for (QueuedCall<?> call : neverSent) {
-      call.end(calls.failed(call.begun, 0, new CallFailedException(reason)));
+  private static void fail(List<QueuedCall> neverSent, String reason) {
+    for (QueuedCall call : neverSent) {
+      call.end(new CallFailedException(reason), 0);
       call.complete();
     }
   }
 
-  /** Refuses new calls, and waits for the others, which their timeouts end. */
-  synchronized void close() {
-    isClosed = true;
-    notifyAll();
-    long untilNanos = System.nanoTime() + CLOSE_NANOS;
-    // A listener, or a callback on a direct executor, would wait for itself.
-    boolean mayWait = !senders.contains(Thread.currentThread());
-    while (!senders.isEmpty() && mayWait) {
-      mayWait = await(untilNanos);
+  /**
+   * Refuses new calls, and waits for the asynchronous ones, which their timeouts end. Blocking ones
+   * end with their present attempt.
+   */
+  void close() {
+    List<QueuedCall> blocking;
+    synchronized (this) {
+      isClosed = true;
+      blocking = queue.dropAll(BlockingCall.class::isInstance);
     }
+    fail(blocking, Transport.CLOSED);
+    awaitSenders();
+    threads.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
   }
 
-  /** Returns false if the time is over or the thread is interrupted. */
-  @SuppressWarnings("WaitNotInLoop") // its callers loop
-  private boolean await(long untilNanos) {
+  private synchronized void awaitSenders() {
+    // A listener, or a callback on a direct executor, would wait for itself.
+    if (senders.contains(Thread.currentThread())) {
+      return;
+    }
+    long untilNanos = System.nanoTime() + CLOSE_NANOS;
     try {
-      TimeUnit.NANOSECONDS.timedWait(this, untilNanos - System.nanoTime());
-      return untilNanos - System.nanoTime() > 0;
+      while ((!senders.isEmpty() || queue.waitingCalls() > 0)
+          && untilNanos - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, untilNanos - System.nanoTime());
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return false;
     }
   }
 }

@@ -6,37 +6,50 @@ import dev.kvorum.client.call.Call;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
+import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.call.WriterPool;
 import dev.kvorum.client.http.Failure;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls for different keys as one bulk batch, and repeats the lines that have not ended. The
- * {@link RetryRules} hold for each line by itself.
+ * Sends calls as one bulk batch, and repeats the lines that have not ended. The {@link RetryRules}
+ * hold for each line by itself. Only reads may have the same key.
  */
 final class BulkCall {
-  /** With these a node may reject a whole batch for one line, or for being a batch. */
+  /**
+   * With these a node may reject a whole batch for one line, or for being a batch. A proxy may with
+   * any.
+   */
   private static final Set<Integer> REJECTED_AS_WHOLE = Set.of(400, 403, 413, 501);
 
   private final KeyspaceCalls calls;
-  private final Consumer<List<QueuedCall<?>>> onEnded;
+  private final Consumer<List<QueuedCall>> onEnded;
+  private final BooleanSupplier isStopped;
   private final List<Line> open = new ArrayList<>();
-  private final List<QueuedCall<?>> alone = new ArrayList<>();
+  private final List<QueuedCall> alone = new ArrayList<>();
 
   private static final class Line {
-    final QueuedCall<?> call;
+    final QueuedCall call;
     final RetryRules rules;
     final boolean hadWriter;
     int attempts;
+
+    /** In the latest request. */
+    int place;
+
     @Nullable Failure failure;
     boolean isOpen = true;
 
-    Line(QueuedCall<?> call, Repetition repetition) {
+    Line(QueuedCall call, Repetition repetition) {
       this.call = call;
       rules = new RetryRules(repetition);
       hadWriter = repetition.hasWriter();
@@ -45,19 +58,21 @@ final class BulkCall {
 
   /**
    * @param onEnded gets each call once, when it has ended
+   * @param isStopped whether all calls end with their present attempt
    */
-  BulkCall(KeyspaceCalls calls, Consumer<List<QueuedCall<?>>> onEnded) {
+  BulkCall(KeyspaceCalls calls, Consumer<List<QueuedCall>> onEnded, BooleanSupplier isStopped) {
+    this.isStopped = isStopped;
     this.calls = calls;
     this.onEnded = onEnded;
   }
 
   /** Returns the calls that have not ended: nothing of them was done, and each must go alone. */
-  List<QueuedCall<?>> run(List<QueuedCall<?>> batch) {
+  List<QueuedCall> run(List<QueuedCall> batch) {
     long deadlineNanos = batch.get(0).begun.deadlineNanos();
     boolean takesWriter =
         writers().usable(Repetition.WRITER, calls.keyspace()).hasWriter()
             && batch.stream().anyMatch(call -> call.operation.isWrite());
-    for (QueuedCall<?> call : batch) {
+    for (QueuedCall call : batch) {
       deadlineNanos += Math.min(0, call.begun.deadlineNanos() - deadlineNanos);
       // A read shares the request of the writes, with their writer or without.
       Repetition wanted =
@@ -65,9 +80,10 @@ final class BulkCall {
       open.add(new Line(call, takesWriter ? wanted : wanted.withoutWriter()));
     }
     try (Call call = calls.transport().begin(deadlineNanos)) {
+      call.follow(batch.get(0).route);
       repeatUntilEnded(call);
     } catch (CallFailedException neverSent) {
-      batch.forEach(call -> call.end(calls.failed(call.begun, 0, neverSent)));
+      batch.forEach(call -> call.end(neverSent, 0));
       onEnded.accept(batch);
     }
     return alone;
@@ -75,10 +91,22 @@ final class BulkCall {
 
   private void repeatUntilEnded(Call call) {
     do {
+      endInterrupted();
       attempt(call, true);
       attempt(call, false);
+      endInterrupted();
     } while (!open.isEmpty() && call.pauseAfter(Objects.requireNonNull(open.get(0).failure)));
     open.forEach(this::fail);
+    handOver();
+  }
+
+  private void endInterrupted() {
+    boolean endsAll = isStopped.getAsBoolean();
+    for (Line line : open) {
+      if (endsAll || line.call.isInterrupted()) {
+        fail(line);
+      }
+    }
     handOver();
   }
 
@@ -88,20 +116,28 @@ final class BulkCall {
     if (lines.isEmpty()) {
       return;
     }
-    List<Reply> replies = new ArrayList<>(lines.size());
+    // Reads of one key share a line. All were called before it is sent, so its answer is current.
+    Map<ByteBuffer, Integer> places = new HashMap<>();
+    List<Operation> operations = new ArrayList<>(lines.size());
+    for (Line line : lines) {
+      line.place = places.computeIfAbsent(line.call.key, key -> operations.size());
+      if (line.place == operations.size()) {
+        operations.add(line.call.operation);
+      }
+    }
+    List<Reply> replies = new ArrayList<>(operations.size());
     Attempt<?> attempt =
         call.attempt(
-            BatchLines.request(
-                calls.keyspace(), lines.stream().map(line -> line.call.operation).toList()),
+            BatchLines.request(calls.keyspace(), operations),
             hasWriter,
             lines.stream().allMatch(line -> line.rules.isRepeatable()),
-            response -> BatchLines.read(response, lines.size(), replies));
-    for (int i = 0; i < lines.size(); i++) {
-      lines.get(i).attempts++;
-      if (i < replies.size()) {
-        onReply(lines.get(i), replies.get(i), call);
+            response -> BatchLines.read(response, operations.size(), replies));
+    for (Line line : lines) {
+      line.attempts++;
+      if (line.place < replies.size()) {
+        onReply(line, replies.get(line.place), call);
       } else {
-        onNoReply(lines.get(i), attempt.end(), attempt.failure().orElseThrow());
+        onNoReply(line, attempt.end(), attempt.failure().orElseThrow());
       }
     }
     handOver();
@@ -115,8 +151,7 @@ final class BulkCall {
         if (line.hadWriter && !line.rules.hasWriter() && line.call.operation.isWrite()) {
           writers().refusedIn(calls.keyspace());
         }
-        calls.report(line.call.begun, CallListener.Outcome.RESULT, line.attempts);
-        line.call.end(reply);
+        line.call.end(reply, line.attempts);
         line.isOpen = false;
       }
       case AGAIN -> call.avoidLastNode();
@@ -133,7 +168,10 @@ final class BulkCall {
       case AGAIN, AGAIN_WITHOUT_WRITER -> {}
       case RESULT, UNKNOWN -> fail(line);
       case NOT_DONE -> {
-        if (failure.problem().filter(p -> REJECTED_AS_WHOLE.contains(p.status())).isPresent()) {
+        if (failure
+            .problem()
+            .filter(p -> !p.isFromNode() || REJECTED_AS_WHOLE.contains(p.status()))
+            .isPresent()) {
           alone.add(line.call);
           line.isOpen = false;
         } else {
@@ -144,13 +182,17 @@ final class BulkCall {
   }
 
   private void fail(Line line) {
-    var cause = new CallFailedException(Objects.requireNonNull(line.failure), line.rules.giveUp());
-    line.call.end(calls.failed(line.call.begun, line.attempts, cause));
+    line.call.end(
+        line.failure != null
+            ? new CallFailedException(line.failure, line.rules.giveUp())
+            : new CallFailedException(
+                line.call.isInterrupted() ? Transport.INTERRUPTED : Transport.CLOSED),
+        line.attempts);
     line.isOpen = false;
   }
 
   private void handOver() {
-    List<QueuedCall<?>> ended = new ArrayList<>();
+    List<QueuedCall> ended = new ArrayList<>();
     for (Line line : open) {
       if (line.call.hasEnded()) {
         ended.add(line.call);

@@ -5,7 +5,10 @@ import java.time.Duration;
 /** Is told of the end of each call, for metrics. Each page of a scan counts as a call. */
 @FunctionalInterface
 public interface CallListener {
-  /** Runs on the thread that has made the requests, so it must be quick. Exceptions are logged. */
+  /**
+   * Runs on the caller's thread, or for an asynchronous call on one of the client's, so it must be
+   * quick. Exceptions are logged.
+   */
   void onEnd(Event event);
 
   /**

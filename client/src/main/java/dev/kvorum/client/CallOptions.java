@@ -83,6 +83,11 @@ final class CallOptions {
     return option.isPresent() ? option.get().listener : Optional.empty();
   }
 
+  boolean allowsStaleRead() {
+    Optional<Option> consistency = find(Kind.CONSISTENCY);
+    return consistency.isPresent() && consistency.get().text.equals("stale");
+  }
+
   /** For a write that may have a writer. */
   Repetition repetition() {
     if (has(Kind.IDEMPOTENCY_KEY)) {

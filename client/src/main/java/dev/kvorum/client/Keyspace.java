@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one keyspace. Thread-safe.
@@ -21,17 +20,22 @@ import org.jspecify.annotations.Nullable;
  * OutcomeUnknownException} instead. An interrupt ends a call after its present attempt, and leaves
  * the thread's flag set.
  *
+ * <p>The calls of many threads for one shard travel together, and each keeps its own outcome.
+ *
  * <p>A key has 1 to 1024 bytes, and a value up to 1 MiB. Conditions, TTLs, adds and atomic batches
  * need a keyspace with Raft, as {@code default} is.
  */
 public final class Keyspace {
   private final KeyspaceCalls calls;
   private final UpdateLoop updates;
-  private volatile @Nullable AsyncKeyspace async;
+  private final Dispatcher dispatcher;
+  private final AsyncKeyspace async;
 
   Keyspace(KeyspaceCalls calls) {
     this.calls = calls;
-    updates = new UpdateLoop(calls);
+    dispatcher = new Dispatcher(calls);
+    updates = new UpdateLoop(calls, dispatcher);
+    async = new AsyncKeyspace(dispatcher);
   }
 
   /** Returns the name of the keyspace. */
@@ -53,7 +57,7 @@ public final class Keyspace {
   /** As {@link #get(String, Option...)}. */
   public Optional<Entry> get(byte[] key, Option... options) {
     Operation get = Operation.get(key, options);
-    return calls.run(get).entry(get.key());
+    return dispatcher.run(get).entry(get.key());
   }
 
   /**
@@ -75,7 +79,7 @@ public final class Keyspace {
 
   /** As {@link #put(String, String, Option...)}. */
   public Version put(byte[] key, byte[] value, Option... options) {
-    return calls.run(Operation.put(key, value, always(), options)).newVersion();
+    return dispatcher.run(Operation.put(key, value, always(), options)).newVersion();
   }
 
   /**
@@ -94,7 +98,7 @@ public final class Keyspace {
 
   /** As {@link #putIf(String, String, Condition, Option...)}. */
   public WriteResult putIf(byte[] key, byte[] value, Condition condition, Option... options) {
-    return calls.run(Operation.put(key, value, condition, options)).writeResult();
+    return dispatcher.run(Operation.put(key, value, condition, options)).writeResult();
   }
 
   /**
@@ -144,7 +148,7 @@ public final class Keyspace {
 
   /** As {@link #deleteIf(String, Condition, Option...)}. */
   public WriteResult deleteIf(byte[] key, Condition condition, Option... options) {
-    return calls.run(Operation.delete(key, condition, options)).writeResult();
+    return dispatcher.run(Operation.delete(key, condition, options)).writeResult();
   }
 
   /**
@@ -169,7 +173,7 @@ public final class Keyspace {
 
   /** As {@link #touchIf(String, Duration, Condition, Option...)}. */
   public WriteResult touchIf(byte[] key, Duration ttl, Condition condition, Option... options) {
-    return calls.run(Operation.touch(key, Option.ttl(ttl), condition, options)).writeResult();
+    return dispatcher.run(Operation.touch(key, Option.ttl(ttl), condition, options)).writeResult();
   }
 
   /**
@@ -189,7 +193,7 @@ public final class Keyspace {
 
   /** As {@link #add(String, long, Option...)}. */
   public long add(byte[] key, long by, Option... options) {
-    return calls.run(Operation.add(key, by, always(), options)).number();
+    return dispatcher.run(Operation.add(key, by, always(), options)).number();
   }
 
   /**
@@ -204,7 +208,7 @@ public final class Keyspace {
 
   /** As {@link #tryAdd(String, long, Option...)}. */
   public OptionalLong tryAdd(byte[] key, long by, Option... options) {
-    return calls.run(Operation.add(key, by, always(), options)).numberInRange();
+    return dispatcher.run(Operation.add(key, by, always(), options)).numberInRange();
   }
 
   /**
@@ -219,7 +223,7 @@ public final class Keyspace {
   /** As {@link #addIf(String, long, Condition, Option...)}. */
   public Optional<Entry> addIf(byte[] key, long by, Condition condition, Option... options) {
     Operation add = Operation.add(key, by, condition, options);
-    return calls.run(add).entry(add.key());
+    return dispatcher.run(add).entry(add.key());
   }
 
   /** Begins a transaction on keys of one partition. */
@@ -310,14 +314,6 @@ public final class Keyspace {
 
   /** Returns the calls that don't block. */
   public AsyncKeyspace async() {
-    AsyncKeyspace made = async;
-    return made != null ? made : makeAsync();
-  }
-
-  private synchronized AsyncKeyspace makeAsync() {
-    if (async == null) {
-      async = new AsyncKeyspace(calls);
-    }
     return async;
   }
 

@@ -8,6 +8,7 @@ import dev.kvorum.client.call.ClientLog;
 import dev.kvorum.client.call.ExchangeListener;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
+import dev.kvorum.client.call.Route;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
@@ -38,22 +39,19 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
     return begin(operation.type().word, operation.isWrite(), operation.options());
   }
 
-  Reply run(Operation operation) {
-    return run(operation, begin(operation));
+  Reply run(Operation operation, Begun begun, Optional<Route> route) {
+    return run(operation, begun, operation.repetition(), route);
   }
 
-  Reply run(Operation operation, Begun begun) {
-    return run(operation, begun, operation.repetition());
-  }
-
-  Reply run(Operation operation, Begun begun, Repetition repetition) {
+  Reply run(Operation operation, Begun begun, Repetition repetition, Optional<Route> route) {
     Attempt<Reply> result =
         send(
             begun,
             operation.request(keyspace),
             repetition,
             Reply::read,
-            operation.options().listener());
+            operation.options().listener(),
+            route);
     return result.value().isPresent()
         ? result.value().get()
         : Reply.of((Failure.Answered) result.failure().orElseThrow());
@@ -61,7 +59,8 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
 
   /** For a request whose only result is a success. */
   <T> T fetch(Begun begun, Request request, Repetition repetition, AnswerReader<T> reader) {
-    Attempt<T> result = send(begun, request, repetition, reader, Optional.empty());
+    Attempt<T> result =
+        send(begun, request, repetition, reader, Optional.empty(), Optional.empty());
     if (result.value().isEmpty()) {
       throw exception(
           begun, new CallFailedException(result.failure().orElseThrow(), RetryRules.Step.NOT_DONE));
@@ -74,11 +73,13 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       Request request,
       Repetition repetition,
       AnswerReader<T> reader,
-      Optional<ExchangeListener> listener) {
+      Optional<ExchangeListener> listener,
+      Optional<Route> route) {
     int attempts = 0;
     Attempt<T> result;
     try (Call call = transport.begin(begun.deadlineNanos())) {
       call.tell(listener);
+      call.follow(route);
       try {
         result = call.send(keyspace, request, repetition, reader);
       } finally {

@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.call.ClientLog;
+import dev.kvorum.client.call.Daemons;
 import dev.kvorum.client.lock.LeaseTimer;
 import java.time.Duration;
 import java.util.Objects;

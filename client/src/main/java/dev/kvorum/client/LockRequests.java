@@ -75,7 +75,7 @@ final class LockRequests implements AutoCloseable {
 
   private Reply send(Operation operation, Repetition repetition) {
     var begun = Begun.until(System.nanoTime() + timeout.toNanos(), operation);
-    return calls.run(operation, begun, repetition);
+    return calls.run(operation, begun, repetition, Optional.empty());
   }
 
   @Override

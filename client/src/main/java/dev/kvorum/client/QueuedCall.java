@@ -1,47 +1,44 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.KeyspaceCalls.Begun;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.Route;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A call that a {@link Batcher} carries out. */
-final class QueuedCall<T> {
+abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   private static final int KEY_BYTES_MAX = 1024;
   private static final int JOINED_VALUE_BYTES_MAX = 128 << 10;
 
+  final KeyspaceCalls calls;
   final Operation operation;
   final Begun begun;
+  final Optional<Route> route;
   final ByteBuffer key;
   final int bytes;
 
   /** Whether it may be a line of a batch. One malformed line would have all rejected. */
   final boolean isJoinable;
 
-  final CompletableFuture<T> future = new CompletableFuture<>();
-
-  /** The next call for the same key. The {@link CallQueue} owns it. */
-  @Nullable QueuedCall<?> next;
+  /** The next asynchronous call for the same key. The {@link CallQueue} owns it. */
+  @Nullable QueuedCall next;
 
   /** Whether the {@link CallQueue} has been told of its end. */
   boolean isFinished;
 
-  private final Function<Reply, T> result;
-  private final Executor executor;
-  private @Nullable Reply reply;
-  private @Nullable Throwable failure;
+  private @Nullable Supplier<Reply> outcome;
+  private boolean mayBeApplied;
 
-  /**
-   * @param executor completes the future
-   */
-  QueuedCall(Operation operation, Begun begun, Function<Reply, T> result, Executor executor) {
+  QueuedCall(KeyspaceCalls calls, Operation operation, Begun begun, Optional<Route> route) {
+    this.calls = calls;
     this.operation = operation;
     this.begun = begun;
-    this.result = result;
-    this.executor = executor;
+    this.route = route;
     key = ByteBuffer.wrap(operation.key());
     bytes = BatchLines.bytesMax(operation);
     isJoinable =
@@ -52,41 +49,66 @@ final class QueuedCall<T> {
             && operation.options().fitsBulkLine();
   }
 
-  /** Keeps the outcome for {@link #complete}. */
-  void end(Reply reply) {
-    this.reply = reply;
+  /** Ends it by a request of its own. Nothing of it has been done so far. */
+  abstract void endAlone();
+
+  /** Hands the outcome to the caller. */
+  abstract void complete();
+
+  /** Whether it must get no further attempt. */
+  abstract boolean isInterrupted();
+
+  void end(Reply reply, int attempts) {
+    end(
+        () -> {
+          calls.report(begun, CallListener.Outcome.RESULT, attempts);
+          return reply;
+        });
   }
 
-  void end(Throwable failure) {
-    this.failure = failure;
+  void end(CallFailedException cause, int attempts) {
+    mayBeApplied = cause.isOutcomeUnknown();
+    end(
+        () -> {
+          throw calls.failed(begun, attempts, cause);
+        });
+  }
+
+  /** With an exception that the listener knows, or need not know. */
+  void end(Throwable thrown) {
+    mayBeApplied = !(thrown instanceof NotDoneException);
+    end(
+        () -> {
+          if (thrown instanceof Error error) {
+            throw error;
+          }
+          throw thrown instanceof RuntimeException same ? same : new CompletionException(thrown);
+        });
+  }
+
+  final void end(Supplier<Reply> outcome) {
+    this.outcome = outcome;
   }
 
   boolean hasEnded() {
-    return reply != null || failure != null;
+    return outcome != null;
   }
 
   /** Whether it may still take effect, after a later call for its key. */
   boolean isOutcomeUnknown() {
-    return operation.isWrite() && failure != null && !(failure instanceof NotDoneException);
+    return operation.isWrite() && mayBeApplied;
   }
 
-  void complete() {
-    try {
-      executor.execute(this::completeHere);
-    } catch (RejectedExecutionException shutDown) {
-      completeHere();
-    }
+  /** Tells the listener, and returns or throws what the caller gets. Call it once. */
+  final Reply outcome() {
+    return Objects.requireNonNull(outcome).get();
   }
 
-  private void completeHere() {
-    if (reply == null) {
-      future.completeExceptionally(failure);
-      return;
-    }
-    try {
-      future.complete(result.apply(reply));
-    } catch (RuntimeException notDone) {
-      future.completeExceptionally(notDone);
-    }
+  final Reply runAlone() {
+    return calls.run(operation, begun, route);
+  }
+
+  final long timeoutNanos() {
+    return begun.deadlineNanos() - begun.startNanos();
   }
 }

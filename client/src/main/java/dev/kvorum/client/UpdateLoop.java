@@ -14,9 +14,11 @@ import java.util.function.Function;
  */
 final class UpdateLoop {
   private final KeyspaceCalls calls;
+  private final Dispatcher dispatcher;
   private final KeyLocks locks = new KeyLocks();
 
-  UpdateLoop(KeyspaceCalls calls) {
+  UpdateLoop(KeyspaceCalls calls, Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
     this.calls = calls;
   }
 
@@ -59,6 +61,6 @@ final class UpdateLoop {
   }
 
   private Reply send(Operation operation, long deadlineNanos) {
-    return calls.run(operation, Begun.until(deadlineNanos, operation));
+    return dispatcher.run(operation, Begun.until(deadlineNanos, operation));
   }
 }

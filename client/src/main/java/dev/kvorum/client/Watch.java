@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.Daemons;
 import dev.kvorum.client.call.Transport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

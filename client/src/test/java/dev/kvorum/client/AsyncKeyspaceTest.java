@@ -54,7 +54,6 @@ class AsyncKeyspaceTest {
         assertEquals(i, adds.get(i).getNow(-1L));
       }
       assertTrue(node.requests.size() < 100, () -> node.requests.size() + " requests");
-      assertTrue(node.connections.size() <= 4);
       assertInstanceOf(NotDoneException.class, failure(shop.get("a")));
       assertInstanceOf(NotDoneException.class, failure(kvorum.keyspace("new").async().get("a")));
     }

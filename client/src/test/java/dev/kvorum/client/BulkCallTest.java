@@ -65,6 +65,7 @@ class BulkCallTest {
   @Test
   void theCallsOfABatchThatOneLineMayHaveSpoiledGoAlone() throws IOException {
     assertEquals("abcr+1: alone alone alone alone", run(problem(400, "bad-body")));
+    assertEquals("abcr+1: alone alone alone alone", run(ScriptedNode.answer(405, "No POST here.")));
     assertEquals(
         "abcr+1: notDone notDone notDone notDone", run(problem(404, "keyspace-not-found")));
   }
@@ -79,8 +80,10 @@ class BulkCallTest {
                     Endpoint.parseList(node.url()), Optional.empty(), 1, minute, false))) {
       var calls =
           new KeyspaceCalls(
-              "shop", transport, new CallSettings(minute, Optional.empty(), Optional.empty()));
-      List<QueuedCall<?>> batch =
+              "shop",
+              transport,
+              new CallSettings(minute, Optional.empty(), Optional.of(Runnable::run)));
+      List<AsyncCall<Boolean>> batch =
           Stream.of("a", "b", "c", "r")
               .map(Operation::utf8)
               .map(
@@ -88,11 +91,14 @@ class BulkCallTest {
                       key[0] == 'r'
                           ? Operation.get(key)
                           : Operation.put(key, key, Condition.always()))
-              .<QueuedCall<?>>map(
-                  op -> new QueuedCall<>(op, calls.begin(op), Reply::isSuccess, Runnable::run))
+              .map(
+                  op ->
+                      new AsyncCall<>(
+                          calls, op, calls.begin(op), Optional.empty(), Reply::isSuccess))
               .toList();
-      List<QueuedCall<?>> alone =
-          new BulkCall(calls, ended -> ended.forEach(QueuedCall::complete)).run(batch);
+      List<QueuedCall> alone =
+          new BulkCall(calls, ended -> ended.forEach(QueuedCall::complete), () -> false)
+              .run(List.copyOf(batch));
       return node.requests.stream().map(BulkCallTest::describe).collect(Collectors.joining(" "))
           + ": "
           + batch.stream()
@@ -106,7 +112,7 @@ class BulkCallTest {
         + request.parameter("writer").replaceAll(".*\\.", "+");
   }
 
-  private static String outcome(QueuedCall<?> call) {
+  private static String outcome(AsyncCall<?> call) {
     return call.future
         .handle(
             (value, failure) ->

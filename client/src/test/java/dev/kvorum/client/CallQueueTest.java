@@ -5,33 +5,64 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.KeyspaceCalls.Begun;
+import dev.kvorum.client.call.Route;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CallQueueTest {
   private static final long TIMEOUT = 1000;
 
-  private final CallQueue queue = new CallQueue();
+  private boolean hasSpareConnections = true;
+  private final CallQueue queue = new CallQueue(() -> hasSpareConnections);
 
-  private static QueuedCall<?> call(Operation operation, long start) {
-    return new QueuedCall<>(
-        operation, new Begun("", true, start, start + TIMEOUT), Reply::isSuccess, Runnable::run);
+  private static AsyncCall<?> call(Operation operation, long start) {
+    return new AsyncCall<>(
+        null,
+        operation,
+        new Begun("", true, start, start + TIMEOUT),
+        Optional.empty(),
+        Reply::isSuccess);
+  }
+
+  private static BlockingCall blocking(Operation operation, long shard) {
+    return new BlockingCall(
+        null, operation, new Begun("", true, 0, TIMEOUT), new Route(null, 0, shard));
+  }
+
+  /** The next batch, whose request ends at once. */
+  private List<QueuedCall> take() {
+    Optional<Lane.Batch> batch = queue.take();
+    batch.ifPresent(queue::end);
+    return batch.map(taken -> taken.calls).orElse(List.of());
+  }
+
+  /** The next batch at that time, whose request stays under way. */
+  private List<QueuedCall> takeAt(long nanos) {
+    queue.at(nanos).tick();
+    return queue.take().map(taken -> taken.calls).orElse(List.of());
+  }
+
+  private BlockingCall addWaiting(Operation operation) {
+    BlockingCall call = blocking(operation, 1);
+    assertEquals(Optional.empty(), queue.beginOrAdd(call));
+    return call;
   }
 
   private static Operation put(String key, int bytes, Option... options) {
     return Operation.put(Operation.utf8(key), new byte[bytes], Condition.always(), options);
   }
 
-  private QueuedCall<?> add(Operation operation, long start) {
-    QueuedCall<?> call = call(operation, start);
-    assertTrue(queue.add(call));
+  private QueuedCall add(Operation operation, long start) {
+    AsyncCall<?> call = call(operation, start);
+    assertTrue(queue.offer(call));
     return call;
   }
 
-  private List<QueuedCall<?>> finish(QueuedCall<?> call) {
-    List<QueuedCall<?>> dropped = new ArrayList<>();
+  private List<QueuedCall> finish(QueuedCall call) {
+    List<QueuedCall> dropped = new ArrayList<>();
     queue.finish(call, dropped);
     return dropped;
   }
@@ -41,11 +72,11 @@ class CallQueueTest {
     var first = add(put("a", 1), 0);
     var second = add(put("a", 1), 0);
     var other = add(put("b", 1), 0);
-    assertEquals(List.of(first, other), queue.take());
-    assertEquals(List.of(), queue.take());
+    assertEquals(List.of(first, other), take());
+    assertEquals(List.of(), take());
     first.end(new NotDoneException("refused"));
     assertEquals(List.of(), finish(first));
-    assertEquals(List.of(second), queue.take());
+    assertEquals(List.of(second), take());
   }
 
   @Test
@@ -54,13 +85,13 @@ class CallQueueTest {
     var write = add(put("a", 1), 0);
     var read = add(Operation.get(Operation.utf8("a")), 0);
     var last = add(put("a", 1), 0);
-    assertEquals(List.of(lost), queue.take());
+    assertEquals(List.of(lost), take());
     lost.end(new OutcomeUnknownException("lost"));
     assertEquals(List.of(write, last), finish(lost));
-    assertEquals(List.of(read), queue.take());
+    assertEquals(List.of(read), take());
     finish(read);
-    assertEquals(List.of(), queue.take());
-    assertTrue(queue.isEmpty());
+    assertEquals(List.of(), take());
+    assertEquals(0, queue.waitingCalls());
   }
 
   @Test
@@ -68,8 +99,8 @@ class CallQueueTest {
     for (int i = 0; i < 300; i++) {
       add(put("k" + i, i < 256 ? 1 : 100 << 10), 0);
     }
-    assertEquals(256, queue.take().size());
-    List<Operation> large = queue.take().stream().map(call -> call.operation).toList();
+    assertEquals(256, take().size());
+    List<Operation> large = take().stream().map(call -> call.operation).toList();
     assertEquals(6, large.size());
     assertTrue(BatchLines.request("shop", large).body().length <= 900 << 10);
   }
@@ -93,9 +124,9 @@ class CallQueueTest {
     var before = add(put("a", 1, Option.noTtl()), 0);
     var joined = add(put("b", 1, Option.ttl(Duration.ofSeconds(1))), 0);
     var alone = add(put("c", 1 << 20), 0);
-    add(put("d", 1), 0);
-    assertEquals(List.of(before, joined), queue.take());
-    assertEquals(List.of(alone), queue.take());
+    var after = add(put("d", 1), 0);
+    assertEquals(List.of(before, joined, after), take());
+    assertEquals(List.of(alone), take());
   }
 
   @Test
@@ -103,22 +134,67 @@ class CallQueueTest {
     var old = add(put("a", 1), 0);
     var behind = add(put("a", 1), 0);
     var young = add(put("b", 1), TIMEOUT / 2);
-    assertEquals(List.of(old), queue.take());
-    assertEquals(List.of(), queue.expire(TIMEOUT / 4 * 3));
-    assertEquals(List.of(behind), queue.expire(TIMEOUT / 10 * 9));
+    assertEquals(List.of(old), take());
+    assertEquals(List.of(), queue.at(TIMEOUT / 4 * 3).expire());
+    assertEquals(List.of(behind), queue.at(TIMEOUT / 10 * 9).expire());
     finish(old);
-    assertEquals(List.of(young), queue.take());
-    assertEquals(List.of(), queue.take());
+    assertEquals(List.of(young), take());
+    assertEquals(List.of(), take());
+  }
+
+  @Test
+  void callsGatherBehindTheRequestOfTheirOwnLaneOnly() {
+    Lane.Batch first = queue.beginOrAdd(blocking(put("a", 1), 1)).orElseThrow();
+    var behind = List.of(addWaiting(put("b", 1)), addWaiting(put("c", 1)));
+
+    assertTrue(queue.beginOrAdd(blocking(put("d", 1), 2)).isPresent());
+    assertTrue(queue.beginOrAdd(blocking(Operation.get(new byte[] {'a'}), 1)).isPresent());
+    assertEquals(List.of(), take());
+    queue.end(first);
+    assertEquals(behind, take());
+    assertTrue(queue.beginOrAdd(blocking(put("a", 1), 1)).isPresent());
+  }
+
+  @Test
+  void aSlowRequestIsPassedEverLaterAndOnlyWithSpareConnections() {
+    long patience = Lane.PATIENCE_NANOS;
+    assertTrue(queue.beginOrAdd(blocking(put("a", 1), 1)).isPresent());
+    var second = addWaiting(put("b", 1));
+    assertEquals(List.of(), takeAt(patience - 1));
+    assertEquals(List.of(second), takeAt(patience));
+
+    var third = addWaiting(put("c", 1));
+    assertEquals(List.of(), takeAt(3 * patience - 1));
+    hasSpareConnections = false;
+    assertEquals(List.of(), takeAt(3 * patience));
+    hasSpareConnections = true;
+    assertEquals(List.of(third), takeAt(3 * patience));
+  }
+
+  @Test
+  void aSecondWriteOfAKeyPassesOrTakesTheNextBatch() {
+    Lane.Batch first = queue.beginOrAdd(blocking(put("a", 1), 1)).orElseThrow();
+    var one = addWaiting(put("a", 1));
+    assertTrue(queue.shouldPass(blocking(put("a", 1), 1)));
+    assertFalse(queue.shouldPass(blocking(put("b", 1), 1)));
+    hasSpareConnections = false;
+    assertFalse(queue.shouldPass(blocking(put("a", 1), 1)));
+    var two = addWaiting(put("a", 1));
+    var other = addWaiting(put("b", 1));
+
+    queue.end(first);
+    assertEquals(List.of(one, other), take());
+    assertEquals(List.of(two), take());
   }
 
   @Test
   void theQueueIsBoundedUntilCallsEnd() {
     Operation large = put("a", 1 << 20);
     int calls = 0;
-    while (queue.add(call(large, 0))) {
+    while (queue.offer(call(large, 0))) {
       assertTrue(++calls <= 32);
     }
-    finish(queue.take().get(0));
-    assertTrue(queue.add(call(large, 0)));
+    finish(take().get(0));
+    assertTrue(queue.offer(call(large, 0)));
   }
 }

@@ -28,6 +28,9 @@ public final class ScriptedNode implements AutoCloseable {
   public final List<Received> requests = new CopyOnWriteArrayList<>();
   public final List<Socket> connections = new CopyOnWriteArrayList<>();
 
+  /** The answer to questions about routes, which the script doesn't get. That of 0.2.0 at first. */
+  public volatile String routes = problem(400, "bad-parameter");
+
   private final ServerSocket socket = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
   private final Function<Received, String> script;
 
@@ -132,8 +135,11 @@ public final class ScriptedNode implements AutoCloseable {
       var in = new BufferedInputStream(client.getInputStream());
       while (true) {
         Received request = read(in);
-        requests.add(request);
-        String answer = script.apply(request);
+        boolean isForRoutes = request.parameter("routes").equals("true");
+        if (!isForRoutes) {
+          requests.add(request);
+        }
+        String answer = isForRoutes ? routes : script.apply(request);
         if (answer.equals(BREAK)) {
           return;
         }

@@ -87,6 +87,16 @@ public final class Call implements AutoCloseable {
         sent, isRepeatable ? Exchanges.Mode.REPEATABLE : Exchanges.Mode.ONCE, reader);
   }
 
+  /** One attempt of a read, which ends the loan of the connection. */
+  <T> Attempt<T> attemptOver(Connection connection, Request request, AnswerReader<T> reader) {
+    return exchanges.exchange(connection, request, Exchanges.Mode.REPEATABLE, reader);
+  }
+
+  /** From now on attempts go to the leader of the route, if there is a connection to it. */
+  public void follow(Optional<Route> route) {
+    exchanges.follow(route);
+  }
+
   /** Returns false if the call must end: its time is over, or it is interrupted or closed. */
   public boolean pauseAfter(Failure failure) {
     boolean goesOn = backoff.pause() && !transport.isClosed();

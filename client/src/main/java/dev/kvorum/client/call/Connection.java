@@ -1,6 +1,7 @@
 package dev.kvorum.client.call;
 
 import dev.kvorum.client.http.HttpConnection;
+import dev.kvorum.client.route.Routes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -12,6 +13,13 @@ final class Connection {
 
   final HttpConnection http;
   final InetSocketAddress address;
+
+  /** The node that it has reached, once it was asked for routes. */
+  volatile String node = Routes.NOBODY;
+
+  /** Whether the pool keeps it after its loan. */
+  boolean isWanted = true;
+
   private final long expiresAtNanos;
   private long idleSinceNanos;
 
@@ -25,6 +33,10 @@ final class Connection {
 
   void becomeIdle(long nowNanos) {
     idleSinceNanos = nowNanos;
+  }
+
+  boolean wasUsedSince(long nanos) {
+    return idleSinceNanos - nanos > 0;
   }
 
   /** Old connections are replaced, so that new nodes get their share of the load. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,12 @@ final class ConnectionPool {
   private final IdleConnections idle;
   private final AtomicInteger turns = new AtomicInteger();
 
+  /** Whether an idle connection to an avoided address will do. */
+  private enum Reuse {
+    IDLE,
+    NONE
+  }
+
   private record Target(Endpoint endpoint, InetSocketAddress address) {}
 
   /**
@@ -43,9 +50,28 @@ final class ConnectionPool {
   /** The caller must end the loan by {@link #giveBack} or {@link #discard}. */
   Connection borrow(long deadlineNanos) throws Endpoints.NoneReachable {
     Connection kept = idle.takePreferred(clock.getAsLong());
-    if (kept != null) {
-      return kept;
-    }
+    return kept != null ? kept : next(Reuse.IDLE, deadlineNanos);
+  }
+
+  /** As {@link #borrow}, of the last used one that is suitable, even if its address is avoided. */
+  @Nullable Connection borrowIdle(Predicate<Connection> isSuitable) {
+    return idle.takeNewest(isSuitable, clock.getAsLong());
+  }
+
+  @Nullable Connection borrowOldest(Predicate<Connection> isSuitable) {
+    return idle.takeOldest(isSuitable, clock.getAsLong());
+  }
+
+  boolean hasAnsweredSince(String node, long nanos) {
+    return idle.has(connection -> connection.node.equals(node) && connection.wasUsedSince(nanos));
+  }
+
+  /** As {@link #borrow}, of a new one. */
+  Connection open(long deadlineNanos) throws Endpoints.NoneReachable {
+    return next(Reuse.NONE, deadlineNanos);
+  }
+
+  private Connection next(Reuse reuse, long deadlineNanos) throws Endpoints.NoneReachable {
     int turn = turns.getAndIncrement() & (Integer.MAX_VALUE >> 1);
     Map<String, ConnectFailedException> failures = new LinkedHashMap<>();
     List<Target> avoided = new ArrayList<>();
@@ -62,18 +88,21 @@ final class ConnectionPool {
         }
       }
     }
-    return borrowAvoided(avoided, deadlineNanos, failures);
+    return borrowAvoided(avoided, reuse, deadlineNanos, failures);
   }
 
   private Connection borrowAvoided(
-      List<Target> targets, long deadlineNanos, Map<String, ConnectFailedException> failures)
+      List<Target> targets,
+      Reuse reuse,
+      long deadlineNanos,
+      Map<String, ConnectFailedException> failures)
       throws Endpoints.NoneReachable {
     long now = clock.getAsLong();
     Map<Target, Long> avoidedNanos = new LinkedHashMap<>();
     targets.forEach(target -> avoidedNanos.put(target, idle.avoidedNanos(target.address(), now)));
     for (var next :
         avoidedNanos.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
-      Connection kept = idle.takeTo(next.getKey().address(), now);
+      Connection kept = reuse == Reuse.IDLE ? idle.takeTo(next.getKey().address(), now) : null;
       Connection connection = kept != null ? kept : open(next.getKey(), deadlineNanos, failures);
       if (connection != null) {
         return connection;

@@ -8,6 +8,7 @@ import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.client.route.Routes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -41,6 +42,9 @@ final class Exchanges {
   private Optional<InetSocketAddress> last = Optional.empty();
   private Optional<ExchangeListener> listener = Optional.empty();
 
+  private Optional<Route> route = Optional.empty();
+  private String lastNode = Routes.NOBODY;
+
   private record Hold(long untilNanos, Failure failure) {}
 
   Exchanges(Transport transport, Backoff backoff, long deadlineNanos) {
@@ -57,6 +61,10 @@ final class Exchanges {
 
   void tell(Optional<ExchangeListener> next) {
     listener = next;
+  }
+
+  void follow(Optional<Route> next) {
+    route = next;
   }
 
   void avoidLast() {
@@ -78,7 +86,7 @@ final class Exchanges {
     count++;
     try {
       while (true) {
-        Connection connection = pool.borrow(deadlineNanos);
+        Connection connection = borrow();
         if (deadlineNanos - System.nanoTime() <= 0) {
           pool.giveBack(connection);
           throw tooLate(connection.http.endpoint());
@@ -86,6 +94,7 @@ final class Exchanges {
         Hold hold = holds.remove(connection.address);
         if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
           last = Optional.of(connection.address);
+          lastNode = connection.node;
           return exchange(connection, request, mode, reader);
         }
         pool.giveBack(connection);
@@ -100,36 +109,54 @@ final class Exchanges {
     }
   }
 
+  private Connection borrow() throws Endpoints.NoneReachable {
+    Connection toLeader =
+        route.isPresent() ? route.get().leaders().borrow(route.get().hash(), lastNode) : null;
+    return toLeader != null ? toLeader : pool.borrow(deadlineNanos);
+  }
+
   /** A request that is sent without time for its answer would have an unknown outcome. */
   private static Endpoints.NoneReachable tooLate(Endpoint endpoint) {
     return new Endpoints.NoneReachable(
         List.of(new ConnectFailedException(endpoint, new SocketTimeoutException())));
   }
 
-  private <T> Attempt<T> exchange(
+  /** Ends the loan of the connection. */
+  <T> Attempt<T> exchange(
       Connection connection, Request request, Mode mode, AnswerReader<T> reader) {
     boolean isReusable = false;
     boolean isDetached = false;
+    boolean isAborted = false;
     long began = listener.isPresent() ? System.nanoTime() : 0;
     try {
       String token = token();
       Request timed = limit(connection, request, mode);
-      Response response =
-          connection.http.exchange(
-              token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token));
+      // Only once: a call that is slow wherever it goes must get its answer.
+      boolean isAbortable = route.isPresent() && mode == Mode.REPEATABLE && count == 1;
+      if (isAbortable) {
+        route.get().beginAbortable(connection);
+      }
+      Response response;
+      try {
+        response =
+            connection.http.exchange(
+                token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token));
+      } finally {
+        isAborted = isAbortable && !route.get().endAbortable(connection);
+      }
       Optional<ProblemDetail> problem = response.problem();
       Attempt<T> attempt =
           problem.isPresent()
               ? answered(connection.address, response, response.failure(problem.get()), token)
               : Attempt.succeeded(reader.read(response));
       isDetached = mode == Mode.STREAM && problem.isEmpty();
-      isReusable = connection.http.reusableAfter(response);
+      isReusable = !isAborted && connection.http.reusableAfter(response);
       report(connection, Optional.of(response), began);
       return attempt;
     } catch (IOException lost) {
       report(connection, Optional.empty(), began);
       // The interrupt of a virtual thread closes its socket, which says nothing about the node.
-      if (!Thread.currentThread().isInterrupted()) {
+      if (!isAborted && !Thread.currentThread().isInterrupted()) {
         pool.lostAt(connection.address);
       }
       return Attempt.failed(AttemptEnd.LOST, new Failure.Lost(connection.http.endpoint(), lost));

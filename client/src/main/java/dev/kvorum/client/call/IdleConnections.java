@@ -6,6 +6,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,44 @@ final class IdleConnections {
     return next;
   }
 
+  /** Takes the last used one that is suitable. */
+  @Nullable Connection takeNewest(Predicate<Connection> isSuitable, long nowNanos) {
+    return takeUsable(() -> pollFirst(idle.iterator(), isSuitable), nowNanos);
+  }
+
+  @Nullable Connection takeOldest(Predicate<Connection> isSuitable, long nowNanos) {
+    return takeUsable(() -> pollFirst(idle.descendingIterator(), isSuitable), nowNanos);
+  }
+
+  private @Nullable Connection takeUsable(Supplier<@Nullable Connection> poll, long nowNanos) {
+    while (true) {
+      Connection next;
+      synchronized (this) {
+        next = poll.get();
+      }
+      if (next == null || next.isUsable(nowNanos)) {
+        return next;
+      }
+      discard(next);
+    }
+  }
+
+  private static @Nullable Connection pollFirst(
+      Iterator<Connection> all, Predicate<Connection> isSuitable) {
+    while (all.hasNext()) {
+      Connection next = all.next();
+      if (isSuitable.test(next)) {
+        all.remove();
+        return next;
+      }
+    }
+    return null;
+  }
+
+  synchronized boolean has(Predicate<Connection> isSuitable) {
+    return idle.stream().anyMatch(isSuitable);
+  }
+
   private synchronized @Nullable Connection poll(
       @Nullable InetSocketAddress address, long nowNanos) {
     if (!idle.isEmpty() && idle.getLast().isExpired(nowNanos)) {
@@ -60,7 +100,7 @@ final class IdleConnections {
   void add(Connection connection, long nowNanos) {
     connection.becomeIdle(nowNanos);
     synchronized (this) {
-      if (!isClosed) {
+      if (!isClosed && connection.isWanted) {
         idle.push(connection);
         return;
       }

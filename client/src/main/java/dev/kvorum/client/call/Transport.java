@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 /** What the calls of one client share. Making one opens nothing. Thread-safe. */
 public final class Transport implements AutoCloseable {
   public static final String CLOSED = "the client is closed";
+  public static final String INTERRUPTED = "the thread is interrupted";
 
   final TransportSettings settings;
   final ConnectionPool pool;
@@ -85,8 +86,17 @@ public final class Transport implements AutoCloseable {
       return new Call(this, deadlineNanos);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new CallFailedException("the thread is interrupted");
+      throw new CallFailedException(INTERRUPTED);
     }
+  }
+
+  /** Whether more than half of the connections are free. */
+  public boolean hasSpareConnections() {
+    return slots.availablePermits() > connectionsMax() / 2;
+  }
+
+  public int connectionsMax() {
+    return settings.connectionsMax();
   }
 
   void end() {

@@ -1,31 +1,12 @@
 package dev.kvorum.kvnode.meta;
 
-/**
- * The hash that decides which shard has a key: the MurmurHash3 x86-32 of its partition key. That is
- * the text between the first <code>{</code> and the next <code>}</code>, if that is not empty, and
- * otherwise the whole key. Keys with the same partition key share a shard.
- */
-public final class PartitionKey {
+import dev.kvorum.client.route.PartitionHash;
 
+/** The hash that decides which shard has a key. Nodes share it with the client, which routes. */
+public final class PartitionKey {
   private PartitionKey() {}
 
   public static int hash(byte[] key) {
-    int open = indexOf(key, (byte) '{', 0);
-    if (open >= 0) {
-      int close = indexOf(key, (byte) '}', open + 1);
-      if (close > open + 1) {
-        return Murmur3.hash(key, open + 1, close);
-      }
-    }
-    return Murmur3.hash(key, 0, key.length);
-  }
-
-  private static int indexOf(byte[] key, byte wanted, int from) {
-    for (int i = from; i < key.length; i++) {
-      if (key[i] == wanted) {
-        return i;
-      }
-    }
-    return -1;
+    return PartitionHash.of(key);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.route.Murmur3;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -1,11 +1,11 @@
-package dev.kvorum.kvnode.meta;
+package dev.kvorum.client.route;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** MurmurHash3 x86-32 with seed 0, by Austin Appleby, who placed it in the public domain. */
-final class Murmur3 {
+public final class Murmur3 {
 
   private static final VarHandle INTS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -15,7 +15,7 @@ final class Murmur3 {
   private Murmur3() {}
 
   /** Hash of the bytes {@code from <= i < to}. */
-  static int hash(byte[] bytes, int from, int to) {
+  public static int hash(byte[] bytes, int from, int to) {
     int hash = 0;
     int at = from;
     for (; at + Integer.BYTES <= to; at += Integer.BYTES) {

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -30,6 +31,8 @@ public final class ScriptedNode implements AutoCloseable {
 
   /** The answer to questions about routes, which the script doesn't get. That of 0.2.0 at first. */
   public volatile String routes = problem(400, "bad-parameter");
+
+  public final AtomicInteger routeQuestions = new AtomicInteger();
 
   private final ServerSocket socket = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
   private final Function<Received, String> script;
@@ -136,7 +139,9 @@ public final class ScriptedNode implements AutoCloseable {
       while (true) {
         Received request = read(in);
         boolean isForRoutes = request.parameter("routes").equals("true");
-        if (!isForRoutes) {
+        if (isForRoutes) {
+          routeQuestions.incrementAndGet();
+        } else {
           requests.add(request);
         }
         String answer = isForRoutes ? routes : script.apply(request);

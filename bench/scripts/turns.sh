@@ -39,9 +39,9 @@ metric() { curl -sSf --max-time 5 "http://127.0.0.1:$((port + 100 + $1))/metrics
 
 # measure NAME SYSTEM OPTION...: one round, added to the file of that name.
 measure() {
-  local name=$1 client=("$dir/kvload")
-  [ "$2" != java ] || client=("${java_load[@]}" dev.kvorum.bench.PutLoad)
-  run "${client[@]}" -pids "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
+  local name=$1 client=(run "$dir/kvload" -pids)
+  [ "$2" != java ] || client=(java_round)
+  "${client[@]}" "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
     >"$dir/$name.round" 2>"$dir/bench.log" || {
     jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/$name.round" >>"$dir/bench.log"
     load_failed "$dir/$name.round"
@@ -51,7 +51,7 @@ measure() {
 }
 
 report() {
-  jq -rs --arg name "$1" 'def median(f): map(f) | sort | .[length / 2 | floor] * 10 | round / 10;
+  jq -rs --arg name "$1" 'def median(f): map(f) | sort | .[length / 2 | floor] | if . < 1 then . * 100 | round / 100 else . * 10 | round / 10 end;
     "\($name): \(median(.perSecond) | floor) keys/s, p50 \(median(.p50Ms)) ms, p99 \(median(.p99Ms)) ms, \(median(.cpuMicros)) µs of CPU a key"' "$dir/$1"
 }
 

@@ -29,6 +29,7 @@ class TidyTest {
           "",
           "image",
           "process",
+          "warmup",
           "node",
           "identity",
           "config",

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.process;
 
+import dev.kvorum.kvnode.warmup.ScratchCluster;
 import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
@@ -25,6 +26,7 @@ public final class Logging {
     }
     var console = new ConsoleHandler();
     console.setFormatter(new LogfmtFormatter());
+    console.setFilter(_ -> !ScratchCluster.ownsCurrentThread());
     root.addHandler(console);
     QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
   }

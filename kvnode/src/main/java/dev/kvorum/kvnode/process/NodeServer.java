@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.http.common.HttpTracing;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.metrics.SampleRing;
 import dev.kvorum.kvnode.node.Node;
-import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.node.NodeResources;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
@@ -18,6 +18,8 @@ import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tracing.SpanExport;
 import dev.kvorum.kvnode.tracing.SpanSampler;
+import dev.kvorum.kvnode.warmup.ScratchNode;
+import dev.kvorum.kvnode.warmup.WarmUp;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,6 +38,7 @@ public final class NodeServer {
   private final HttpServers servers;
   private final Thread sampler;
   private final Optional<SpanExport> spans;
+  private final WarmUp warmUp;
 
   private NodeServer(
       NodeConfig config,
@@ -47,12 +50,24 @@ public final class NodeServer {
     this.node = node;
     this.servers = servers;
     this.spans = spans;
+    warmUp = new WarmUp(config, node, NodeServer::startScratch);
     sampler = Thread.ofVirtual().name("kvorum-samples").start(() -> samples.run(Clock.SYSTEM));
   }
 
   public static NodeServer start(NodeConfig config) throws IOException {
+    NodeServer server = open(config, NodeResources.ofProcess());
+    server.warmUp.start();
+    return server;
+  }
+
+  public static ScratchNode startScratch(NodeConfig config, NodeResources resources)
+      throws IOException {
+    return new Scratch(open(config, resources));
+  }
+
+  private static NodeServer open(NodeConfig config, NodeResources resources) throws IOException {
     var forces = new FsyncTimer();
-    Node node = Node.start(config, forces, new NodeThreads());
+    Node node = Node.start(config, forces, resources);
     var metrics = new Metrics(node.control(), node.cluster());
     metrics.watch(node.wal());
     forces.report(metrics.walSyncNanos());
@@ -115,6 +130,7 @@ public final class NodeServer {
 
   /** For a removed node that waits for its pod to be deleted: it is never ready again. */
   void retire() {
+    warmUp.stop();
     servers.announceDrain();
     node.markDraining();
   }
@@ -122,17 +138,47 @@ public final class NodeServer {
   /** Reports not ready, transfers leadership, answers requests in flight, then closes the node. */
   public void stop() throws IOException {
     LOG.log(System.Logger.Level.INFO, "node {0} stops: handing leadership over", config.name());
+    warmUp.stop();
     servers.announceDrain();
     node.transferLeaderships();
     HttpServers.Drained drained = servers.drain(config.drainTimeout());
-    sampler.interrupt();
-    node.close();
-    spans.ifPresent(SpanExport::close);
+    warmUp.awaitEnd();
+    closeNode();
     LOG.log(
         System.Logger.Level.INFO,
         "node {0} has stopped; requests cut off: {1}",
         config.name(),
         drained.cutOff());
+  }
+
+  private void closeNode() throws IOException {
+    sampler.interrupt();
+    node.close();
+    spans.ifPresent(SpanExport::close);
+  }
+
+  private record Scratch(NodeServer server) implements ScratchNode {
+
+    @Override
+    public NodeControl control() {
+      return server.control();
+    }
+
+    @Override
+    public int clientPort() {
+      return server.servers.clientPort();
+    }
+
+    @Override
+    public int clientTlsPort() {
+      return server.servers.clientTlsPort();
+    }
+
+    @Override
+    public void close() throws IOException {
+      server.servers.close();
+      server.closeNode();
+    }
   }
 
   private static Optional<SpanExport> exportSpans(NodeConfig config, Metrics metrics) {

@@ -162,6 +162,7 @@ public final class ConfigReader {
         duration("sweep-interval"),
         compareInterval(),
         TracingConfig.read(this),
+        WarmUpSetting.read(this),
         replicaThreads(),
         bytes("block-cache"),
         bytes("write-buffers"));

@@ -83,6 +83,7 @@ final class Settings {
     all.put("slow-request", "500ms");
     all.put("tracing-endpoint", "");
     all.put("tracing-ratio", "0");
+    all.put("warm-up", "auto");
     all.put("replica-threads", "auto");
     all.put("block-cache", "64Mi");
     all.put("write-buffers", "64Mi");

@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalListener;
-import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeCommand;
@@ -61,11 +60,11 @@ public final class Node implements AutoCloseable {
   private DiskSpace loggedSpace = DiskSpace.OK;
 
   /** Opens the disk and starts the node; returns before the cluster is ready. */
-  public static Node start(NodeConfig config, WalListener walListener, NodeThreads threads)
+  public static Node start(NodeConfig config, WalListener walListener, NodeResources resources)
       throws IOException {
     NodeDisk disk = NodeDisk.open(config);
     try {
-      var node = new Node(config, disk, walListener, threads);
+      var node = new Node(config, disk, walListener, resources);
       node.start();
       return node;
     } catch (IOException | RuntimeException e) {
@@ -74,20 +73,20 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, NodeDisk disk, WalListener walListener, NodeThreads threads)
+  private Node(NodeConfig config, NodeDisk disk, WalListener walListener, NodeResources resources)
       throws IOException {
     this.config = config;
-    this.threads = threads;
+    threads = resources.threads();
     this.disk = disk;
     PeerIdentity self = disk.identity();
     log =
         NodeWal.open(
             disk.files(),
             disk.membership(),
-            WalOptions.ofVolume(disk.files().sizeBytes()).withSync(config.sync()),
+            resources.wal().apply(disk.files().sizeBytes()).withSync(config.sync()),
             walListener);
     walWriter = new WalWriter(log.wal());
-    platform = new ProductionPlatform(config, disk, threads, walWriter, () -> boot(self));
+    platform = new ProductionPlatform(config, disk, resources, walWriter, () -> boot(self));
     core = new NodeComponents(self, platform, disk.membership(), log, options(config, log));
     lanes = platform.lanes();
     discovery =
@@ -100,8 +99,7 @@ public final class Node implements AutoCloseable {
     bootstrap =
         new ClusterBootstrap(
             config, disk, core.context().map(), lanes, core.joinQueue(), discovery, core::join);
-    var readiness =
-        new NodeReadiness(core, disk, lanes, bootstrap, discovery, platform.termination());
+    var readiness = new NodeReadiness(core, disk, platform, bootstrap, discovery);
     view = view(self.node(), readiness);
     cluster = clusterControl();
     spaceMonitor = Executors.newSingleThreadScheduledExecutor(threads.factory("space"));
@@ -144,6 +142,20 @@ public final class Node implements AutoCloseable {
 
   public HeapBudget heap() {
     return platform.heap();
+  }
+
+  /** The disk space that may be taken before the node comes near to refusing puts. */
+  public long spareDiskBytes() {
+    return log.spareBytes();
+  }
+
+  public WarmUpWindow warmUpWindow() {
+    return platform.warmUpWindow();
+  }
+
+  /** The time that the JVM's compilers have worked since its start. */
+  public long compileNanos() {
+    return platform.compileNanos();
   }
 
   public NodeControl control() {

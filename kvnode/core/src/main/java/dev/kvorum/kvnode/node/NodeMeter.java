@@ -22,12 +22,14 @@ final class NodeMeter implements NodeReporter.Meter {
   private final HeapBudget heap;
   private final NodeWal log;
   private final ClusterMap map;
+  private final NodePlatform platform;
   private final JitWarmup warmup;
   private final RetryStats retryStats = new RetryStats();
   private final LongAdder movedBytes = new LongAdder();
   private final RoundTrips roundTrips = new RoundTrips();
 
   NodeMeter(NodePlatform platform, NodeWal log, ClusterMap map) {
+    this.platform = platform;
     this.log = log;
     this.map = map;
     heap = platform.heap();
@@ -62,9 +64,17 @@ final class NodeMeter implements NodeReporter.Meter {
     return roundTrips.all();
   }
 
+  /**
+   * A node that has completed its warm-up counts as warm, even if it still compiles. Otherwise it
+   * would hand leaderships to the next node of a rolling restart during that one's warm-up.
+   */
   @Override
   public boolean isWarmingUp() {
-    return warmup.isUnderWay(clock.nanos());
+    return switch (platform.warmUp()) {
+      case NONE -> warmup.isUnderWay(clock.nanos());
+      case OPEN -> true;
+      case COMPLETED -> false;
+    };
   }
 
   @Override

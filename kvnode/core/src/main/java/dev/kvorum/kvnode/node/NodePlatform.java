@@ -42,6 +42,10 @@ public interface NodePlatform {
   /** The time that the JVM's compilers have worked since its start. */
   long compileNanos();
 
+  default WarmUpWindow.State warmUp() {
+    return WarmUpWindow.State.NONE;
+  }
+
   /** Starts a long-running task on a thread of its own. */
   void start(String name, Runnable work);
 

@@ -22,22 +22,23 @@ final class NodeReadiness {
   private final ClusterBootstrap bootstrap;
   private final Optional<PodDiscovery> discovery;
   private final NodeTermination termination;
+  private final WarmUpWindow warmUp;
   private volatile boolean wasReady;
   private OptionalLong levelDeadlineNanos = OptionalLong.empty();
 
   NodeReadiness(
       NodeComponents core,
       NodeDisk disk,
-      PeerLanes lanes,
+      ProductionPlatform platform,
       ClusterBootstrap bootstrap,
-      Optional<PodDiscovery> discovery,
-      NodeTermination termination) {
+      Optional<PodDiscovery> discovery) {
     this.core = core;
     this.disk = disk;
-    this.lanes = lanes;
+    lanes = platform.lanes();
     this.bootstrap = bootstrap;
     this.discovery = discovery;
-    this.termination = termination;
+    termination = platform.termination();
+    warmUp = platform.warmUpWindow();
   }
 
   Phase phase() {
@@ -51,9 +52,13 @@ final class NodeReadiness {
       return Phase.STARTING;
     }
     if (!wasReady && core.knowsAllLeaders() && !waitsForFeatureLevel()) {
+      warmUp.begin();
       wasReady = true;
     }
-    return wasReady ? Phase.READY : Phase.STARTING;
+    if (!wasReady) {
+      return Phase.STARTING;
+    }
+    return warmUp.state() == WarmUpWindow.State.OPEN ? Phase.WARMING_UP : Phase.READY;
   }
 
   /** A new cluster would refuse requests for the newest features until it has raised its level. */
@@ -73,6 +78,9 @@ final class NodeReadiness {
               .suspension()
               .map(why -> "it waits until a majority of meta's voters lets it in: " + why)
               .orElseGet(this::missing);
+      case WARMING_UP ->
+          "the node warms up, so that its first clients get quick answers; it already votes,"
+              + " replicates and serves requests";
       case READY -> "";
       case DRAINING ->
           termination.removal().isDone()

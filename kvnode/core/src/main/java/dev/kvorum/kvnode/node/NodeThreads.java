@@ -22,6 +22,16 @@ public final class NodeThreads {
   private static final int CARRIERS_MIN = 2;
 
   private final Map<String, List<Thread>> threads = new ConcurrentHashMap<>();
+  private final Thread.UncaughtExceptionHandler onFailure;
+
+  public NodeThreads() {
+    this(NodeThreads::halt);
+  }
+
+  /** For a node without users' data, whose failure need not end the process. */
+  public NodeThreads(Thread.UncaughtExceptionHandler onFailure) {
+    this.onFailure = onFailure;
+  }
 
   /**
    * Sets the number of carriers of virtual threads. The JDK takes one for each processor, but with
@@ -79,11 +89,11 @@ public final class NodeThreads {
     }
   }
 
-  private static Thread thread(String name, Runnable work) {
+  private Thread thread(String name, Runnable work) {
     return Thread.ofPlatform()
         .daemon()
         .name("kvorum-" + name)
-        .uncaughtExceptionHandler(NodeThreads::halt)
+        .uncaughtExceptionHandler(onFailure)
         .unstarted(work);
   }
 

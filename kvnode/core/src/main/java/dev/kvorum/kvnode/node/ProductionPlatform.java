@@ -24,6 +24,7 @@ import dev.kvorum.kvnode.shard.route.ReadLimit;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,8 @@ final class ProductionPlatform implements NodePlatform {
 
   private final NodeConfig config;
   private final NodeDisk disk;
-  private final HeapBudget heap = HeapBudget.ofThisJvm();
+  private final HeapBudget heap;
+  private final WarmUpWindow warmUpWindow;
   private final NodeThreads threads;
   private final WalWriter walWriter;
   private final ReplicaThreads replicas;
@@ -51,13 +53,16 @@ final class ProductionPlatform implements NodePlatform {
   ProductionPlatform(
       NodeConfig config,
       NodeDisk disk,
-      NodeThreads threads,
+      NodeResources resources,
       WalWriter walWriter,
       Supplier<NodeCommand.NodeBooted> boot)
       throws IOException {
     this.config = config;
     this.disk = disk;
-    this.threads = threads;
+    threads = resources.threads();
+    heap = resources.heap();
+    boolean isRestart = disk.identity().boot() > 1;
+    warmUpWindow = new WarmUpWindow(isRestart ? config.warmUp() : Duration.ZERO, Clock.SYSTEM);
     this.walWriter = walWriter;
     this.boot = boot;
     certificates = new CertificateReloader(config.security().tls(), disk.files(), threads);
@@ -77,6 +82,10 @@ final class ProductionPlatform implements NodePlatform {
 
   CertificateReloader certificates() {
     return certificates;
+  }
+
+  WarmUpWindow warmUpWindow() {
+    return warmUpWindow;
   }
 
   Engines engines() {
@@ -128,6 +137,11 @@ final class ProductionPlatform implements NodePlatform {
     return compilers != null && compilers.isCompilationTimeMonitoringSupported()
         ? TimeUnit.MILLISECONDS.toNanos(compilers.getTotalCompilationTime())
         : 0;
+  }
+
+  @Override
+  public WarmUpWindow.State warmUp() {
+    return warmUpWindow.state();
   }
 
   @Override

@@ -15,6 +15,9 @@ public record OverviewRequest(long start, long sample, long event) {
 
   public static final OverviewRequest ALL = new OverviewRequest(0, 0, 0);
 
+  /** Asks only for the name of the node's phase, which costs it little. */
+  public static final OverviewRequest PHASE = new OverviewRequest(-1, 0, 0);
+
   private static final byte KIND = (byte) 0x8A;
   private static final int BYTES = 1 + 3 * Long.BYTES;
 

@@ -189,6 +189,8 @@ class ConfigReaderTest {
         "ordinal | first | a number from 0",
         "dead-after | 0s | a duration above zero",
         "slow-request | 500 | a duration above zero",
+        "warm-up | 21s | auto, off, or a duration up to 20s",
+        "warm-up | 0s | auto, off, or a duration up to 20s",
         "tracing-ratio | 1.5 | a number from 0 to 1",
         "tracing-ratio | NaN | a number from 0 to 1",
         "tracing-endpoint | collector:4318 | the URL of a collector",

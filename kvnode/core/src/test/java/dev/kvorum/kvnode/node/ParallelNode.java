@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 final class ParallelNode implements AutoCloseable {
 
   private final NodeDisk disk;
-  private final NodeThreads threads = new NodeThreads();
+  private final NodeResources resources = NodeResources.ofProcess();
+  private final NodeThreads threads = resources.threads();
   private final WalWriter log;
   private final ProductionPlatform platform;
   private final ThreadPerReplica replicas = new ThreadPerReplica();
@@ -50,7 +51,7 @@ final class ParallelNode implements AutoCloseable {
         new ProductionPlatform(
             config,
             disk,
-            threads,
+            resources,
             log,
             () -> new NodeBooted(id(), disk.identity().boot(), address(), ""));
     core =

@@ -147,6 +147,7 @@ class AdminOverHttpTest {
   @CsvSource({
     "READY, 200, 200, 200",
     "STARTING, 200, 503, 503",
+    "WARMING_UP, 200, 200, 503",
     "WAITING_TO_JOIN, 200, 200, 503",
     "DRAINING, 200, 200, 503"
   })

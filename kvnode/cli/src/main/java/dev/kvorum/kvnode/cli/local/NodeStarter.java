@@ -106,7 +106,13 @@ final class NodeStarter {
         "--host=" + Ports.LOOPBACK,
         "--peer-port=" + ports.peerOf(number).port(),
         "--allowed-hosts=" + allowedHosts(),
-        "--sync=" + local.sync());
+        "--sync=" + local.sync(),
+        "--warm-up=" + warmUp());
+  }
+
+  /** No load balancer keeps clients from a node that isn't ready, so they would gain nothing. */
+  private String warmUp() {
+    return environment.get("KVORUM_WARM_UP", "off");
   }
 
   private List<String> plainFlags(int number) {

@@ -60,6 +60,8 @@ public interface NodeControl {
     /** Its disk has an identity, but belongs to no cluster yet. */
     WAITING_TO_JOIN,
     STARTING,
+    /** It serves, but doesn't report ready until its JVM has compiled the request path. */
+    WARMING_UP,
     READY,
     DRAINING
   }

@@ -26,6 +26,7 @@ record OverviewNode(
   enum State {
     READY,
     STARTING,
+    WARMING_UP,
     STOPPING,
     SILENT,
     /** Connected, but of a version that has no overview. */
@@ -35,6 +36,7 @@ record OverviewNode(
       return switch (phase) {
         case READY -> READY;
         case WAITING_TO_JOIN, STARTING -> STARTING;
+        case WARMING_UP -> WARMING_UP;
         case DRAINING -> STOPPING;
       };
     }

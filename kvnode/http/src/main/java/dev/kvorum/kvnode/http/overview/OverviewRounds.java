@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.nio.ByteBuffer;
@@ -76,7 +77,13 @@ public final class OverviewRounds {
     var writer = new NodeOverviewWriter(node, cluster.overview(), options, metrics);
     own = writer;
     collector = new OverviewCollector(cluster, writer, options.heap().account(HeapShare.REQUESTS));
-    cluster.overview().answerWith(request -> writer.write(request).encode());
+    cluster
+        .overview()
+        .answerWith(
+            request ->
+                request.equals(OverviewRequest.PHASE)
+                    ? ReadyPeers.reply(node.status().phase())
+                    : writer.write(request).encode());
   }
 
   /**

@@ -1,0 +1,35 @@
+package dev.kvorum.kvnode.config;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+
+/** Reads the setting {@code warm-up}. */
+final class WarmUpSetting {
+
+  private static final String NAME = "warm-up";
+  private static final Duration LIMIT_MAX = Duration.ofSeconds(20);
+  private static final String SECOND_COMPILER_LEVEL = "4";
+
+  private WarmUpSetting() {}
+
+  /** Zero for none. The first compiler alone is done before a warm-up has started. */
+  static Duration read(ConfigReader settings) {
+    return switch (settings.text(NAME)) {
+      case "auto" -> hasSecondCompiler() ? LIMIT_MAX : Duration.ZERO;
+      case "off" -> Duration.ZERO;
+      default ->
+          Quantities.duration(settings.text(NAME))
+              .filter(limit -> limit.compareTo(LIMIT_MAX) <= 0)
+              .orElseThrow(
+                  () -> settings.wrong(NAME, "auto, off, or a duration up to 20s, as 10s"));
+    };
+  }
+
+  private static boolean hasSecondCompiler() {
+    return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+        .getVMOption("TieredStopAtLevel")
+        .getValue()
+        .equals(SECOND_COMPILER_LEVEL);
+  }
+}

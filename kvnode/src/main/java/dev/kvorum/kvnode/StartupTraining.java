@@ -1,40 +1,37 @@
 package dev.kvorum.kvnode;
 
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.Kv;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.DataDirectory;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.process.Logging;
 import dev.kvorum.kvnode.process.NodeServer;
 import dev.kvorum.kvnode.process.ShutdownLogs;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.warmup.LoopbackCluster;
+import dev.kvorum.kvnode.warmup.SyntheticLoad;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * The training run for the JVM's AOT cache, at build time. It does what nodes and clients do in
  * their first seconds: four nodes in this process with {@code rocksdb} and one with {@code memory},
- * with requests over HTTP and between nodes, moving replicas, and a restart. The JVM stores loaded
- * and linked classes and profiles of hot methods in a cache for later starts (JEP 483, 514, 515).
+ * under the load of a warm-up, with moving replicas and a restart. The JVM stores loaded and linked
+ * classes and profiles of hot methods in a cache for later starts (JEP 483, 514, 515).
  *
  * <p>The other engines are left out: each start loads everything in the cache, and theirs would be
  * a thousand classes of a library that few nodes use.
@@ -52,7 +49,15 @@ public final class StartupTraining {
   private static final System.Logger LOG = System.getLogger(StartupTraining.class.getName());
   private static final int FAILED = 3;
   private static final int SHARDS = 4;
-  private static final int REPLICAS_MAX = 3;
+  private static final int CONNECTIONS_EACH = 4;
+
+  /** Later starts compile early only what the second compiler has reached here, so it needs CPU. */
+  private static final int REST_FACTOR = 3;
+
+  private static final Duration STEADY_LOAD = Duration.ofSeconds(8);
+
+  /** Long enough to load its classes. */
+  private static final String WARM_UP = "2s";
 
   /** For one step, on a machine that is busy with other builds or emulates another processor. */
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
@@ -68,14 +73,14 @@ public final class StartupTraining {
   private static final int PORTS_END = 12_000;
 
   private int nextPort = ThreadLocalRandom.current().nextInt(PORTS_FIRST, PORTS_END - 1_000);
-  private final Path folder;
+  private final LoopbackCluster files;
   private final EngineKind engine;
   private final int size;
   private final List<NodeServer> nodes = new ArrayList<>();
   private final List<List<Integer>> ports = new ArrayList<>();
 
   private StartupTraining(Path folder, EngineKind engine) {
-    this.folder = folder;
+    files = new LoopbackCluster(folder);
     this.engine = engine;
     size = engine == EngineKind.ROCKSDB ? 4 : 1;
   }
@@ -102,42 +107,50 @@ public final class StartupTraining {
 
   /** Ends the process if the run takes too long, as a client command may wait forever. */
   private static void haltAtTimeout() {
-    long deadline = System.nanoTime() + RUN_TIMEOUT.toNanos();
-    while (System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(deadline - System.nanoTime());
-    }
+    pause(RUN_TIMEOUT);
     LOG.log(System.Logger.Level.ERROR, "the training run has not ended within {0}", RUN_TIMEOUT);
     Runtime.getRuntime().halt(FAILED);
   }
 
+  /**
+   * The load runs through all changes. Otherwise nodes discard code compiled without such a change
+   * just when they first elect a leader or send a snapshot.
+   */
   private void run() throws IOException {
-    Files.createDirectories(folder);
-    writeClusterFile();
+    for (int node = 0; node < size; node++) {
+      ports.add(List.of(freePort(), freePort(), freePort()));
+    }
+    files.format(ports.stream().map(List::getLast).toList(), SHARDS, engine);
     for (int node = 0; node < size; node++) {
       nodes.add(start(node));
     }
     awaitReady();
-    runClientCommands();
-    if (size > 1) {
-      underLoad(this::drainAndUndrainOne);
+    try (var load = new SyntheticLoad(REST_FACTOR)) {
+      load.start(Endpoint.parseList(urls(0)), CONNECTIONS_EACH);
+      runClientCommands();
+      if (size > 1) {
+        drainAndUndrainOne();
+      }
+      restartOne();
+      // The single node adds only its engine and a few paths to what the cluster runs.
+      pause(size > 1 ? STEADY_LOAD : Duration.ZERO);
+      LOG.log(System.Logger.Level.INFO, "the nodes have served {0} requests", load.answered());
     }
-    underLoad(this::restartOne);
     client("get", "greeting");
     for (NodeServer node : nodes) {
       node.stop();
     }
   }
 
-  /** Runs client commands, long enough for a node's hot methods to show. */
   private void runClientCommands() {
     client("put", "greeting", "hello");
     client("get", "greeting");
     client("get", "greeting", "--consistency=stale");
     client("scan", "--prefix=g");
     client("status");
-    load("put");
+    // Failed requests on a busy machine don't harm the training.
+    kv("bench", "mixed", "--duration=1s", "--connections=16", "--keys=100");
     client("shards", "set", Integer.toString(2 * SHARDS)); // requests wait for a first split
-    load("get");
     client("put", "parting", "bye");
     client("delete", "parting");
   }
@@ -149,35 +162,17 @@ public final class StartupTraining {
     client("nodes", "undrain", last);
   }
 
-  private void restartOne() {
-    try {
-      nodes.get(0).stop();
-      nodes.set(0, start(0));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private void restartOne() throws IOException {
+    nodes.get(0).stop();
+    nodes.set(0, start(0));
     awaitReady();
   }
 
-  /**
-   * Runs a change while clients send requests. Otherwise nodes discard code compiled without such a
-   * change just when they first elect a leader or send a snapshot.
-   */
-  private void underLoad(Runnable change) {
-    Thread clients = Thread.ofPlatform().name("clients").start(() -> load("mixed"));
-    change.run();
-    try {
-      clients.join();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("unexpected interrupt", e);
+  private static void pause(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    while (System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(end - System.nanoTime());
     }
-  }
-
-  /** Ignores the exit code: failed requests on a busy machine don't harm the training. */
-  private void load(String operation) {
-    // The single node adds only its engine and a few paths to what the cluster runs.
-    String duration = size > 1 ? "--duration=3s" : "--duration=1s";
-    kv("bench", operation, duration, "--connections=16", "--keys=1000");
   }
 
   private void client(String... words) {
@@ -204,31 +199,13 @@ public final class StartupTraining {
         ",", ports.stream().map(row -> "http://127.0.0.1:" + row.get(port)).toList());
   }
 
-  private void writeClusterFile() throws IOException {
-    List<BootstrapRecord.Member> members = new ArrayList<>();
-    for (int node = 0; node < size; node++) {
-      ports.add(List.of(freePort(), freePort(), freePort()));
-      members.add(
-          new BootstrapRecord.Member(
-              node, DataDirectory.format(data(node)), "127.0.0.1:" + ports.get(node).get(2)));
-    }
-    var record =
-        new BootstrapRecord(
-            BootstrapRecord.FORMAT,
-            UUID.randomUUID(),
-            members,
-            SHARDS,
-            Math.min(size, REPLICAS_MAX),
-            engine);
-    Files.write(clusterFile(), MetaJson.encode(record));
-  }
-
   private NodeServer start(int node) throws IOException {
     List<Integer> own = ports.get(node);
     Map<String, String> flags =
         Map.of(
-            "data", data(node).toString(),
-            "cluster-file", clusterFile().toString(),
+            "data", files.data(node).toString(),
+            "cluster-file", files.clusterFile().toString(),
+            "warm-up", WARM_UP,
             "client-port", own.get(0).toString(),
             "admin-port", own.get(1).toString(),
             "peer-port", own.get(2).toString());
@@ -256,13 +233,5 @@ public final class StartupTraining {
         }
       }
     }
-  }
-
-  private Path data(int node) {
-    return folder.resolve("node" + node);
-  }
-
-  private Path clusterFile() {
-    return folder.resolve("cluster.json");
   }
 }

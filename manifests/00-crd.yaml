@@ -1077,13 +1077,13 @@ spec:
             - message: "config may set sync, sync-interval, request-timeout, drain-timeout,\
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
                 \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay, tls-old-ca-trust,\
-                \ slow-request, tracing-endpoint, tracing-ratio and compare-interval;\
-                \ the rest is the operator's"
+                \ slow-request, tracing-endpoint, tracing-ratio, compare-interval\
+                \ and warm-up; the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
                 \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request',\
-                \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval'])"
+                \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -1091,18 +1091,23 @@ spec:
                 \ !('idle-timeout' in self.config || 'allowed-origins' in self.config\
                 \ || 'finish-upgrade-after' in self.config || 'sweep-interval' in\
                 \ self.config)"
-            - message: "config.slow-request, config.tracing-endpoint, config.tracing-ratio\
-                \ and config.compare-interval need an image from 0.3.0 on: an older\
-                \ node doesn't start with a setting that it doesn't know"
+            - message: "config.slow-request, config.tracing-endpoint, config.tracing-ratio,\
+                \ config.compare-interval and config.warm-up need an image from 0.3.0\
+                \ on: an older node doesn't start with a setting that it doesn't know"
               rule: "!has(self.config) || !self.image.matches(':0[.][12][.]0(@|$)')\
                 \ || !('slow-request' in self.config || 'tracing-endpoint' in self.config\
-                \ || 'tracing-ratio' in self.config || 'compare-interval' in self.config)"
+                \ || 'tracing-ratio' in self.config || 'compare-interval' in self.config\
+                \ || 'warm-up' in self.config)"
             - message: "config.compare-interval must be off, or a duration from a\
                 \ minute to a year, with its unit, as 24h"
               rule: "!has(self.config) || !('compare-interval' in self.config) ||\
                 \ self.config['compare-interval'] == 'off' || (self.config['compare-interval'].matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
                 s|ms|s|m|h))+$') && duration(self.config['compare-interval']) >= duration('1m')\
                 \ && duration(self.config['compare-interval']) <= duration('8760h'))"
+            - message: "config.warm-up must be auto, off, or whole seconds from 1s\
+                \ to 20s"
+              rule: "!has(self.config) || !('warm-up' in self.config) || self.config['warm-up']\
+                \ in ['auto', 'off'] || self.config['warm-up'].matches('^([1-9]|1[0-9]|20)s$')"
             - message: "config.tracing-endpoint must be the URL of a collector, as\
                 \ http://collector:4318"
               rule: "!has(self.config) || !('tracing-endpoint' in self.config) ||\

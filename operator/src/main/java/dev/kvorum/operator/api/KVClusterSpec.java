@@ -44,12 +44,12 @@ import java.util.Map;
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
             + " 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request', 'tracing-endpoint',"
-            + " 'tracing-ratio', 'compare-interval'])",
+            + " 'tracing-ratio', 'compare-interval', 'warm-up'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
             + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
-            + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio"
-            + " and compare-interval; the"
+            + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio,"
+            + " compare-interval and warm-up; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -63,10 +63,11 @@ import java.util.Map;
     value =
         "!has(self.config) || !self.image.matches(':0[.][12][.]0(@|$)') ||"
             + " !('slow-request' in self.config || 'tracing-endpoint' in self.config ||"
-            + " 'tracing-ratio' in self.config || 'compare-interval' in self.config)",
+            + " 'tracing-ratio' in self.config || 'compare-interval' in self.config ||"
+            + " 'warm-up' in self.config)",
     message =
-        "config.slow-request, config.tracing-endpoint, config.tracing-ratio and config.compare-interval"
-            + " need an image from 0.3.0 on: an older node doesn't start with a setting that it doesn't know")
+        "config.slow-request, config.tracing-endpoint, config.tracing-ratio, config.compare-interval"
+            + " and config.warm-up need an image from 0.3.0 on: an older node doesn't start with a setting that it doesn't know")
 @ValidationRule(
     value =
         "!has(self.config) || !('compare-interval' in self.config) ||"
@@ -77,6 +78,11 @@ import java.util.Map;
     message =
         "config.compare-interval must be off, or a duration from a minute to a year, with its unit,"
             + " as 24h")
+@ValidationRule(
+    value =
+        "!has(self.config) || !('warm-up' in self.config) || self.config['warm-up'] in ['auto', 'off'] ||"
+            + " self.config['warm-up'].matches('^([1-9]|1[0-9]|20)s$')",
+    message = "config.warm-up must be auto, off, or whole seconds from 1s to 20s")
 @ValidationRule(
     value =
         "!has(self.config) || !('tracing-endpoint' in self.config) ||"

@@ -72,6 +72,9 @@ class CrdLiveTest {
             "config: {finish-upgrade-after: 30s}, " + SIZE, "finish-upgrade-after must be"),
         Arguments.of("config: {tracing-ratio: '2'}, " + SIZE, "a number from 0 to 1"),
         Arguments.of("config: {tracing-endpoint: 'collector:4318'}, " + SIZE, "URL of a collector"),
+        Arguments.of("config: {warm-up: 21s}, " + SIZE, "config.warm-up must be auto, off"),
+        Arguments.of(
+            "image: 'kvorum/kvnode:0.2.0', config: {warm-up: 5s}, " + SIZE, "from 0.3.0 on"),
         Arguments.of("config: {compare-interval: 1s}, " + SIZE, "must be off, or a duration"),
         Arguments.of(
             "image: 'kvorum/kvnode:0.2.0', config: {slow-request: 1s}, " + SIZE, "from 0.3.0 on"),
@@ -103,7 +106,7 @@ class CrdLiveTest {
         "resources: {requests: {cpu: 2, memory: 268435456}, limits: {cpu: '2', memory: 256Mi}}",
         "config: {sync: interval, sync-interval: 50ms, dead-after: 24h, block-cache: 64Mi}",
         "config: {tracing-endpoint: 'http://collector.tracing:4318', tracing-ratio: '0.01'}",
-        "config: {slow-request: 100ms, compare-interval: 'off'}",
+        "config: {slow-request: 100ms, compare-interval: 'off', warm-up: 10s}",
         "config: {finish-upgrade-after: 168h, sweep-interval: 10m}");
   }
 

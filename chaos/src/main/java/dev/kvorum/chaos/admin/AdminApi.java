@@ -39,7 +39,7 @@ public final class AdminApi implements AutoCloseable {
 
   /** The id of the node itself: {@code curl http://HOST:9080/admin/status}. */
   public String nodeId(URI admin) throws IOException {
-    return read(send("GET", admin, "/admin/status", TIMEOUT)).path("nodeId").asText();
+    return status(admin).path("nodeId").asText();
   }
 
   /** {@code curl http://HOST:9080/admin/cluster}. */
@@ -54,6 +54,19 @@ public final class AdminApi implements AutoCloseable {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** Such a node isn't ready, but votes, replicates and serves. */
+  public boolean isWarmingUp(URI admin) {
+    try {
+      return status(admin).path("phase").asText().equals("warming-up");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private JsonNode status(URI admin) throws IOException {
+    return read(send("GET", admin, "/admin/status", TIMEOUT));
   }
 
   /** The status of the answer to a request that needs the admin level {@code view}. */

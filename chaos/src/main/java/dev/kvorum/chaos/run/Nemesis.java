@@ -73,7 +73,7 @@ final class Nemesis {
   private StrikeResult.Result tryOnce(Strike strike, long untilNanos) {
     try {
       for (Target.Node killed : killedLast) {
-        if (!settings.overlaps() && !target.isBack(killed, admin)) {
+        if (!settings.overlaps() && !target.isBack(killed, admin) && !warmsUp(killed)) {
           return new StrikeResult.Missed(killed.name() + " is not back yet");
         }
       }
@@ -91,6 +91,12 @@ final class Nemesis {
     } catch (IOException e) {
       return new StrikeResult.Missed(Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
+  }
+
+  /** A warm-up takes longer than the time between two kills, and the node is a member meanwhile. */
+  private boolean warmsUp(Target.Node killed) throws IOException {
+    return target.nodes().stream()
+        .anyMatch(node -> node.name().equals(killed.name()) && admin.isWarmingUp(node.admin()));
   }
 
   private StrikeResult.Result kill(Strike strike, List<Target.Node> nodes, List<String> during)

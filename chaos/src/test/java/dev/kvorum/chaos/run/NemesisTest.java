@@ -1,5 +1,6 @@
 package dev.kvorum.chaos.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
@@ -53,6 +54,21 @@ class NemesisTest {
     assertEquals(
         List.of("10 killed a", "26 killed a", "39 missed: a is not back yet", "42 killed a"),
         results());
+  }
+
+  @Test
+  void aNodeThatWarmsUpIsBack() throws InterruptedException {
+    downSeconds = 16;
+    adminPort.createContext(
+        "/admin/status",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"phase\":\"warming-up\"}".getBytes(UTF_8));
+          }
+        });
+
+    assertEquals(List.of("10 killed a", "20 killed a", "30 killed a", "40 killed a"), results());
   }
 
   @Test

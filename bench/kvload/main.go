@@ -196,13 +196,22 @@ func main() {
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
-	rate := flag.Int("rate", 1000, "puts a second, with -watches")
+	rate := flag.Int("rate", 1000, "puts a second, with -watches or -rolling")
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
 	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
 	pids := flag.String("pids", "", "processes of the servers, separated by blanks: also measure their processor time")
 	volumes := flag.String("endurance", "", "the nodes' volumes, separated by commas: run the mix of ../scripts/endurance, given the client URLs and then the admin URLs")
+	readyURLs := flag.String("rolling", "", "the servers' readiness URLs, separated by commas: put at -rate for -duration, then while the -pids restart one by one")
+	turn := flag.Duration("turn", 0, "with -rolling: the least time between two restarts")
 	flag.Parse()
 	servers := strings.Fields(*pids)
+	if *readyURLs != "" {
+		if err := (rollingRestart{*rate, *keys, *size, *duration, *turn}).measure(flag.Arg(0), strings.Split(*readyURLs, ","), servers); err != nil {
+			fmt.Fprintln(os.Stderr, "kvload:", err)
+			os.Exit(1)
+		}
+		return
+	}
 	if *volumes != "" {
 		os.Exit(endure(servers, strings.Split(*volumes, ","), strings.Split(flag.Arg(0), ","), strings.Split(flag.Arg(1), ","), *duration))
 	}

@@ -23,6 +23,18 @@ etcd_member() {
     --listen-peer-urls "${!number}" --initial-advertise-peer-urls "${!number}" --initial-cluster "${members#,}")
 }
 
+# Three members on this machine; adds their pids to members.
+start_etcd() {
+  local i client
+  for i in 1 2 3; do
+    client=http://127.0.0.1:$((port + 300 + i))
+    etcd_member $i "$client" "$client" http://127.0.0.1:{$((port + 311)),$((port + 312)),$((port + 313))}
+    "${member_command[@]}" >"$dir/e$i.log" 2>&1 &
+    members+=($!)
+  done
+  await 60 curl -sf -o /dev/null "http://127.0.0.1:$((port + 301))/health"
+}
+
 # keyspace_address NAME [ENDPOINTS]
 keyspace_address() {
   local endpoints=${2:-$KVORUM_ENDPOINTS}

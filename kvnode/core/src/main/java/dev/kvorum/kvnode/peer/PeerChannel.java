@@ -70,6 +70,7 @@ final class PeerChannel implements ByteChannel {
   static PeerChannel accepted(
       SocketChannel channel, Optional<Supplier<SSLEngine>> engines, Duration timeout)
       throws IOException {
+    limitSendBuffer(channel);
     TimedSocket socket = tuned(channel);
     socket.setReadTimeout(timeout);
     if (!isTls(socket.peek())) {
@@ -87,8 +88,15 @@ final class PeerChannel implements ByteChannel {
   private static TimedSocket tuned(SocketChannel channel) throws IOException {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-    channel.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
     return new TimedSocket(channel);
+  }
+
+  /**
+   * For all but the sender of a bulk lane. There the kernel sizes the buffer by the distance: this
+   * limit would allow about 10 MB/s at a round trip of 40 ms.
+   */
+  static void limitSendBuffer(SocketChannel channel) throws IOException {
+    channel.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
   }
 
   boolean hasTls() {

@@ -18,20 +18,21 @@ import java.util.function.Consumer;
 record PeerDialer(Optional<LiveTls> tls, Duration timeout) {
 
   PeerChannel dial(PeerAddress address) throws IOException {
-    return dial(address, _ -> {});
+    return dial(address, Hello.Purpose.SWIFT, _ -> {});
   }
 
   /**
    * @param opened gets each socket before it connects, so that another thread can close it
    */
-  PeerChannel dial(PeerAddress address, Consumer<SocketChannel> opened) throws IOException {
+  PeerChannel dial(PeerAddress address, Hello.Purpose lane, Consumer<SocketChannel> opened)
+      throws IOException {
     try {
-      return dial(address, tls, opened);
+      return dial(address, lane, tls, opened);
     } catch (NoTlsException e) {
       if (isTlsRequired()) {
         throw e;
       }
-      return dial(address, Optional.empty(), opened);
+      return dial(address, lane, Optional.empty(), opened);
     }
   }
 
@@ -40,11 +41,17 @@ record PeerDialer(Optional<LiveTls> tls, Duration timeout) {
   }
 
   private PeerChannel dial(
-      PeerAddress address, Optional<LiveTls> with, Consumer<SocketChannel> opened)
+      PeerAddress address,
+      Hello.Purpose lane,
+      Optional<LiveTls> with,
+      Consumer<SocketChannel> opened)
       throws IOException {
     SocketChannel channel = SocketChannel.open();
     try {
       opened.accept(channel);
+      if (lane != Hello.Purpose.BULK) {
+        PeerChannel.limitSendBuffer(channel);
+      }
       channel
           .socket()
           .connect(

@@ -157,7 +157,9 @@ final class PeerLane implements Runnable {
 
   private void attempt(PeerAddress address) throws InterruptedException {
     try (PeerChannel channel =
-        local.dialer().dial(address, each -> attempt = Optional.of(new Attempt(each, address)))) {
+        local
+            .dialer()
+            .dial(address, purpose, each -> attempt = Optional.of(new Attempt(each, address)))) {
       Hello theirs = greet(channel, address, purpose);
       attempt = Optional.empty();
       serve(open(channel), new LaneState.Open(address, theirs.level()));
@@ -213,7 +215,7 @@ final class PeerLane implements Runnable {
   private void renew(LaneSession current, PeerAddress address) {
     Optional<PeerChannel> unused = Optional.empty();
     try {
-      PeerChannel channel = local.dialer().dial(address);
+      PeerChannel channel = local.dialer().dial(address, purpose, _ -> {});
       unused = Optional.of(channel);
       greet(channel, address, purpose.renewal());
       if (replace(current, channel)) {

@@ -5,9 +5,9 @@ import dev.kvorum.kvnode.raft.Message;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the large appends that the followers of a node have received and not written yet. Further
- * ones are dropped, and their leaders send them again. Otherwise a node that comes back gets a full
- * append for each of its shards at once.
+ * Limits the large appends and snapshot chunks that the followers of a node have received and not
+ * written yet. Further ones are dropped, and their leaders send them again. Otherwise a node that
+ * comes back gets a full append for each of its shards at once.
  */
 public final class InboundEntries {
   /** Smaller appends are not counted: a leader has only a few in flight. */
@@ -20,10 +20,14 @@ public final class InboundEntries {
     this.bytesMax = bytesMax;
   }
 
-  private static long countedBytes(Message.Append append) {
+  private static long countedBytes(Message message) {
     long sum = 0;
-    for (Entry entry : append.entries()) {
-      sum += entry.sizeBytes();
+    if (message instanceof Message.Append append) {
+      for (Entry entry : append.entries()) {
+        sum += entry.sizeBytes();
+      }
+    } else if (message instanceof Message.SnapshotChunk chunk) {
+      sum = chunk.bytes().length;
     }
     return sum < COUNTED_BYTES_MIN ? 0 : sum;
   }
@@ -37,13 +41,15 @@ public final class InboundEntries {
     private boolean isWriting;
 
     boolean admits(Message message) {
-      long more = message instanceof Message.Append append ? countedBytes(append) : 0;
-      return more == 0 || reserve(more);
+      long more = countedBytes(message);
+      // Chunks leave half of the room to appends, which requests wait for.
+      return more == 0
+          || reserve(more, message instanceof Message.Append ? bytesMax : bytesMax / 2);
     }
 
-    /** An append has left the inbox. */
-    void handled(Message.Append append) {
-      handled += countedBytes(append);
+    /** A message has left the inbox. */
+    void handled(Message message) {
+      handled += countedBytes(message);
     }
 
     /** All handled entries are on their way to the disk. */
@@ -71,8 +77,8 @@ public final class InboundEntries {
       release(held);
     }
 
-    private synchronized boolean reserve(long more) {
-      if (hasEnded || bytes.get() >= bytesMax) {
+    private synchronized boolean reserve(long more, long limit) {
+      if (hasEnded || bytes.get() >= limit) {
         return false;
       }
       held += more;

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -273,7 +274,7 @@ final class OutgoingSnapshots {
   }
 
   private void goOn(long peer, SnapshotSender sender, RaftCore core, long now) {
-    if (sender.isDue(now)) {
+    while (sender.isDue(now)) {
       post(sender.chunk(route(peer), core.term(), now));
     }
   }
@@ -351,7 +352,12 @@ final class OutgoingSnapshots {
       long now = context.clock().nanos();
 
       var id = new SnapshotId(now, mark.position());
-      var sender = new SnapshotSender(source.open(), id, mark, context.limits().chunkBytes(), now);
+      SnapshotSource opened = source.open();
+      // A stream can repeat only its last chunk.
+      var window =
+          new SnapshotWindow(
+              opened instanceof SnapshotStream ? new AtomicInteger() : context.spareChunks());
+      var sender = new SnapshotSender(opened, id, mark, context.limits().chunkBytes(), window, now);
       files.hold(mark.position());
       sending.put(peer, sender);
       snapshotBytesPerLiveByte = (double) sender.bytes() / lastLiveBytes;

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 
@@ -19,6 +20,7 @@ import java.util.function.LongPredicate;
  *     replica here to another
  * @param pressure the room for writes, here and on other nodes
  * @param room on the disk, for snapshots from node to node
+ * @param spareChunks of snapshots, which may be in flight beside one for each transfer
  * @param entries memory for the log entries of all replicas
  * @param inbound memory for the entries that followers have received
  * @param runningTime without the pauses of this process
@@ -38,6 +40,7 @@ public record ReplicaContext(
     LongAdder movedBytes,
     NodePressure pressure,
     SnapshotDiskBudget room,
+    AtomicInteger spareChunks,
     EntryMemory entries,
     InboundEntries inbound,
     RunningTime runningTime,
@@ -72,6 +75,7 @@ public record ReplicaContext(
         movedBytes,
         pressure,
         new SnapshotDiskBudget(disk, limits.freeBytesMin()),
+        SnapshotWindow.spareChunks(pressure.heap(), limits.chunkBytes()),
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new InboundEntries(limits.entryBytesMax() / 2),
         new RunningTime(clock.nanos()),

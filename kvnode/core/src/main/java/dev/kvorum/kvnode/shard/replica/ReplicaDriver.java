@@ -251,7 +251,10 @@ final class ReplicaDriver {
           core.receive(append);
         }
       }
-      case ReplicaInput.Received(Message message) -> core.receive(message);
+      case ReplicaInput.Received(Message message) -> {
+        inbound.handled(message);
+        core.receive(message);
+      }
       case ReplicaInput.Persisted(Effects.Persist persist) -> persisted(persist);
       case ReplicaInput.Task(var action) -> action.accept(core);
       case ReplicaInput.HoldStep(var step) -> step.accept(hold, now);

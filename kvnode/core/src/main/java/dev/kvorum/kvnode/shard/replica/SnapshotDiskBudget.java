@@ -18,9 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SnapshotDiskBudget {
 
-  /**
-   * Replicas of a node that may have snapshots for peers at a time, each with a chunk in flight.
-   */
+  /** Replicas of a node that may have snapshots for peers at a time. */
   private static final int SENDERS_MAX = 8;
 
   /** Work that frees space leaves this part of the usual free space: half of the reserve. */

@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Sends one snapshot to one peer, a chunk at a time. The peer asks for each offset, so lost
- * messages do no harm. The sender pauses between chunks, to leave most of both nodes and of the
- * network to requests.
+ * Sends one snapshot to one peer, in chunks. The peer takes them only in order, and answers each
+ * with the offset that it needs next; when it gets no further, the sender goes back there. To leave
+ * most of both nodes and of the network to requests, a nearby peer gets one chunk at a time with
+ * pauses between, and a distant one as many as the {@link SnapshotWindow} allows.
  */
 final class SnapshotSender implements AutoCloseable {
 
@@ -43,7 +44,13 @@ final class SnapshotSender implements AutoCloseable {
   private final int chunkBytes;
   private final long total;
   private final long begunAt;
+  private final SnapshotWindow window;
+
+  /** The peer has everything before this offset. */
   private long offset;
+
+  private long nextToSend;
+  private boolean hasSentAll;
 
   /**
    * The offset that the peer last asked for. It is behind {@link #offset} after the peer has
@@ -55,22 +62,27 @@ final class SnapshotSender implements AutoCloseable {
   private int chunksOfSlice;
   private long sliceBegunAt;
 
-  /** Whether the peer waits for the chunk at the offset, which has not been sent. */
-  private boolean isWanted;
+  /** When a chunk last left or arrived. */
+  private long movedAt;
 
-  private long sentAt;
   private long heardAt;
 
   /** When the peer last had a part of the snapshot; at first the time of the start. */
   private long takenAt;
 
   SnapshotSender(
-      SnapshotSource source, SnapshotId id, SnapshotMark mark, int chunkBytes, long nowNanos)
+      SnapshotSource source,
+      SnapshotId id,
+      SnapshotMark mark,
+      int chunkBytes,
+      SnapshotWindow window,
+      long nowNanos)
       throws IOException {
     this.source = source;
     this.id = id;
     this.mark = mark;
     this.chunkBytes = chunkBytes;
+    this.window = window;
     total = source.size();
     begunAt = nowNanos;
     heardAt = nowNanos;
@@ -93,7 +105,7 @@ final class SnapshotSender implements AutoCloseable {
 
   /** Whether every part was sent. A peer may do without the rest: its log may have grown. */
   boolean hasSentAll() {
-    return offset + chunkBytes >= total;
+    return hasSentAll;
   }
 
   /** Whether a replica whose log matches up to an index needs no part of the snapshot. */
@@ -103,23 +115,28 @@ final class SnapshotSender implements AutoCloseable {
 
   /** The next chunk for the peer. */
   Message.SnapshotChunk chunk(Message.Route route, long term, long nowNanos) {
-    sentAt = nowNanos;
-    isWanted = false;
+    movedAt = nowNanos;
     if (chunksOfSlice == 0) {
       sliceBegunAt = nowNanos;
     }
+    long from = nextToSend;
+    nextToSend = Math.min(from + chunkBytes, total);
+    hasSentAll |= nextToSend == total;
+    window.sent(nextToSend, nowNanos);
     byte[] bytes;
     try {
-      bytes = source.read(offset, (int) Math.min(chunkBytes, total - offset));
+      bytes = source.read(from, (int) (nextToSend - from));
     } catch (IOException e) {
       throw new UncheckedIOException("a snapshot of shard " + route.shard() + " can't be read", e);
     }
-    return new Message.SnapshotChunk(route, term, id, mark.membership(), offset, total, bytes);
+    return new Message.SnapshotChunk(route, term, id, mark.membership(), from, total, bytes);
   }
 
   /** The chunk that the peer asked for last, which may be further back. */
   Message.SnapshotChunk chunkAgain(Message.Route route, long term, long nowNanos) {
     offset = askedFor;
+    nextToSend = askedFor;
+    window.clear();
     return chunk(route, term, nowNanos);
   }
 
@@ -140,8 +157,10 @@ final class SnapshotSender implements AutoCloseable {
     }
     if (askedFor > offset) {
       offset = askedFor;
-      isWanted = offset < total;
-      if (++chunksOfSlice == CHUNKS_OF_SLICE) {
+      nextToSend = Math.max(nextToSend, offset);
+      movedAt = nowNanos;
+      window.arrived(offset, roundTripNanos, nowNanos);
+      if (!SnapshotWindow.isDistant(roundTripNanos) && ++chunksOfSlice == CHUNKS_OF_SLICE) {
         long travelled = CHUNKS_OF_SLICE * Math.max(0, roundTripNanos - NEARBY_NANOS);
         throttle.worked(Math.max(0, nowNanos - sliceBegunAt - travelled), nowNanos);
         chunksOfSlice = 0;
@@ -151,11 +170,12 @@ final class SnapshotSender implements AutoCloseable {
 
   /** Whether it is time for the next chunk. */
   boolean isDue(long nowNanos) {
-    return isWanted && throttle.isRested(nowNanos);
+    return nextToSend < total && window.hasRoom() && throttle.isRested(nowNanos);
   }
 
   boolean wantsResend(long nowNanos) {
-    return !isWanted && askedFor < total && nowNanos - sentAt > RESEND_NANOS;
+    boolean waitsForPeer = !window.isEmpty() || nextToSend == total;
+    return waitsForPeer && askedFor < total && nowNanos - movedAt > RESEND_NANOS;
   }
 
   /** Whether the peer has answered several times that it takes nothing yet. */
@@ -169,6 +189,7 @@ final class SnapshotSender implements AutoCloseable {
 
   @Override
   public void close() {
+    window.clear();
     try {
       source.close();
     } catch (IOException e) {

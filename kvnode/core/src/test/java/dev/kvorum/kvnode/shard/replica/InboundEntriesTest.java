@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,22 @@ class InboundEntriesTest {
     one.end();
     assertFalse(one.admits(LARGE));
     assertTrue(other.admits(LARGE));
+  }
+
+  @Test
+  void chunksOfSnapshotsLeaveHalfOfTheRoomToAppends() {
+    var shared = new InboundEntries(40_000).new Part();
+    var id = new Message.SnapshotId(1, LogPosition.ZERO);
+    var chunk =
+        new Message.SnapshotChunk(
+            LARGE.route(), 1, id, Membership.of(1L), 0, 1 << 20, new byte[20_000]);
+
+    assertTrue(shared.admits(chunk));
+    assertFalse(shared.admits(chunk));
+    shared.handled(chunk);
+    shared.turnEnded();
+    assertTrue(shared.admits(chunk));
+    assertTrue(shared.admits(LARGE));
   }
 
   private static Message.Append append(int bytes) {

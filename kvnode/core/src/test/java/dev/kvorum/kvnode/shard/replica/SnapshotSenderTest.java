@@ -14,15 +14,21 @@ import dev.kvorum.kvnode.raft.Message.SnapshotReply;
 import dev.kvorum.kvnode.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SnapshotSenderTest {
 
   private static final Message.Route TO_PEER = new Message.Route(1, 1, 2);
   private static final SnapshotId ID = new SnapshotId(7, new LogPosition(5, 1));
+  private static final int BYTES = 2_000;
   private static final long LATER = 1_000_000_000;
   private static final long MILLI = 1_000_000;
 
+  private static final long FAR = 40 * MILLI;
+  private final AtomicInteger spareChunks = new AtomicInteger(100);
   private final SnapshotSender sender = sender();
 
   @Test
@@ -64,11 +70,11 @@ class SnapshotSenderTest {
   @Test
   void theDistanceToThePeerEarnsNoRest() {
     for (int chunk = 1; chunk <= 4; chunk++) {
-      sender.chunk(TO_PEER, 1, (chunk - 1) * 41L * MILLI);
-      sender.replied(wants(10L * chunk), 40 * MILLI, chunk * 41L * MILLI);
+      sender.chunk(TO_PEER, 1, (chunk - 1) * 5L * MILLI);
+      sender.replied(wants(10L * chunk), 4 * MILLI, chunk * 5L * MILLI);
     }
-    assertFalse(sender.isDue(164 * MILLI + 56 * MILLI - 1));
-    assertTrue(sender.isDue(164 * MILLI + 56 * MILLI), "seven times 2 ms for each chunk");
+    assertFalse(sender.isDue(20 * MILLI + 56 * MILLI - 1));
+    assertTrue(sender.isDue(20 * MILLI + 56 * MILLI), "seven times 2 ms for each chunk");
   }
 
   /** Otherwise the leader writes the whole shard again and again for this peer. */
@@ -85,6 +91,67 @@ class SnapshotSenderTest {
     assertFalse(sender.isGivenUp(602 * LATER), "it has room now");
   }
 
+  @Test
+  void aDistantPeerGetsAChunkMoreForEachFiveMilliseconds() {
+    assertEquals(List.of(1, 2, 4, 8, 9, 9), rounds(FAR, FAR, FAR, FAR, FAR, FAR));
+  }
+
+  @Test
+  void fewerChunksAreInFlightWhenTheyQueueUp() {
+    assertEquals(List.of(1, 2, 4, 8, 1, 2), rounds(FAR, FAR, FAR, 2 * FAR, FAR, FAR));
+  }
+
+  @Test
+  void theNodeBoundsTheChunksInFlightAndGetsThemBack() {
+    spareChunks.set(2);
+    assertEquals(List.of(1, 2, 3, 3), rounds(FAR, FAR, FAR, FAR));
+    assertEquals(3, sendDue(4 * FAR).size());
+    assertEquals(0, spareChunks.get());
+
+    sender.close();
+    assertEquals(2, spareChunks.get());
+  }
+
+  @Test
+  void goesBackToALostChunkOnceHoweverOftenThePeerAsks() {
+    rounds(FAR, FAR, FAR);
+    List<Long> sent = sendDue(3 * FAR);
+    long lost = sent.getFirst();
+    for (int later = 1; later < sent.size(); later++) {
+      sender.replied(wants(lost), FAR, 4 * FAR);
+      assertFalse(sender.isDue(4 * FAR));
+    }
+
+    assertTrue(sender.wantsResend(LATER));
+    assertEquals(lost, sender.chunkAgain(TO_PEER, 1, LATER).offset());
+    assertEquals(100, spareChunks.get());
+    sender.replied(wants(lost + 10), FAR, LATER + FAR);
+    assertEquals(List.of(lost + 10, lost + 20), sendDue(LATER + FAR));
+  }
+
+  /** How many chunks leave in each round, if all replies of a round take this long. */
+  private List<Integer> rounds(long... tookNanos) {
+    List<Integer> counts = new ArrayList<>();
+    long now = 0;
+    for (long took : tookNanos) {
+      List<Long> offsets = sendDue(now);
+      counts.add(offsets.size());
+      now += took;
+      for (long offset : offsets) {
+        sender.replied(wants(offset + 10), FAR, now);
+      }
+    }
+    return counts;
+  }
+
+  private List<Long> sendDue(long nowNanos) {
+    List<Long> offsets = new ArrayList<>();
+    while (sender.isDue(nowNanos)) {
+      offsets.add(sender.chunk(TO_PEER, 1, nowNanos).offset());
+    }
+    return offsets;
+  }
+
   private boolean isDueAfter(long next, long nowNanos) {
     sender.replied(wants(next), 0, nowNanos);
     return sender.isDue(nowNanos);
@@ -94,15 +161,16 @@ class SnapshotSenderTest {
     return new SnapshotReply(TO_PEER.back(), 1, ID, next);
   }
 
-  private static SnapshotSender sender() {
+  private SnapshotSender sender() {
     try {
       DiskFile file = new SimDisk(1).create("snapshots/s");
-      file.write(new ByteBuffer[] {ByteBuffer.allocate(60)}, 0);
+      file.write(new ByteBuffer[] {ByteBuffer.allocate(BYTES)}, 0);
       return new SnapshotSender(
           new SnapshotSource.OfFile(file),
           ID,
           new SnapshotMark(ID.position(), Membership.of(1L, 2L)),
           10,
+          new SnapshotWindow(spareChunks),
           0);
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,7 @@ class SnapshotTransferTest {
             new Message.SnapshotId(1, mark.position()),
             mark,
             100,
+            new SnapshotWindow(new AtomicInteger()),
             0)) {
       assertTrue(!sender.isCoveredBy(8));
       assertTrue(sender.isCoveredBy(9));

@@ -55,6 +55,9 @@ public final class FeatureLevel {
   /** Writes with a writer, and the records that shards keep of writers. */
   public static final int WRITERS = 3;
 
+  /** Forwarded writes that are valid in one term, and that their sender finds in its log. */
+  public static final int FORWARD_IDS = 3;
+
   /** Atomic additions to a number. */
   public static final int ADD = 3;
 

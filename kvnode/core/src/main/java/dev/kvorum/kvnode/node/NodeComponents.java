@@ -185,7 +185,12 @@ public final class NodeComponents {
     deadlines = new DeadlineWatch(platform.clock());
     router =
         new Router(
-            context, liveness::isSilent, deadlines, meter.retryStats(), platform.requestThreads());
+            context,
+            liveness::isSilent,
+            deadlines,
+            meter.retryStats(),
+            platform.requestThreads(),
+            self.node() ^ Long.reverse(self.boot()));
     var coordinatorContext =
         new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     var leaderless = new LeaderlessStore(coordinatorContext, router, platform.requestThreads());

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.ChangeListener;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Footprint;
+import dev.kvorum.kvnode.shard.machine.ForwardId;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
@@ -41,13 +42,13 @@ record CheckedStateMachine(
         next);
     entries.forEach(this::checkLevel);
     Map<Long, WriteResult> ends = new HashMap<>();
-    machine.apply(entries, new Listening(ends, applied.wantsOutcomes()));
+    machine.apply(entries, new Listening(ends, applied));
     context.history().reached(shard, replica, entries, machine);
     node.shardTimeChecker().applied(replica, machine.stampMillis());
     for (Entry entry : entries) {
       WriteResult end = ends.get(entry.index());
       node.durabilityChecker().applied(replica, entry.index());
-      context.history().applied(shard, replica, entry, end, applied.wantsOutcomes());
+      context.history().applied(shard, replica, entry, end, applied.wantsOutcome(entry));
       context
           .trace()
           .note(
@@ -112,7 +113,12 @@ record CheckedStateMachine(
     };
   }
 
-  private record Listening(Map<Long, WriteResult> ends, boolean wantsOutcomes) implements Applied {
+  private record Listening(Map<Long, WriteResult> ends, Applied replica) implements Applied {
+    @Override
+    public boolean wantsOutcome(Entry entry) {
+      return replica.wantsOutcome(entry);
+    }
+
     @Override
     public void applied(Entry entry, WriteResult end) {
       ends.put(entry.index(), end);
@@ -209,6 +215,11 @@ record CheckedStateMachine(
   @Override
   public int featureLevel(byte[] command) {
     return machine.featureLevel(command);
+  }
+
+  @Override
+  public Optional<ForwardId> forwardId(byte[] command) {
+    return machine.forwardId(command);
   }
 
   @Override

@@ -5,8 +5,10 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.sim.KeyChanges.Change;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -147,8 +149,7 @@ final class KeyHistory {
     if (outcome instanceof Outcome.IdempotencyKeyReused || LockClient.isLock(command.key())) {
       return;
     }
-    if (command.requestId().orElse(null) instanceof IdempotencyKey name
-        && isRepeat(name, outcome)) {
+    if (isRepeatOrRefused(command, outcome)) {
       return;
     }
     switch (outcome) {
@@ -157,7 +158,7 @@ final class KeyHistory {
         List<Command.Write> writes = ((WriteGroup) command).writes();
         for (int i = 0; i < writes.size(); i++) {
           if (outcomes.get(i) instanceof Outcome.OfWrite each) {
-            changed(writes.get(i), each);
+            changed(writes.get(i).with(command.requestId()), each);
           }
         }
       }
@@ -177,9 +178,22 @@ final class KeyHistory {
     }
   }
 
-  private boolean isRepeat(IdempotencyKey name, Outcome.OfWrite outcome) {
-    Outcome.OfWrite before =
-        outcomeOfName.putIfAbsent(new String(name.bytes(), StandardCharsets.UTF_8), outcome);
+  /** The writers of these keys are nodes without a replica of the shard. */
+  private boolean isRepeatOrRefused(Command command, Outcome.OfWrite outcome) {
+    return switch (command.requestId().orElse(null)) {
+      case null -> false;
+      case IdempotencyKey(byte[] name) ->
+          isRepeat(new String(name, StandardCharsets.UTF_8), outcome);
+      case WriterRequest request ->
+          outcome instanceof Outcome.Superseded
+              || outcome instanceof Outcome.IdempotencyTableFull
+              || command instanceof Command.Write
+                  && isRepeat(request + Arrays.toString(command.key()), outcome);
+    };
+  }
+
+  private boolean isRepeat(String name, Outcome.OfWrite outcome) {
+    Outcome.OfWrite before = outcomeOfName.putIfAbsent(name, outcome);
     SimFailure.check(
         before == null || before.equals(outcome),
         "a repeat gets the first answer",

@@ -519,6 +519,15 @@ enum Mutant {
   APPLIES_A_LATE_COPY(Scenario.Kind.COUNTED, WriterMutations.lateCopy()),
   /** A line that a split has moved is refused, though a lost attempt may have applied it. */
   REFUSES_A_MOVED_LINE_IN_DOUBT(Scenario.Kind.COUNTED, WriterMutations.refusesMovedLines()),
+  /** A leader proposes a write that was forwarded for another term (safety rule A23). */
+  PROPOSES_IN_ANY_TERM(WriterMutations.inAnyTerm()),
+
+  /** A follower repeats a write that its leader may still commit (safety rule A23). */
+  REPEATS_WITHIN_THE_TERM(WriterMutations.beforeTheTermIsOver()),
+
+  /** A follower repeats a write that came to it in a snapshot (safety rule A23). */
+  REPEATS_AFTER_A_SNAPSHOT(Scenario.Kind.COUNTED, WriterMutations.ignoresTheSnapshot()),
+
   /** The client calls a write not done though one of its attempts was lost. */
   CALLS_THE_UNKNOWN_NOT_DONE(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDoubt()),
   /** The client repeats a write without a writer, as in a leaderless keyspace. */

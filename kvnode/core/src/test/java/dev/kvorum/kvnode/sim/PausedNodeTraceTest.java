@@ -69,6 +69,7 @@ class PausedNodeTraceTest {
 
   @Test
   void aPausedLeaderIsAForwardWithoutAnswer() {
+    third.pause(PAUSE_NANOS);
     leader.pause(PAUSE_NANOS);
 
     List<Stage> stages = write(DEFAULT_KEYSPACE, put("k", "v"));

@@ -79,6 +79,9 @@ final class SimNetwork {
 
   private record Link(int from, int to) {}
 
+  /** Chunks of a snapshot that leave at one moment. */
+  private record Burst(Message.Route route, long atNanos) {}
+
   private final SimContext context;
   private final SplittableRandom random;
   private final List<SimNode> nodes;
@@ -86,6 +89,7 @@ final class SimNetwork {
   private final Map<Link, Long> lastArrival = new HashMap<>();
   private final Map<Integer, Long> lateness = new HashMap<>();
   private final Set<SimNode> withoutRaftMessages = new HashSet<>();
+  private Burst lastBurst;
   private Runnable lateHoldListener = () -> {};
   private Conditions conditions = Conditions.CALM;
   private final Map<Integer, Long> onlyShard = new HashMap<>();
@@ -275,7 +279,14 @@ final class SimNetwork {
             .filter(other -> other.id() == node)
             .findFirst()
             .ifPresent(to -> carryRequest(from, to, payload, request));
-        return request::cancel;
+        long sentAt = from.clock().nanos();
+        return () -> {
+          long waitedMillis = (from.clock().nanos() - sentAt) / MILLI;
+          if (waitedMillis < RouteTestAccess.millisOfWrite(payload).orElse(0)) {
+            context.totals().count("forwarded writes that left a lost leader");
+          }
+          request.cancel();
+        };
       }
     };
   }
@@ -341,8 +352,13 @@ final class SimNetwork {
     }
     from.suspensionChecker().check(message);
     context.totals().count("messages");
-    if (message instanceof Message.SnapshotChunk) {
+    if (message instanceof Message.SnapshotChunk chunk) {
       context.totals().count("snapshot chunks");
+      var burst = new Burst(chunk.route(), context.now());
+      if (burst.equals(lastBurst)) {
+        context.totals().count("snapshot chunks sent ahead");
+      }
+      lastBurst = burst;
     }
     context.events().at(arrival(link), () -> to.receive(from, message));
     if (random.nextDouble() < conditions.duplication()) {

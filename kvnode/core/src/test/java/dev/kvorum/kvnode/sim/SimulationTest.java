@@ -139,13 +139,18 @@ class SimulationTest {
           Scenario.Kind.COMPARED,
           List.of("shards compared", "replacement done", "suspects replaced"),
           Scenario.Kind.ZONED,
-          List.of("zones lost"));
+          List.of("zones lost", "forwarded writes that left a lost leader"));
 
   /** Only some seeds have these, so a few seeds may have none. */
   private static final Map<Scenario.Kind, List<String>> RARE_CHANGES =
       Map.of(
           Scenario.Kind.STEADY,
-          List.of("level 1 to 3", "level 2 to 3", "back to level 1", "back to level 2"),
+          List.of(
+              "level 1 to 3",
+              "level 2 to 3",
+              "back to level 1",
+              "back to level 2",
+              "snapshot chunks sent ahead"),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
           Scenario.Kind.ZONED,

@@ -33,6 +33,19 @@ final class WriterMutations {
         CodeBuilder::iconst_0);
   }
 
+  static Mutation inAnyTerm() {
+    return Mutation.returns("shard.replica.Proposals", "isForAnotherTerm", false);
+  }
+
+  static Mutation beforeTheTermIsOver() {
+    return Mutation.returns("shard.replica.ForwardedWrites$Write", "isTermOver", true);
+  }
+
+  static Mutation ignoresTheSnapshot() {
+    return Mutation.skips(
+        "shard.replica.Proposals", "restored", "shard.replica.ForwardedWrites.restored", _ -> {});
+  }
+
   static Mutation forgetsTheDoubt() {
     var step = Mutation.type(RULES + "$Step");
     return new Mutation(

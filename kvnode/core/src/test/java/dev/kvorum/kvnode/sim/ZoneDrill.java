@@ -33,9 +33,6 @@ final class ZoneDrill {
 
   private static final long OUTAGE_NANOS_MAX = 5 * SECOND;
 
-  /** Short, as a write that was forwarded to the lost leader waits for all of its time. */
-  private static final long WRITE_NANOS = 500 * MILLI;
-
   private static final Topology TOPOLOGY = new Topology(ZoneClient.ZONES, true);
 
   private final SimContext context;
@@ -111,7 +108,7 @@ final class ZoneDrill {
     }
     long deadline = context.now() + OUTAGE_NANOS_MAX;
     for (ShardDescriptor shard : map().shardsOf(ClusterState.DEFAULT_KEYSPACE)) {
-      while (!isWritten(shard, left.get(random.nextInt(left.size())))) {
+      while (!isWritten(shard, left.get(random.nextInt(left.size())), deadline)) {
         SimFailure.check(
             context.now() < deadline,
             "a shard takes writes within 5 s without zone " + zone,
@@ -134,7 +131,7 @@ final class ZoneDrill {
     context.totals().count("zones lost");
   }
 
-  private boolean isWritten(ShardDescriptor shard, SimNode at) {
+  private boolean isWritten(ShardDescriptor shard, SimNode at, long deadline) {
     byte[] key =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> SimClient.bytes("zone" + i))
@@ -146,9 +143,9 @@ final class ZoneDrill {
     at.serve(
         store ->
             outcomes.add(
-                store.write(ClusterState.DEFAULT_KEYSPACE, put, at.clock().nanos() + WRITE_NANOS)));
-    long end = context.now() + 2 * WRITE_NANOS;
-    while (outcomes.isEmpty() && context.now() < end) {
+                store.write(
+                    ClusterState.DEFAULT_KEYSPACE, put, at.clock().nanos() + OUTAGE_NANOS_MAX)));
+    while (outcomes.isEmpty() && context.now() < deadline) {
       context.events().runUntil(context.now() + 10 * MILLI);
     }
     return outcomes.stream()

@@ -40,7 +40,14 @@ public final class CommandCodec {
   private CommandCodec() {}
 
   public static byte[] encode(Command command) {
-    byte[] requestId = RequestIdCodec.encode(command.requestId());
+    return encode(command, RequestIdCodec.encode(command.requestId()));
+  }
+
+  public static byte[] encode(Command command, ForwardId id) {
+    return encode(command, RequestIdCodec.encode(id, command.requestId()));
+  }
+
+  private static byte[] encode(Command command, byte[] requestId) {
     byte[] key = command instanceof Command.Write write ? write.key() : NOTHING;
     byte[] rest =
         switch (command) {
@@ -118,6 +125,12 @@ public final class CommandCodec {
         : RequestIdCodec.decode(littleEndian(encoded).position(REQUEST_ID_AT));
   }
 
+  static Optional<ForwardId> forwardIdOf(byte[] encoded) {
+    return isLoad(encoded)
+        ? Optional.empty()
+        : RequestIdCodec.decodeForwardId(littleEndian(encoded).position(REQUEST_ID_AT));
+  }
+
   /** A command that only logs the shard's time. A shard without deadlines jumps to a later one. */
   public static byte[] catchUp(long millis) {
     byte[] expiresNothing = expire(0);
@@ -152,7 +165,8 @@ public final class CommandCodec {
       loadedRows(encoded);
       return FeatureLevel.RESTORES;
     }
-    return decode(encoded, ValueBytes.SKIPPED).featureLevel();
+    int level = decode(encoded, ValueBytes.SKIPPED).featureLevel();
+    return forwardIdOf(encoded).isPresent() ? Math.max(level, FeatureLevel.FORWARD_IDS) : level;
   }
 
   /** Whether a command is made by {@link #expire} or {@link #cleanUp}. */
@@ -241,11 +255,14 @@ public final class CommandCodec {
         named.map(WriterRequest.class::cast));
   }
 
-  /** Feeds an encoded command without its stamp to a digest. */
+  /** Feeds an encoded command without its stamp and forward id to a digest. */
   static void digestUnstamped(byte[] encoded, MessageDigest digest) {
     int after = STAMP_AT + Long.BYTES;
     digest.update(encoded, 0, STAMP_AT);
-    digest.update(encoded, after, encoded.length - after);
+    digest.update(encoded, after, REQUEST_ID_AT - after);
+    ByteBuffer rest = littleEndian(encoded).position(REQUEST_ID_AT);
+    RequestIdCodec.decodeForwardId(rest);
+    digest.update(rest);
   }
 
   private static final byte[] NOTHING = {};

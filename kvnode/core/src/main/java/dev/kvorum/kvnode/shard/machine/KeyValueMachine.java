@@ -130,6 +130,11 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   @Override
+  public Optional<ForwardId> forwardId(byte[] command) {
+    return CommandCodec.forwardIdOf(command);
+  }
+
+  @Override
   public Optional<byte[]> firstCommand() {
     return state.isPresent()
         ? Optional.empty()
@@ -286,11 +291,10 @@ public final class KeyValueMachine implements StateMachine {
     var batch = new Batch(entries.getLast().index());
     var ends = new WriteResult[entries.size()];
     Counters before = counters;
-    boolean wantsOutcomes = applied.wantsOutcomes();
     for (int i = 0; i < ends.length; i++) {
       Entry entry = entries.get(i);
       switch (entry.kind()) {
-        case COMMAND -> ends[i] = apply(entry, batch, wantsOutcomes);
+        case COMMAND -> ends[i] = apply(entry, batch, applied.wantsOutcome(entry));
         case NOOP, MEMBERSHIP -> {} // handled by Raft
         case SHARD -> throw new Invariant.Broken("a shard command is a batch of its own");
       }

@@ -5,10 +5,13 @@ import java.util.Optional;
 
 /**
  * The request id of a command: u8 0 for none; u8 1 to 64 and so many bytes of an idempotency key;
- * or u8 128, the two halves of a writer's id and the u64 sequence number.
+ * or u8 128, the two halves of a writer's id and the u64 sequence number. A {@link ForwardId} may
+ * stand before it: u8 129 and its three u64.
  */
 final class RequestIdCodec {
   private static final int WRITER = 128;
+  private static final byte FORWARDED = (byte) 129;
+  private static final int FORWARDED_BYTES = 1 + 3 * Long.BYTES;
   private static final byte[] NONE = {0};
 
   private RequestIdCodec() {}
@@ -30,7 +33,28 @@ final class RequestIdCodec {
     };
   }
 
+  static byte[] encode(ForwardId forward, Optional<RequestId> id) {
+    byte[] rest = encode(id);
+    return WireBuffer.in(new byte[FORWARDED_BYTES + rest.length])
+        .put(FORWARDED)
+        .putLong(forward.replica())
+        .putLong(forward.number())
+        .putLong(forward.term())
+        .put(rest)
+        .array();
+  }
+
+  /** Reads the forward id, if there is one. */
+  static Optional<ForwardId> decodeForwardId(ByteBuffer in) {
+    if (!in.hasRemaining() || in.get(in.position()) != FORWARDED) {
+      return Optional.empty();
+    }
+    in.get();
+    return Optional.of(new ForwardId(in.getLong(), in.getLong(), in.getLong()));
+  }
+
   static Optional<RequestId> decode(ByteBuffer in) {
+    decodeForwardId(in);
     int length = Byte.toUnsignedInt(in.get());
     if (length == 0) {
       return Optional.empty();

@@ -132,6 +132,11 @@ public interface StateMachine {
   /** From now on tells this listener of changes of keys. Called before the first entry. */
   void tellChanges(ChangeListener listener);
 
+  /** The mark of a command that a follower's node has forwarded. */
+  default Optional<ForwardId> forwardId(byte[] command) {
+    return Optional.empty();
+  }
+
   /** Completes a command before it is proposed, with the leader's stamp. */
   void stamp(byte[] command, long stamp);
 
@@ -141,10 +146,10 @@ public interface StateMachine {
     void applied(Entry entry, WriteResult end);
 
     /**
-     * Whether any client waits for the ends of the next batch. If not, a plain put counts as a
+     * Whether any client waits here for the end of an entry. If not, a plain put counts as a
      * replacement: to look up whether the key existed may cost a read from disk.
      */
-    default boolean wantsOutcomes() {
+    default boolean wantsOutcome(Entry entry) {
       return true;
     }
   }

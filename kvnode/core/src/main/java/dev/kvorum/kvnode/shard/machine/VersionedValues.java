@@ -61,7 +61,7 @@ final class VersionedValues {
   /**
    * @param nowMillis the stamp of the command's entry
    * @param wantsOutcome whether a client waits for the exact outcome: as in {@link
-   *     StateMachine.Applied#wantsOutcomes}
+   *     StateMachine.Applied#wantsOutcome}
    */
   Outcome.OfWrite apply(Command.Write command, long nowMillis, Batch batch, boolean wantsOutcome) {
     if (!wantsOutcome

@@ -28,6 +28,7 @@ final class Applier {
   private long next;
 
   private long upTo;
+  private long appliedTerm;
   private boolean suspended;
   private boolean waiting;
 
@@ -103,7 +104,13 @@ final class Applier {
       comparisons.applied(replica, last, machine.engine());
     }
     next = last + 1;
+    appliedTerm = entries.get(ready - 1).term();
     return OptionalLong.of(last);
+  }
+
+  /** The term of the last entry of the last batch. */
+  long appliedTerm() {
+    return appliedTerm;
   }
 
   /** Like every shard command, it is a batch of its own. */

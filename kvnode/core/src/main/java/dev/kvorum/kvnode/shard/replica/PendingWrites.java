@@ -42,7 +42,7 @@ final class PendingWrites implements StateMachine.Applied {
   }
 
   @Override
-  public boolean wantsOutcomes() {
+  public boolean wantsOutcome(Entry entry) {
     return !proposed.isEmpty();
   }
 

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.WriteResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 
 /**
  * The writes of one replica. A leader stamps and proposes them and keeps each until its outcome is
@@ -26,6 +27,7 @@ final class Proposals implements StateMachine.Applied {
   private final StateMachine machine;
   private final RaftCore core;
   private final PendingWrites writes = new PendingWrites();
+  private final ForwardedWrites forwarded;
   private final StampClock stampClock = new StampClock();
   private final EntryMemory.Part entries;
   private final ExpirySchedule expirySchedule;
@@ -51,6 +53,9 @@ final class Proposals implements StateMachine.Applied {
     this.machine = machine;
     this.core = core;
     this.traced = traced;
+    forwarded =
+        new ForwardedWrites(
+            options.replica(), machine, new SplittableRandom(options.seed()).nextLong());
     entries = context.entries().new Part();
     admission = new WriteAdmission(options, context.pressure(), machine, core);
     expirySchedule = new ExpirySchedule(machine, context.map(), context.clock().nanos());
@@ -62,19 +67,25 @@ final class Proposals implements StateMachine.Applied {
     return writes.size();
   }
 
+  /** Thread-safe. */
+  ForwardedWrites forwarded() {
+    return forwarded;
+  }
+
   @Override
-  public boolean wantsOutcomes() {
-    return writes.wantsOutcomes();
+  public boolean wantsOutcome(Entry entry) {
+    return writes.wantsOutcome(entry) || forwarded.waitsFor(entry);
   }
 
   @Override
   public void applied(Entry entry, WriteResult end) {
     isBatchStamped |= entry.kind() == EntryKind.COMMAND && end instanceof WriteResult.Ended;
     writes.applied(entry, end);
+    forwarded.applied(entry, end);
   }
 
   void take(PendingWrite write, long now) {
-    if (!core.acceptsProposals()) {
+    if (!core.acceptsProposals() || isForAnotherTerm(write)) {
       write.end(new WriteResult.NotLeader(leaderNode()));
     } else if (writes.size() >= context.limits().queuedMax()
         || isTooMuchForTheLog(write)
@@ -86,6 +97,20 @@ final class Proposals implements StateMachine.Applied {
     } else {
       admit(write);
     }
+  }
+
+  /**
+   * Safety rule A23. Otherwise:
+   *
+   * <ol>
+   *   <li>A write to leader A is held up. Its sender applies an entry of the next leader, and
+   *       repeats the write there.
+   *   <li>A leads again, gets the first copy, and applies the write a second time.
+   * </ol>
+   */
+  private boolean isForAnotherTerm(PendingWrite write) {
+    return !write.isOfShard()
+        && machine.forwardId(write.command()).filter(id -> id.term() != core.term()).isPresent();
   }
 
   private void admit(PendingWrite write) {
@@ -221,6 +246,7 @@ final class Proposals implements StateMachine.Applied {
   /** The state was replaced by a snapshot at an index. */
   void restored(long index) {
     writes.covered(index);
+    forwarded.restored();
     holdTimeForEarlierTerms();
     observeStamp();
   }

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import java.util.OptionalLong;
 
 /** The state of a replica that other threads may read. Written on the replica thread. */
 final class PublishedState {
@@ -10,6 +12,7 @@ final class PublishedState {
 
   private volatile RaftStatus status;
   private volatile long leader;
+  private volatile OptionalLong leaderLostNanos = OptionalLong.empty();
   private volatile long leaseTerm;
   private volatile boolean isOnlyMemberWithAllApplied;
   private volatile boolean isEngineFree;
@@ -39,8 +42,16 @@ final class PublishedState {
     return leader;
   }
 
-  void leader(long next) {
+  void leader(long next, long nowNanos) {
+    if (leader != HardState.NOBODY && next == HardState.NOBODY) {
+      leaderLostNanos = OptionalLong.of(nowNanos);
+    }
     leader = next;
+  }
+
+  /** When the replica last ceased to know a leader. */
+  OptionalLong leaderLostNanos() {
+    return leaderLostNanos;
   }
 
   /** The term in which reads by lease are valid, or 0. */

@@ -96,6 +96,17 @@ public final class RaftReplica {
     return published.leader();
   }
 
+  /** Whether it has lost a leader within the time that an election normally takes. */
+  public boolean hasJustLostLeader() {
+    OptionalLong lost = published.leaderLostNanos();
+    return lost.isPresent()
+        && context.clock().nanos() - lost.getAsLong() < options.raft().electionMaxNanos();
+  }
+
+  public ForwardedWrites forwarded() {
+    return driver.forwarded();
+  }
+
   /** The ordinal of the leader's node, for people. */
   public String leaderOrdinal() {
     return context.map().ordinalOfReplica(leader());

@@ -106,6 +106,11 @@ final class ReplicaDriver {
     return inbound;
   }
 
+  /** Thread-safe. */
+  ForwardedWrites forwarded() {
+    return proposals.forwarded();
+  }
+
   /** The state was at least as new as this moment. Thread-safe. */
   long freshAsOfNanos() {
     return reads.freshAsOfNanos();
@@ -167,6 +172,7 @@ final class ReplicaDriver {
       published.stamp(machine.stampMillis(), context.clock().nanos());
     }
     published.appliedStamp(machine.stampMillis(), context.clock().nanos());
+    forwarded().reached(applier.appliedTerm());
     core.applied(last);
     reads.applied(core.applied());
     hold.takeViewIfApplied();
@@ -361,7 +367,7 @@ final class ReplicaDriver {
     publishPending();
     published.engine(install, compactor);
     if (published.leader() != core.leader() || published.status().quiet() != core.isQuiescent()) {
-      published.leader(core.leader());
+      published.leader(core.leader(), now);
       traced.listenAnew(now);
       publishStatus();
     }

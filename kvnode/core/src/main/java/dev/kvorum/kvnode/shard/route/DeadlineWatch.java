@@ -15,20 +15,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels requests to other nodes at their deadline, so that the waiting threads need no timers of
- * their own.
+ * Cancels requests to other nodes at their deadline, or when their answer is no longer worth
+ * waiting for, so that the waiting threads need no timers of their own.
  */
 public final class DeadlineWatch implements Runnable {
 
   private static final long SWEEP_NANOS = 20_000_000;
 
-  private record Watched(PendingRequest request, long deadlineNanos) {}
+  static final BooleanSupplier NEVER = () -> false;
+
+  private record Watched(PendingRequest request, long deadlineNanos, BooleanSupplier isOver) {}
 
   private final Clock clock;
   private final Map<Long, Watched> requests = new ConcurrentHashMap<>();
@@ -46,12 +49,33 @@ public final class DeadlineWatch implements Runnable {
 
   /** Sends a request to a node and waits for the response, until the deadline at most. */
   public PeerResponse await(Peers peers, long node, byte[] payload, long deadlineNanos) {
+    return await(peers, node, payload, deadlineNanos, NEVER);
+  }
+
+  /**
+   * @param isOver ends the wait early; this watch's thread asks it every 20 ms
+   */
+  PeerResponse await(
+      Peers peers, long node, byte[] payload, long deadlineNanos, BooleanSupplier isOver) {
     var answer = new ResultWaiter<PeerResponse>();
-    long watched = add(peers.request(node, payload, answer::accept), deadlineNanos);
+    PendingRequest request = peers.request(node, payload, answer::accept);
+    return await(answer, new Watched(request, deadlineNanos, isOver));
+  }
+
+  /** Waits until a condition holds, or until the deadline. */
+  void await(BooleanSupplier isOver, long deadlineNanos) {
+    if (!isOver.getAsBoolean() && clock.nanos() - deadlineNanos < 0) {
+      var end = new ResultWaiter<Boolean>();
+      await(end, new Watched(() -> end.accept(true), deadlineNanos, isOver));
+    }
+  }
+
+  private <T> T await(ResultWaiter<T> result, Watched watched) {
+    long id = add(watched);
     try {
-      return answer.await();
+      return result.await();
     } finally {
-      remove(watched);
+      remove(id);
     }
   }
 
@@ -73,7 +97,7 @@ public final class DeadlineWatch implements Runnable {
               handler.answered(response);
             });
     if (!answered.get()) {
-      requests.put(id, new Watched(request, deadlineNanos));
+      requests.put(id, new Watched(request, deadlineNanos, NEVER));
       wakeIfIdle();
       if (answered.get()) { // meanwhile
         requests.remove(id);
@@ -122,8 +146,12 @@ public final class DeadlineWatch implements Runnable {
 
   /** Returns an id for {@link #remove}. */
   long add(PendingRequest request, long deadlineNanos) {
+    return add(new Watched(request, deadlineNanos, NEVER));
+  }
+
+  private long add(Watched watched) {
     long id = nextId.getAndIncrement();
-    requests.put(id, new Watched(request, deadlineNanos));
+    requests.put(id, watched);
     wakeIfIdle();
     return id;
   }
@@ -147,7 +175,8 @@ public final class DeadlineWatch implements Runnable {
       long now = clock.nanos();
       requests.forEach(
           (id, watched) -> {
-            if (now - watched.deadlineNanos() >= 0 && requests.remove(id, watched)) {
+            if ((now - watched.deadlineNanos() >= 0 || watched.isOver().getAsBoolean())
+                && requests.remove(id, watched)) {
               watched.request().cancel();
             }
           });

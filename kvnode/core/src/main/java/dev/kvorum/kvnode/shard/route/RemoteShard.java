@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
@@ -11,10 +13,13 @@ import dev.kvorum.kvnode.shard.machine.ShardRead;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.ForwardedWrites;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A shard whose requests go to a replica on another node. */
@@ -30,13 +35,30 @@ final class RemoteShard implements Shard {
   private final Peers peers;
   private final DeadlineWatch watch;
   private final Clock clock;
+  private final BooleanSupplier isGivenUp;
 
   RemoteShard(long shard, long node, Peers peers, DeadlineWatch watch, Clock clock) {
+    this(shard, node, peers, watch, clock, DeadlineWatch.NEVER);
+  }
+
+  private RemoteShard(
+      long shard,
+      long node,
+      Peers peers,
+      DeadlineWatch watch,
+      Clock clock,
+      BooleanSupplier isGivenUp) {
+    this.isGivenUp = isGivenUp;
     this.shard = shard;
     this.node = node;
     this.peers = peers;
     this.watch = watch;
     this.clock = clock;
+  }
+
+  /** The same shard, whose requests end without an answer as soon as a condition holds. */
+  RemoteShard until(BooleanSupplier condition) {
+    return new RemoteShard(shard, node, peers, watch, clock, condition);
   }
 
   long node() {
@@ -57,6 +79,29 @@ final class RemoteShard implements Shard {
       case PeerResponse.NotTaken _ -> new WriteResult.NotLeader(OptionalLong.empty());
       case PeerResponse.Lost _ -> new WriteResult.Ended(new Outcome.Unknown());
     };
+  }
+
+  /**
+   * Sends a write for which the log of a follower here answers if the leader doesn't.
+   *
+   * @param follower its term is the only one in which the write is valid
+   */
+  WriteResult write(Command command, RaftReplica follower, long deadlineNanos) {
+    try (ForwardedWrites.Write write = follower.forwarded().begin(follower.status().term())) {
+      WriteResult answer =
+          until(() -> write.isTermOver() && write.result().isPresent())
+              .write(
+                  CommandCodec.encode(command, write.id()),
+                  PendingWrite.DiskSpace.of(command),
+                  deadlineNanos);
+      if (!(answer instanceof WriteResult.Ended(Outcome.Unknown _))) {
+        return answer;
+      }
+      watch.await(
+          () -> write.isTermOver() || write.result().isPresent() || follower.hasEnded(),
+          deadlineNanos);
+      return write.result().orElse(answer);
+    }
   }
 
   @Override
@@ -177,6 +222,6 @@ final class RemoteShard implements Shard {
   }
 
   private PeerResponse exchange(byte[] payload, long deadlineNanos) {
-    return watch.await(peers, node, payload, deadlineNanos + GRACE_NANOS);
+    return watch.await(peers, node, payload, deadlineNanos + GRACE_NANOS, isGivenUp);
   }
 }

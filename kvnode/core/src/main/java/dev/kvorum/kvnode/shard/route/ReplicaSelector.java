@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -57,7 +58,8 @@ final class ReplicaSelector {
   /**
    * The replica here if it leads, otherwise the node that seems to lead; empty if none does. While
    * the replica here knows no leader, every other attempt goes to another replica: the one here may
-   * have been removed from its group, or be cut off.
+   * have been removed from its group, or be cut off. That begins only after an election's time:
+   * until then a frozen leader may not count as silent yet.
    */
   Optional<Shard> selectLeader(ShardDescriptor shard, int attempt) {
     Optional<LocalShard> here = placedHere(shard);
@@ -74,9 +76,34 @@ final class ReplicaSelector {
       return Optional.of(remote(shard, at.getAsLong()));
     }
     List<Long> others = othersOf(shard);
-    return attempt % 2 == 0 || others.isEmpty()
+    return attempt % 2 == 0 || others.isEmpty() || replica.hasJustLostLeader()
         ? Optional.empty()
         : Optional.of(remote(shard, guessLeader(shard, others, attempt / 2)));
+  }
+
+  /** The replica here, if it knows the leader and the cluster uses forward ids. */
+  Optional<RaftReplica> follower(ShardDescriptor shard) {
+    return placedHere(shard)
+        .map(LocalShard::replica)
+        .filter(here -> here.leader() != HardState.NOBODY)
+        .filter(_ -> node.map().allows(FeatureLevel.FORWARD_IDS));
+  }
+
+  /**
+   * For a write that may be repeated: gives up on a leader when the replica here follows one on
+   * another node. Without a replica here it gives up when the leader's node falls silent.
+   */
+  RemoteShard untilReplaced(ShardDescriptor shard, RemoteShard leader) {
+    Optional<RaftReplica> here = placedHere(shard).map(LocalShard::replica);
+    return here.isEmpty()
+        ? untilSilent(leader)
+        : leader.until(
+            () -> node.map().nodeOf(here.get().leader()).orElse(leader.node()) != leader.node());
+  }
+
+  /** A node that is silent already is the last resort, and may still answer requests. */
+  private RemoteShard untilSilent(RemoteShard remote) {
+    return isSilent.test(remote.node()) ? remote : remote.until(() -> isSilent.test(remote.node()));
   }
 
   /**
@@ -106,12 +133,12 @@ final class ReplicaSelector {
       return here.get();
     }
     List<Long> nodes = others.isEmpty() ? shard.nodes() : others;
-    return remote(
-        shard,
+    long chosen =
         next(
             nodes,
             usable ? attempt / 2 : attempt,
-            at -> !isSilent.test(at) && slowReplicas.mayAsk(shard.id(), at)));
+            at -> !isSilent.test(at) && slowReplicas.mayAsk(shard.id(), at));
+    return untilSilent(remote(shard, chosen));
   }
 
   /**
@@ -181,7 +208,7 @@ final class ReplicaSelector {
   }
 
   /** A replica that the map no longer has may stay open for long, and hears no leader any more. */
-  private Optional<LocalShard> placedHere(ShardDescriptor shard) {
+  Optional<LocalShard> placedHere(ShardDescriptor shard) {
     return node.local()
         .shard(shard.id())
         .filter(here -> shard.place(here.replica().id()).isPresent());

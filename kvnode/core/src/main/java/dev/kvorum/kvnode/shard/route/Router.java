@@ -34,6 +34,7 @@ public final class Router implements KeyValueStore {
 
   private final ClusterMap map;
   private final ReplicaSelector replicas;
+  private final NodeWriters writers;
   private final Scanner scanner;
   private final RequestRetry.Shared shared;
 
@@ -43,15 +44,18 @@ public final class Router implements KeyValueStore {
   /**
    * @param stats counts the retries of clients' requests
    * @param threads runs each task on a virtual thread of its own
+   * @param start differs for each start of each node
    */
   public Router(
       NodeContext node,
       LongPredicate isSilent,
       DeadlineWatch watch,
       RetryStats stats,
-      Executor threads) {
+      Executor threads,
+      long start) {
     map = node.map();
     replicas = new ReplicaSelector(node, isSilent, watch);
+    writers = new NodeWriters(map, replicas, start);
     scanner = new Scanner(threads);
     shared =
         new RequestRetry.Shared(
@@ -63,16 +67,14 @@ public final class Router implements KeyValueStore {
 
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
-    return send(keyspace, command, writeRequest(keyspace, command), deadlineNanos);
+    return writers.write(
+        keyspace,
+        command,
+        sent -> send(keyspace, sent, writeRequest(keyspace, sent), deadlineNanos));
   }
 
   private WriteRequest writeRequest(String keyspace, Command command) {
-    return new WriteRequest(
-        () -> CommandCodec.encode(command),
-        PendingWrite.DiskSpace.of(command),
-        command.isRepeatable(),
-        replicas,
-        () -> notFound(keyspace));
+    return new WriteRequest(command, replicas, () -> notFound(keyspace));
   }
 
   private Outcome.OfWrite send(
@@ -101,6 +103,10 @@ public final class Router implements KeyValueStore {
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
+    return writers.writeGroup(keyspace, group, sent -> sendGroup(keyspace, sent, deadlineNanos));
+  }
+
+  private List<Outcome.OfWrite> sendGroup(String keyspace, WriteGroup group, long deadlineNanos) {
     WriteRequest request = writeRequest(keyspace, group);
     Outcome.OfWrite outcome = send(keyspace, group, request, deadlineNanos);
     if (!(outcome instanceof Outcome.GroupWritten(List<Outcome> writes))) {
@@ -115,7 +121,7 @@ public final class Router implements KeyValueStore {
     Iterator<Outcome.OfWrite> others =
         moved.isEmpty()
             ? Collections.emptyIterator()
-            : writeGroup(keyspace, new WriteGroup(moved, group.writer()), deadlineNanos).iterator();
+            : sendGroup(keyspace, new WriteGroup(moved, group.writer()), deadlineNanos).iterator();
     return writes.stream()
         .map(each -> each instanceof Outcome.OfWrite written ? written : others.next())
         .map(each -> inDoubt(request, each))

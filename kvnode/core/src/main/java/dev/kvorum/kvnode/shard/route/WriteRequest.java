@@ -1,10 +1,14 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -12,7 +16,8 @@ import java.util.function.Supplier;
  * A write on its way to its shard's leader. It is sent again only after {@link
  * WriteResult.NotLeader} and {@link WriteResult.KeyNotInShard}, which say that it was not applied
  * and never will be. A write with a request id is also sent again after a lost answer, as a repeat
- * gets the outcome of the first: its client need not notice that a leader has died.
+ * gets the outcome of the first: its client need not notice that a leader has died. For any other
+ * write of a client, the log of the replica here may tell what a lost answer would have.
  */
 final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcome.OfWrite> {
 
@@ -21,6 +26,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final boolean idempotent;
   private final ReplicaSelector replicas;
   private final Supplier<Outcome.Refusal> withoutShard;
+  private Optional<Command> ofClient = Optional.empty();
   private boolean mayBeApplied;
 
   /**
@@ -43,6 +49,16 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     this.withoutShard = withoutShard;
   }
 
+  WriteRequest(Command command, ReplicaSelector replicas, Supplier<Outcome.Refusal> withoutShard) {
+    this(
+        () -> CommandCodec.encode(command),
+        PendingWrite.DiskSpace.of(command),
+        command.isRepeatable(),
+        replicas,
+        withoutShard);
+    ofClient = Optional.of(command);
+  }
+
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
     // Otherwise a leader that has lost power takes all of the time, and the request never gets to
@@ -51,7 +67,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     WriteResult end =
         replicas
             .selectLeader(shard, attempt)
-            .map(leader -> leader.write(command.get(), diskSpace, until))
+            .map(leader -> write(shard, leader, until))
             .orElseGet(() -> new WriteResult.NotLeader(OptionalLong.empty()));
     return switch (end) {
       case WriteResult.Ended(Outcome.OfWrite outcome) -> ended(shard, outcome);
@@ -59,6 +75,19 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
       case WriteResult.NotLeader(OptionalLong leader) ->
           replicas.learn(shard, leader) ? new Attempt.Redirected<>() : new Attempt.NoLeader<>();
     };
+  }
+
+  private WriteResult write(ShardDescriptor shard, Shard leader, long untilNanos) {
+    if (leader instanceof RemoteShard remote) {
+      if (isIdempotent()) {
+        return replicas.untilReplaced(shard, remote).write(command.get(), diskSpace, untilNanos);
+      }
+      Optional<RaftReplica> follower = replicas.follower(shard);
+      if (ofClient.isPresent() && follower.isPresent()) {
+        return remote.write(ofClient.get(), follower.get(), untilNanos);
+      }
+    }
+    return leader.write(command.get(), diskSpace, untilNanos);
   }
 
   @Override

@@ -158,7 +158,7 @@ class ExpiryTest {
           public void applied(Entry entry, WriteResult end) {}
 
           @Override
-          public boolean wantsOutcomes() {
+          public boolean wantsOutcome(Entry entry) {
             return false;
           }
         });

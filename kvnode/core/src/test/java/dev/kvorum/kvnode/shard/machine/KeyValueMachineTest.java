@@ -73,7 +73,7 @@ class KeyValueMachineTest {
 
   record Unasked() implements StateMachine.Applied {
     @Override
-    public boolean wantsOutcomes() {
+    public boolean wantsOutcome(Entry entry) {
       return false;
     }
 

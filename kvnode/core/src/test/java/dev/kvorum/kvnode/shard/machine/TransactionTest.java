@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.shard.machine.Transaction.Check;
 import dev.kvorum.kvnode.shard.machine.Transaction.Get;
 import dev.kvorum.kvnode.shard.machine.Transaction.Op;
@@ -198,7 +199,7 @@ class TransactionTest {
     public void applied(dev.kvorum.kvnode.raft.Entry entry, WriteResult end) {}
 
     @Override
-    public boolean wantsOutcomes() {
+    public boolean wantsOutcome(Entry entry) {
       return false;
     }
   }

@@ -54,7 +54,8 @@ class NodeRegistrationTest {
             _ -> false,
             new DeadlineWatch(Clock.SYSTEM),
             new RetryStats(),
-            Thread::startVirtualThread);
+            Thread::startVirtualThread,
+            1);
     var registration =
         new NodeRegistration(
             new NodeBooted(SELF, 7, "host:7080", ""), map, router, () -> isFormed, Clock.SYSTEM);

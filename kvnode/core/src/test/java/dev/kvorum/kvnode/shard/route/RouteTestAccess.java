@@ -48,10 +48,17 @@ public final class RouteTestAccess {
     };
   }
 
+  /** How long its sender waits, if the request is a forwarded write. */
+  public static OptionalLong millisOfWrite(byte[] request) {
+    byte[] plain = TraceCodec.isTracedRequest(request) ? TraceCodec.unwrap(request) : request;
+    return plain[0] == 1 && plain[1] == 1
+        ? OptionalLong.of(RequestCodec.decode(plain).remainingMillis())
+        : OptionalLong.empty();
+  }
+
   /** The answer of a node that has too much to do, if the request is a forwarded write. */
   public static Optional<byte[]> busyAnswerTo(byte[] request) {
-    byte[] plain = TraceCodec.isTracedRequest(request) ? TraceCodec.unwrap(request) : request;
-    boolean isWrite = plain[0] == 1 && plain[1] == 1;
+    boolean isWrite = millisOfWrite(request).isPresent();
     return isWrite ? Optional.of(ReplyCodec.encode(new Outcome.Busy())) : Optional.empty();
   }
 }

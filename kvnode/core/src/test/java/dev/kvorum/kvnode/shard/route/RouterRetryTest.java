@@ -75,7 +75,8 @@ class RouterRetryTest {
         silent::contains,
         watch,
         retryStats,
-        Thread::startVirtualThread);
+        Thread::startVirtualThread,
+        1);
   }
 
   RouterRetryTest() {

@@ -53,7 +53,8 @@ class RouterTest {
         _ -> false,
         watch,
         new RetryStats(),
-        Thread::startVirtualThread);
+        Thread::startVirtualThread,
+        1);
   }
 
   RouterTest() {

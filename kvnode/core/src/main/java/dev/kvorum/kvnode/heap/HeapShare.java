@@ -24,7 +24,10 @@ public enum HeapShare {
   /** Watches, their readers, and changes that are not sent yet. */
   WATCHES(3, 30),
   /** Bodies, values and pages of requests in flight. */
-  REQUESTS(14, 50);
+  REQUESTS(14, 50),
+
+  /** The keys that leaderless replicas have stored lately, for those that were away. */
+  JOURNALS(0, 4);
 
   final int guaranteedPercent;
   final int limitPercent;

@@ -87,6 +87,9 @@ public final class FeatureLevel {
   /** Forwarded reads of several keys. */
   public static final int READ_GROUPS = 3;
 
+  /** Leaderless replicas read each other's journals. */
+  public static final int JOURNALS = 3;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 3;
 

@@ -204,6 +204,7 @@ public final class Node implements AutoCloseable {
     core.deadlines().stop();
     walWriter.stop();
     threads.join("wal");
+    core.saveJournals();
     core.closeViews();
     platform.engines().close();
     disk.membership().logClosed();

@@ -35,11 +35,13 @@ import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.hosting.LogBudget;
 import dev.kvorum.kvnode.shard.leaderless.CoordinatorContext;
+import dev.kvorum.kvnode.shard.leaderless.JournalFollower;
 import dev.kvorum.kvnode.shard.leaderless.KeyspaceStores;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
 import dev.kvorum.kvnode.shard.leaderless.Sweeper;
 import dev.kvorum.kvnode.shard.leaderless.VersionClock;
+import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -110,6 +112,7 @@ public final class NodeComponents {
   private final NodePressure pressure;
   private final Router router;
   private final KeyspaceStores stores;
+  private final JournalFollower journalFollower;
   private final Sweeper sweeper;
   private final FeatureLevelUpgrade levels;
   private final ControlLoop control;
@@ -195,7 +198,8 @@ public final class NodeComponents {
         new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     var leaderless = new LeaderlessStore(coordinatorContext, router, platform.requestThreads());
     stores = new KeyspaceStores(map, router, leaderless);
-    sweeper = new Sweeper(coordinatorContext, dispatcher, options.sweepInterval());
+    journalFollower = new JournalFollower(coordinatorContext, dispatcher);
+    sweeper = new Sweeper(coordinatorContext, journalFollower, options.sweepInterval());
     levels =
         new FeatureLevelUpgrade(
             context,
@@ -339,6 +343,7 @@ public final class NodeComponents {
   void stop() {
     stopping = true;
     sweeper.stop();
+    journalFollower.stop();
     comparisons.stop();
     registration.ifPresent(NodeRegistration::stop);
   }
@@ -358,6 +363,13 @@ public final class NodeComponents {
 
   public BackupControl backups() {
     return backups;
+  }
+
+  /** After the replicas have stopped, and before the engines are closed. */
+  void saveJournals() {
+    local.leaderlessReplicas().stream()
+        .map(RaftReplica::machine)
+        .forEach(machine -> machine.journal().orElseThrow().save(machine.engine()));
   }
 
   /** Closes the views of backups and comparisons, before the engines are closed. */
@@ -431,7 +443,8 @@ public final class NodeComponents {
             shared,
             platform.scheduler(),
             platform.storage(shared, local),
-            options.raft());
+            options.raft(),
+            new JournalMemory(platform.heap().account(HeapShare.JOURNALS)));
     opened.begin();
     platform.syncLog();
     replicas = Optional.of(opened);
@@ -449,6 +462,7 @@ public final class NodeComponents {
     if (!sweeping && map.hasLeaderlessKeyspace()) {
       sweeping = true;
       platform.start("sweeper", sweeper);
+      platform.start("journals", journalFollower);
     }
   }
 

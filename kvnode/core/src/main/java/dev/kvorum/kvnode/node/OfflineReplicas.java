@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.ClusterMapCache;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.RecoveredReplica;
@@ -18,6 +20,7 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
@@ -105,7 +108,8 @@ final class OfflineReplicas implements AutoCloseable {
             context,
             scheduler,
             new ReplicaStorage(context, engines, local),
-            RaftOptions.DEFAULT);
+            RaftOptions.DEFAULT,
+            new JournalMemory(new HeapBudget(0).account(HeapShare.JOURNALS)));
     replicas.begin();
     map.addListener(_ -> replicas.review());
     replicas.review();

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.ForwardId;
+import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
@@ -210,6 +211,11 @@ record CheckedStateMachine(
   @Override
   public RegisterState registerState() {
     return machine.registerState();
+  }
+
+  @Override
+  public Optional<KeyJournal> journal() {
+    return machine.journal();
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import java.util.Collections;
@@ -51,7 +50,7 @@ final class ClusterHistory {
   /** By shard: the settings that any of its replicas has applied. */
   private final Map<Long, Set<ShardSettings>> settings = new HashMap<>();
 
-  private final RegisterHistory registers = new RegisterHistory();
+  private final RegisterHistory registers;
   private final RunTotals runTotals;
   private final KeyHistory keys;
   private final Set<ShardComparison> comparisons = new HashSet<>(Set.of(ShardComparison.NONE));
@@ -61,6 +60,7 @@ final class ClusterHistory {
   ClusterHistory(RunTotals runTotals) {
     this.runTotals = runTotals;
     keys = new KeyHistory(runTotals);
+    registers = new RegisterHistory(runTotals);
   }
 
   /** The highest feature level for which meta has committed a raise. */
@@ -111,7 +111,7 @@ final class ClusterHistory {
   /** A replica's state machine has applied these entries. */
   void reached(long shard, long replica, List<Entry> entries, StateMachine machine) {
     if (isLeaderless(replica)) {
-      registers.applied(replica, entries, new RegisterReader(machine));
+      registers.applied(replica, entries, machine);
     } else {
       machine.shardState().ifPresent(state -> settingsOf(shard).add(state.settings()));
     }

@@ -63,7 +63,10 @@ final class ConvergenceChecker {
    */
   private Optional<String> different(ShardDescriptor shard) {
     List<RaftReplica> replicas =
-        nodes.stream().flatMap(node -> node.leaderlessReplica(shard.id()).stream()).toList();
+        nodes.stream()
+            .flatMap(node -> node.local().stream())
+            .flatMap(local -> local.leaderlessReplica(shard.id()).stream())
+            .toList();
     if (replicas.size() == shard.replicas().size()
         && replicas.stream().anyMatch(ConvergenceChecker::hasDeletions)) {
       return Optional.of(

@@ -45,6 +45,10 @@ final class LeaderlessMutations {
                 Mutation.type("meta.balance.MajorityPurge"), "haveMost", call.typeSymbol()));
   }
 
+  static Mutation ignoresAGap() {
+    return Mutation.returns("shard.leaderless.JournalCursor", "hasGap", false);
+  }
+
   static Mutation versionsWithoutTheNode() {
     return Mutation.replaces(
         "shard.leaderless.VersionClock",

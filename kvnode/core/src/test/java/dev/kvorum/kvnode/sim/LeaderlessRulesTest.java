@@ -404,7 +404,14 @@ class LeaderlessRulesTest {
     write(cluster.node(0), put("k", "v"));
     cluster.pass(100);
     SimNode damaged = cluster.node(2);
-    Engine engine = damaged.leaderlessReplica(shard().id()).orElseThrow().machine().engine();
+    Engine engine =
+        damaged
+            .local()
+            .orElseThrow()
+            .leaderlessReplica(shard().id())
+            .orElseThrow()
+            .machine()
+            .engine();
     var loss = new Batch(engine.appliedIndex());
     loss.delete(EngineKeys.data(SimClient.bytes("k")));
     engine.apply(loss);

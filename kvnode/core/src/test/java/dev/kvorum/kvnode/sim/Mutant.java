@@ -502,6 +502,9 @@ enum Mutant {
   /** A backup reads a leaderless shard from one replica (rule L13). */
   BACKS_UP_ONE_REPLICA(Scenario.Kind.LEADERLESS, BackupMutations.fromOneReplica()),
 
+  /** A leaderless replica goes on after a gap in a journal as if there were none (rule L14). */
+  IGNORES_A_GAP(Scenario.Kind.LEADERLESS, LeaderlessMutations.ignoresAGap()),
+
   /** A fill takes the name as soon as the old shards are closed (rule B12). */
   FILLS_WITHOUT_A_SECOND_CHECK(Scenario.Kind.BACKED_UP, BackupMutations.withoutSecondCheck()),
 

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,12 @@ final class RegisterHistory {
   private final Map<Long, String> lastKeyByReplica = new HashMap<>();
   private final Map<String, Long> highestDeletions = new HashMap<>();
   private final Map<String, Long> acknowledgedByMajority = new HashMap<>();
+  private final JournalHistory journals;
   private long mapVersion;
+
+  RegisterHistory(RunTotals totals) {
+    journals = new JournalHistory(this, totals);
+  }
 
   void acknowledgedByMajority(String key, long version) {
     acknowledgedByMajority.merge(key, version, Math::max);
@@ -85,7 +91,8 @@ final class RegisterHistory {
   }
 
   /** A replica has applied entries, maybe once more after a restart. */
-  void applied(long replica, List<Entry> entries, RegisterReader reader) {
+  void applied(long replica, List<Entry> entries, StateMachine machine) {
+    var reader = new RegisterReader(machine);
     long before = appliedByReplica.getOrDefault(replica, 0L);
     appliedByReplica.merge(replica, entries.getLast().index(), Math::max);
     for (Entry entry : entries) {
@@ -101,9 +108,14 @@ final class RegisterHistory {
           case RegisterCommand.Copy copy -> checkNotOlder(replica, copy.key(), reader);
           case RegisterCommand.Load load ->
               load.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
+          case RegisterCommand.Followed followed ->
+              journals.followed(replica, followed.positions());
           case RegisterCommand.Enter _, RegisterCommand.Compared _, RegisterCommand.Forget _ -> {}
         }
       }
+    }
+    if (entries.getLast().index() > before) {
+      journals.reached(replica, machine.journal().orElseThrow().state().end());
     }
   }
 
@@ -117,6 +129,7 @@ final class RegisterHistory {
     RegisterValue stored = reader.find(key, reader.epoch()).orElse(RegisterValue.NOTHING);
     var at = new KeyAt(replica, text(key));
     lastKeyByReplica.put(replica, at.key());
+    journals.stored(replica, at.key(), stored.version());
     long highest = highestVersions.merge(at, stored.version(), Math::max);
     SimFailure.check(
         stored.value().isEmpty() || stored.version() == highest,

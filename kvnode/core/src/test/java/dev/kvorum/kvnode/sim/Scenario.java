@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -316,6 +317,13 @@ record Scenario(
   }
 
   /** Whether no client uses another keyspace. */
+  /** In some seeds the journals of a node have so little room that they overflow. */
+  OptionalLong journalChunks() {
+    return hasLeaderless() && seed > KnownSeeds.COUNT && seed % 7 < 3
+        ? OptionalLong.of(1 + seed % 7)
+        : OptionalLong.empty();
+  }
+
   boolean hasLeaderlessOnly() {
     return kind == Kind.LEADERLESS;
   }

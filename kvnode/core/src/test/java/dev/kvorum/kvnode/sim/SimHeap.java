@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.shard.machine.JournalMemory;
 
 /** The heap of a simulated machine: each start has a new budget. */
 final class SimHeap {
@@ -17,6 +18,12 @@ final class SimHeap {
   HeapBudget start() {
     budget = new HeapBudget(bytes);
     return budget;
+  }
+
+  /** Until the next start. */
+  void limitJournals(long chunks) {
+    HeapAccount journals = account(HeapShare.JOURNALS);
+    journals.add(journals.limitBytes() - chunks * JournalMemory.RESERVED_CHUNK_BYTES);
   }
 
   HeapAccount account(HeapShare share) {

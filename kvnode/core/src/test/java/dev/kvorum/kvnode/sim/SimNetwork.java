@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.shard.leaderless.LeaderlessTestAccess;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import java.util.HashMap;
@@ -274,6 +275,9 @@ final class SimNetwork {
 
       @Override
       public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
+        if (LeaderlessTestAccess.isFetch(payload)) {
+          context.totals().count(JournalHistory.FETCHES);
+        }
         var request = new SimRequest(from, handler);
         nodes.stream()
             .filter(other -> other.id() == node)

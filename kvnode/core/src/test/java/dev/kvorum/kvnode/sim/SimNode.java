@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -179,11 +180,8 @@ final class SimNode {
         .flatMap(running -> running.replica(shard));
   }
 
-  /** As {@link #replica}, of a leaderless shard. */
-  Optional<RaftReplica> leaderlessReplica(long shard) {
-    return process
-        .filter(running -> !running.isSuspended())
-        .flatMap(running -> running.leaderlessReplica(shard));
+  Optional<LocalShards> local() {
+    return process.filter(running -> !running.isSuspended()).map(SimProcess::local);
   }
 
   /** The node's map of the cluster, if it runs and has one. */

@@ -55,6 +55,7 @@ final class SimPlatform implements NodePlatform {
     this.host = host;
     this.random = random;
     heap = node.heap.start();
+    context.scenario().journalChunks().ifPresent(node.heap::limitJournals);
     requestThreads = new SimRequestThreads(node, this::threadDelay);
     ownThreads = new SimRequestThreads(node, node::shortly);
   }

@@ -29,6 +29,7 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;
 import dev.kvorum.kvnode.shard.replica.ReplicaTurns;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -185,8 +186,8 @@ final class SimProcess implements SimPlatform.Host {
     return core.context().local().replicaOfShard(shard);
   }
 
-  Optional<RaftReplica> leaderlessReplica(long shard) {
-    return core.context().local().leaderlessReplica(shard);
+  LocalShards local() {
+    return core.context().local();
   }
 
   boolean knowsAllLeaders() {

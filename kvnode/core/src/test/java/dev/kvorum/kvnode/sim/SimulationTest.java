@@ -168,7 +168,9 @@ class SimulationTest {
       assertHappened(CHANGES.getOrDefault(kind, List.of()), runTotals);
     }
     if (seeds >= 10 && from > KnownSeeds.COUNT && kind == Scenario.Kind.LEADERLESS) {
-      assertHappened(List.of("leaderless backups checked"), runTotals);
+      assertHappened(
+          List.of("leaderless backups checked", JournalHistory.FETCHES, JournalHistory.GAPS_CLOSED),
+          runTotals);
     }
     if (seeds >= 200) {
       assertHappened(RARE_CHANGES.getOrDefault(kind, List.of()), runTotals);

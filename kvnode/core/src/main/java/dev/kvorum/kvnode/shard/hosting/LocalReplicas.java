@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener.Origin;
+import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterMachine;
@@ -115,6 +116,7 @@ public final class LocalReplicas {
   private final ReplicaScheduler replicaScheduler;
   private final Storage storage;
   private final ReplicaOpener opener;
+  private final JournalMemory journalMemory;
   private final LocalLineage lineage;
   private final KeyTransferWork keyTransfers;
   private final EventLog events;
@@ -153,7 +155,8 @@ public final class LocalReplicas {
       ReplicaContext context,
       ReplicaScheduler replicaScheduler,
       Storage storage,
-      RaftOptions options) {
+      RaftOptions options,
+      JournalMemory journalMemory) {
     this.self = self;
     wal = context.wal();
     clock = context.clock();
@@ -161,6 +164,7 @@ public final class LocalReplicas {
     backgroundQueues = context.background();
     this.replicaScheduler = replicaScheduler;
     this.storage = storage;
+    this.journalMemory = journalMemory;
     opener = new ReplicaOpener(context, options);
     lineage = new LocalLineage(self, wal, context.events(), this::review);
     keyTransfers =
@@ -378,7 +382,8 @@ public final class LocalReplicas {
         opener.open(
             opening,
             replicaEngine.engine(),
-            (engine, _) -> storage.wrapLeaderless(replica, new RegisterMachine(engine)));
+            (engine, _) ->
+                storage.wrapLeaderless(replica, new RegisterMachine(engine, journalMemory)));
     start(opened, storage::registerLeaderless);
   }
 

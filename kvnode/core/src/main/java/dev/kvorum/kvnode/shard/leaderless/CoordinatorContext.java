@@ -3,10 +3,13 @@ package dev.kvorum.kvnode.shard.leaderless;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -35,6 +38,14 @@ public record CoordinatorContext(
   long attemptUntil(long deadlineNanos) {
     long until = node.clock().nanos() + ATTEMPT_NANOS;
     return until - deadlineNanos < 0 ? until : deadlineNanos;
+  }
+
+  /** Empty until a replica here has applied its log, and entered the epoch of the map. */
+  Optional<ShardDescriptor> shardOf(RaftReplica replica) {
+    return node.map()
+        .shard(replica.shard())
+        .filter(_ -> replica.isOnlyMemberWithAllApplied())
+        .filter(shard -> new RegisterReader(replica.machine()).epoch() == shard.epoch());
   }
 
   /** A request to store a client's value, or deletion, with its version. */

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
-import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -16,9 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Compares a leaderless replica here with others, page by page in the order of the keys, in one
@@ -29,8 +26,6 @@ final class ReplicaComparison {
   private static final int ROWS_MAX = 1024;
   private static final int BYTES_MAX = 256 << 10;
   private static final int ATTEMPTS = 2;
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
-  private static final long BUSY_NANOS = Duration.ofMillis(10).toNanos();
 
   /** How long it rests after each page, as a multiple of the time that the page took. */
   private static final int REST = 19;
@@ -42,6 +37,7 @@ final class ReplicaComparison {
 
   private final CoordinatorContext context;
   private final RaftReplica replica;
+  private final OwnReplica here;
   private final RegisterReader reader;
   private final ShardDescriptor shard;
   private final Clock clock;
@@ -68,6 +64,7 @@ final class ReplicaComparison {
     clock = context.node().clock();
     rest = isUrgent ? URGENT_REST : REST;
     this.goesOn = goesOn;
+    here = new OwnReplica(context, replica, shard, goesOn);
   }
 
   /**
@@ -127,21 +124,9 @@ final class ReplicaComparison {
   }
 
   private Optional<RegisterPage> ownPage(KeyRange range) {
-    return whileOpen(
+    return here.whileOpen(
             () -> reader.page(range, Direction.FORWARD, ROWS_MAX, BYTES_MAX, shard.epoch()))
         .flatMap(page -> page);
-  }
-
-  /** Empty if the replica has ended meanwhile, and its engine is closed. */
-  private <T> Optional<T> whileOpen(Supplier<T> read) {
-    try {
-      return Optional.of(read.get());
-    } catch (EngineException e) {
-      if (replica.hasEnded()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
   }
 
   /**
@@ -165,7 +150,7 @@ final class ReplicaComparison {
             ROWS_MAX,
             BYTES_MAX,
             own.digest());
-    context.calls().ask(round, _ -> request, clock.nanos() + TIMEOUT_NANOS);
+    context.calls().ask(round, _ -> request, here.deadlineNanos());
     RegisterPage page = own;
     for (long node : nodes) {
       Optional<RegisterPage> merged =
@@ -184,34 +169,7 @@ final class ReplicaComparison {
 
   private Optional<RegisterPage> takeOver(RegisterPage own, RegisterPage theirs) {
     MergedPage merged = MergedPage.of(own, theirs);
-    List<ReplicaRequest.Store> newer =
-        merged.newer().stream()
-            .map(row -> context.copy(shard, row.key(), row.value(), clock.nanos() + TIMEOUT_NANOS))
-            .toList();
-    List<CompletableFuture<ReplicaReply>> replies = newer.stream().map(this::store).toList();
-    boolean stored = true;
-    for (int i = 0; i < newer.size(); i++) {
-      stored &= isStored(newer.get(i), replies.get(i).join());
-    }
-    long bytes = merged.newer().stream().mapToLong(RegisterPage.Row::bytes).sum();
-    context.movedBytes().add(bytes);
-    return stored ? Optional.of(merged.page()) : Optional.empty();
-  }
-
-  /** Tries again while the replica here is busy. */
-  private boolean isStored(ReplicaRequest.Store store, ReplicaReply first) {
-    ReplicaReply reply = first;
-    while (reply instanceof ReplicaReply.Busy && !replica.hasEnded() && goesOn.getAsBoolean()) {
-      clock.parkNanos(this, BUSY_NANOS);
-      reply = store(store).join();
-    }
-    return reply instanceof ReplicaReply.Stored;
-  }
-
-  private CompletableFuture<ReplicaReply> store(ReplicaRequest.Store store) {
-    var reply = new CompletableFuture<ReplicaReply>();
-    context.calls().answerHere(store, reply::complete);
-    return reply;
+    return here.copy(merged.newer()) ? Optional.of(merged.page()) : Optional.empty();
   }
 
   /**
@@ -226,7 +184,7 @@ final class ReplicaComparison {
         known.comparedEpoch() == shard.epoch()
             && (!isWhole || known.wholeEpoch() == shard.epoch())
             && known.deletions() == deletions;
-    return isKnown || log(new RegisterCommand.Compared(shard.epoch(), isWhole, deletions));
+    return isKnown || here.log(new RegisterCommand.Compared(shard.epoch(), isWhole, deletions));
   }
 
   /**
@@ -242,21 +200,16 @@ final class ReplicaComparison {
     while (goesOn.getAsBoolean()) {
       long begun = clock.nanos();
       KeyRange range = left;
-      Optional<List<byte[]>> keys = whileOpen(() -> reader.forgotten(range, ROWS_MAX));
+      Optional<List<byte[]>> keys = here.whileOpen(() -> reader.forgotten(range, ROWS_MAX));
       if (keys.filter(List::isEmpty).isPresent()) {
         return true;
       }
-      if (keys.isEmpty() || !log(new RegisterCommand.Forget(shard.epoch(), keys.get()))) {
+      if (keys.isEmpty() || !here.log(new RegisterCommand.Forget(shard.epoch(), keys.get()))) {
         return false;
       }
       left = new KeyRange(keys.get().getLast(), left.end());
       restAfter(begun);
     }
     return false;
-  }
-
-  private boolean log(RegisterCommand command) {
-    ReplicaRequest.Store store = context.store(shard, command, true, clock.nanos() + TIMEOUT_NANOS);
-    return isStored(store, store(store).join());
   }
 }

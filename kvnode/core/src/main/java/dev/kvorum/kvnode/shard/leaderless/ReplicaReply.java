@@ -1,9 +1,13 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.shard.machine.JournalEntry;
+import dev.kvorum.kvnode.shard.machine.JournalPosition;
+import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The answer of one replica of a leaderless shard. As bytes, little-endian: u8 kind, then the
@@ -24,6 +28,14 @@ sealed interface ReplicaReply {
 
   /** The replica's rows have the digest of the request. */
   record Same() implements ReplicaReply {}
+
+  record Entries(KeyJournal.Page page) implements ReplicaReply {}
+
+  /** The replica's journal can't continue at the position of the request. */
+  record Gap(JournalPosition end) implements ReplicaReply {}
+
+  /** Of the first keys of the request, in their order. */
+  record Values(List<RegisterValue> values) implements ReplicaReply {}
 
   /** Nobody knows whether the replica stores the write. */
   record Unknown() implements ReplicaReply {}
@@ -61,6 +73,9 @@ sealed interface ReplicaReply {
   byte DISK_FULL = 7;
   byte UNKNOWN = 8;
   byte MEMORY_FULL = 9;
+  byte ENTRIES = 10;
+  byte GAP = 11;
+  byte VALUES = 12;
 
   default byte[] encode() {
     return switch (this) {
@@ -68,6 +83,17 @@ sealed interface ReplicaReply {
       case Stored _ -> begin(STORED).done();
       case Rows(RegisterPage page) -> page.encode(begin(ROWS)).done();
       case Same _ -> begin(SAME).done();
+      case Entries(KeyJournal.Page page) -> {
+        WireBuffer out = begin(ENTRIES).u32(page.entries().size());
+        page.entries().forEach(entry -> entry.encode(out));
+        yield page.end().encode(out).done();
+      }
+      case Gap(JournalPosition end) -> end.encode(begin(GAP)).done();
+      case Values(List<RegisterValue> values) -> {
+        WireBuffer out = begin(VALUES).u32(values.size());
+        values.forEach(value -> value.encode(out));
+        yield out.done();
+      }
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
       case Busy _ -> begin(BUSY).done();
       case DiskFull _ -> begin(DISK_FULL).done();
@@ -94,6 +120,12 @@ sealed interface ReplicaReply {
       case STORED -> new Stored();
       case ROWS -> new Rows(RegisterPage.decode(in));
       case SAME -> new Same();
+      case ENTRIES ->
+          new Entries(
+              new KeyJournal.Page(
+                  WireBuffer.list(in, JournalEntry::decode), JournalPosition.decode(in)));
+      case GAP -> new Gap(JournalPosition.decode(in));
+      case VALUES -> new Values(WireBuffer.list(in, RegisterValue::decode));
       case IN_EPOCH -> new InEpoch(in.getLong());
       case BUSY -> new Busy();
       case DISK_FULL -> new DiskFull();

@@ -2,8 +2,10 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A request to one replica of a leaderless shard. The replica answers only in the epoch that the
@@ -56,11 +58,24 @@ sealed interface ReplicaRequest {
   /** Asks for a sweep, in whichever epoch: the replica has missed a write. */
   record Sweep(long shard, long epoch) implements ReplicaRequest {}
 
+  /** Asks for the entries of the replica's journal after a position. */
+  record ReadJournal(long shard, long epoch, JournalPosition after) implements ReplicaRequest {}
+
+  /**
+   * Asks for the versions and values of keys.
+   *
+   * @param bytesMax of values, after which the reply leaves out the other keys
+   */
+  record GetValues(long shard, long epoch, int bytesMax, List<byte[]> keys)
+      implements ReplicaRequest {}
+
   int GET_VERSION = 0xA0;
   int GET_VALUE = 0xA1;
   int STORE = 0xA2;
   int COMPARE = 0xA3;
   int SWEEP = 0xA4;
+  int READ_JOURNAL = 0xA5;
+  int GET_VALUES = 0xA6;
   int KINDS = 0xF0;
 
   /** Whether a request of another node is one of these; looks at nothing but its first byte. */
@@ -79,6 +94,12 @@ sealed interface ReplicaRequest {
               .bytes(store.command())
               .done();
       case Sweep _ -> begin(SWEEP).done();
+      case ReadJournal read -> read.after().encode(begin(READ_JOURNAL)).done();
+      case GetValues get -> {
+        WireBuffer out = begin(GET_VALUES).u32(get.bytesMax()).u32(get.keys().size());
+        get.keys().forEach(out::bytes);
+        yield out.done();
+      }
       case Compare compare ->
           begin(COMPARE)
               .u8(compare.alone() ? 1 : 0)
@@ -109,6 +130,9 @@ sealed interface ReplicaRequest {
       case GET_VALUE -> new GetValue(shard, epoch, WireBuffer.flag(in), WireBuffer.bytes(in));
       case STORE -> new Store(shard, epoch, in.getInt(), WireBuffer.flag(in), WireBuffer.bytes(in));
       case SWEEP -> new Sweep(shard, epoch);
+      case READ_JOURNAL -> new ReadJournal(shard, epoch, JournalPosition.decode(in));
+      case GET_VALUES ->
+          new GetValues(shard, epoch, in.getInt(), WireBuffer.list(in, WireBuffer::bytes));
       case COMPARE ->
           new Compare(
               shard,

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
@@ -130,6 +131,18 @@ public final class ReplicaService implements RequestHandler {
 
       case ReplicaRequest.Compare compare ->
           end.accept(read(replica, reader -> page(reader, compare), page -> rows(page, compare)));
+      case ReplicaRequest.ReadJournal get ->
+          end.accept(
+              read(
+                  replica,
+                  reader -> reader.journal(get.epoch()),
+                  journal -> entries(journal, get)));
+      case ReplicaRequest.GetValues get ->
+          end.accept(
+              read(
+                  replica,
+                  reader -> reader.findFirst(get.keys(), get.bytesMax(), get.epoch()),
+                  ReplicaReply.Values::new));
     }
   }
 
@@ -195,6 +208,13 @@ public final class ReplicaService implements RequestHandler {
     return Arrays.equals(page.digest(), compare.digest())
         ? new ReplicaReply.Same()
         : new ReplicaReply.Rows(page);
+  }
+
+  private static ReplicaReply entries(KeyJournal journal, ReplicaRequest.ReadJournal get) {
+    return journal
+        .after(get.after())
+        .<ReplicaReply>map(ReplicaReply.Entries::new)
+        .orElseGet(() -> new ReplicaReply.Gap(journal.state().end()));
   }
 
   private <T> ReplicaReply read(

@@ -4,19 +4,16 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
-import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +21,9 @@ import java.util.stream.Stream;
  * sweep compares all keys of a replica with those of the shard's other replicas, and copies newer
  * values from them. Each replica looks after itself alone.
  *
- * <p>A sweep begins in each new epoch that needs one, when the connection to another replica was
- * lost and is back, when a node reports that the replica has missed a write, and now and then.
+ * <p>A sweep begins in each new epoch that needs one, after a start, and now and then. It also
+ * begins when a connection is back or the replica has missed a write, unless its {@link
+ * ReplicaCatchUp} finds the missed writes in the journals.
  */
 public final class Sweeper implements Runnable {
 
@@ -41,24 +39,24 @@ public final class Sweeper implements Runnable {
 
   private final CoordinatorContext context;
   private final LocalShards local;
-  private final MessageDispatcher connections;
+  private final JournalFollower follower;
+  private final Absences absences;
   private final Clock clock;
   private final long everyNanos;
 
   /** By replica. */
-  private final Map<Long, Sweep> last = new HashMap<>();
+  private final Map<Long, Sweep> last = new ConcurrentHashMap<>();
 
   private volatile boolean stopping;
 
   /**
    * The last sweep of a replica.
    *
-   * @param connected how often each other node had been connected when it began
-   * @param requested how often a sweep had been asked for when it began
+   * @param mark taken when it began
+   * @param isWhole whether all other replicas have answered
    * @param failures how many sweeps in a row a connected node has not answered, or too few nodes
    */
-  private record Sweep(
-      long epoch, Map<Long, Integer> connected, int requested, int failures, long endNanos) {
+  private record Sweep(Absences.Mark mark, boolean isWhole, int failures, long endNanos) {
 
     long againNanos() {
       return AGAIN_NANOS << Math.clamp(failures - 1, 0, DOUBLED_MAX);
@@ -68,16 +66,18 @@ public final class Sweeper implements Runnable {
   /**
    * @param every how often all replicas are compared, whatever happens
    */
-  public Sweeper(CoordinatorContext context, MessageDispatcher connections, Duration every) {
+  public Sweeper(CoordinatorContext context, JournalFollower follower, Duration every) {
     this.context = context;
     local = context.node().local();
     clock = context.node().clock();
-    this.connections = connections;
+    this.follower = follower;
+    absences = follower.absences();
     everyNanos = every.toNanos();
   }
 
   @Override
   public void run() {
+    local.sweeps().setCurrent(this::isCurrent);
     while (!stopping) {
       tick();
       last.keySet().retainAll(local.leaderlessReplicas().stream().map(RaftReplica::id).toList());
@@ -103,15 +103,12 @@ public final class Sweeper implements Runnable {
   private void tick() {
     context.versions().prepare();
     context.calls().missedWrites().takeDue(clock.nanos()).forEach(this::requestSweep);
-    local
-        .sweeps()
-        .setCurrent(last.keySet().stream().filter(this::isCurrent).collect(Collectors.toSet()));
   }
 
   /** Not needed where a connection between two replicas is lost: both sweep when it is back. */
   private void requestSweep(MissedWrites.Replica behind) {
     long self = context.node().self();
-    boolean isConnected = behind.node() == self || connections.reachable().contains(behind.node());
+    boolean isConnected = behind.node() == self || absences.isConnected(behind.node());
     context
         .node()
         .map()
@@ -124,40 +121,41 @@ public final class Sweeper implements Runnable {
                 context.calls().tell(List.of(behind.node()), request, clock.nanos() + AGAIN_NANOS));
   }
 
-  private boolean isCurrent(long replica) {
-    Sweep before = last.get(replica);
-    return before != null
-        && before.failures() == 0
-        && !isRequested(replica, before)
-        && !isAnyBack(before);
+  private boolean isCurrent(RaftReplica replica) {
+    Sweep before = last.get(replica.id());
+    return before != null && isCurrentAfter(before)
+        || context.shardOf(replica).filter(follower.of(replica)::isCurrent).isPresent();
   }
 
-  private boolean isRequested(long replica, Sweep before) {
-    return local.sweeps().timesRequested(replica) != before.requested();
+  private boolean isCurrentAfter(Sweep before) {
+    return before.failures() == 0 && !absences.isAnySince(before.mark());
   }
 
   private Stream<Due> allDue() {
     return local.leaderlessReplicas().stream()
         .flatMap(
-            replica ->
-                context.node().map().shard(replica.shard()).stream()
-                    .flatMap(shard -> due(replica, shard).stream()));
+            replica -> context.shardOf(replica).flatMap(shard -> due(replica, shard)).stream());
   }
 
   private Optional<Due> due(RaftReplica replica, ShardDescriptor shard) {
-    if (new RegisterReader(replica.machine()).epoch() != shard.epoch()) {
-      return Optional.empty(); // it enters the epoch soon
-    }
+    ReplicaCatchUp catchUp = follower.of(replica);
+    boolean hasJournals = catchUp.suffices(shard);
     Sweep before = last.get(replica.id());
-    if (before == null || before.epoch() < shard.epoch() && isAwaited(shard)) {
-      return Optional.of(new Due(replica, shard, true, Long.MAX_VALUE));
+    if (before == null || before.mark().epoch() < shard.epoch() && isAwaited(shard)) {
+      return Optional.of(new Due(replica, shard, !hasJournals, Long.MAX_VALUE));
     }
     long passed = clock.nanos() - before.endNanos();
-    boolean isBack = isAnyBack(before);
-    boolean isUrgent = isBack || before.failures() > 0;
+    // With journals only a sweep that has left a node out is repeated when that is back.
+    boolean isBack = absences.isAnyBack(before.mark()) && !(hasJournals && before.isWhole());
     // A requested sweep is not urgent: a replica that was too busy for a write gets little more
     // work.
-    long pause = isBack ? AGAIN_NANOS : isCurrent(replica.id()) ? everyNanos : before.againNanos();
+    boolean isUrgent = !hasJournals && (isBack || before.failures() > 0);
+    boolean mayRest =
+        hasJournals
+            ? before.failures() == 0
+            : isCurrentAfter(before)
+                && catchUp.gaps(shard).keySet().stream().noneMatch(absences::isConnected);
+    long pause = isBack ? AGAIN_NANOS : mayRest ? everyNanos : before.againNanos();
     return passed >= pause
         ? Optional.of(new Due(replica, shard, isUrgent, passed))
         : Optional.empty();
@@ -177,66 +175,48 @@ public final class Sweeper implements Runnable {
         || shard.replicas().stream().noneMatch(place -> place.standing() == IntendedRole.LEARNER);
   }
 
-  /** Whether a node was connected again, and may have writes which this one was not sent. */
-  private boolean isAnyBack(Sweep before) {
-    return before.connected().entrySet().stream()
-        .anyMatch(
-            node ->
-                connections.reachable().contains(node.getKey())
-                    && node.getValue() != connections.timesConnected(node.getKey()));
-  }
-
-  private List<Long> others(ShardDescriptor shard) {
-    return shard.nodes().stream().filter(node -> node != context.node().self()).toList();
-  }
-
   private void sweep(Due due) {
+    ShardDescriptor shard = due.shard();
     Optional<Sweep> before =
         Optional.ofNullable(last.get(due.replica().id()))
-            .filter(sweep -> sweep.epoch() == due.shard().epoch());
-    Map<Long, Integer> connected = new HashMap<>();
-    others(due.shard()).forEach(node -> connected.put(node, connections.timesConnected(node)));
-    int requested = local.sweeps().timesRequested(due.replica().id());
-    boolean succeeded = false;
+            .filter(sweep -> sweep.mark().epoch() == shard.epoch());
+    Absences.Mark mark = absences.mark(due.replica().id(), shard);
+    Optional<Set<Long>> answered = Optional.empty();
     try {
-      succeeded = compare(due);
+      answered = compare(due).filter(nodes -> absences.isEnough(shard, nodes));
     } catch (EngineException e) {
       LOG.log(
           System.Logger.Level.ERROR,
-          "the keys of shard %d can't be compared with those on other nodes"
-              .formatted(due.shard().id()),
+          "the keys of shard %d can't be compared with those on other nodes".formatted(shard.id()),
           e);
     }
-    int failures = succeeded ? 0 : before.map(Sweep::failures).orElse(0) + 1;
-    last.put(
-        due.replica().id(),
-        new Sweep(due.shard().epoch(), connected, requested, failures, clock.nanos()));
+    boolean isWhole =
+        answered.filter(nodes -> nodes.containsAll(absences.others(shard))).isPresent();
+    int failures = answered.isPresent() ? 0 : before.map(Sweep::failures).orElse(0) + 1;
+    last.put(due.replica().id(), new Sweep(mark, isWhole, failures, clock.nanos()));
   }
 
-  /** Returns whether a majority has answered, and each node that is connected. */
-  private boolean compare(Due due) {
+  /** Returns the nodes that have answered for all keys; empty unless they make a majority. */
+  private Optional<Set<Long>> compare(Due due) {
     ShardDescriptor shard = due.shard();
+    Map<Long, JournalCursor> gaps = follower.of(due.replica()).gaps(shard);
     var comparison =
         new ReplicaComparison(context, due.replica(), shard, due.isUrgent(), () -> goesOn(due));
-    List<Long> others = others(shard);
+    List<Long> others = absences.others(shard);
     Optional<Set<Long>> walked =
         comparison.forgetDeletions() ? comparison.with(others) : Optional.empty();
     if (walked.isEmpty()) {
-      return false;
+      return walked;
     }
     Set<Long> answered = walked.get();
-    long voters =
-        shard.votingNodes().stream()
-            .filter(node -> node == context.node().self() || answered.contains(node))
-            .count();
     boolean isWhole = answered.size() == others.size();
-    boolean finished = voters > shard.votingNodes().size() / 2 && comparison.recordEnd(isWhole);
-    if (finished) {
-      local.sweeps().swept(due.replica().id(), shard.epoch(), answered, isWhole);
+    if (!absences.isMajority(shard, answered) || !comparison.recordEnd(isWhole)) {
+      return Optional.empty();
     }
-    return finished
-        && others.stream()
-            .allMatch(node -> answered.contains(node) || !connections.reachable().contains(node));
+    local.sweeps().swept(due.replica().id(), shard.epoch(), answered, isWhole);
+    gaps.keySet().retainAll(answered);
+    gaps.values().forEach(JournalCursor::closeGap);
+    return walked;
   }
 
   /**

@@ -32,6 +32,7 @@ record TracedRound(Round<ReplicaReply> round, ReplicaRequest request, ClusterMap
       case ReplicaRequest.Store _ -> "store";
       case ReplicaRequest.Compare _ -> "compare";
       case ReplicaRequest.Sweep _ -> "sweep";
+      case ReplicaRequest.ReadJournal _, ReplicaRequest.GetValues _ -> "journal";
     };
   }
 

@@ -26,6 +26,9 @@ public final class EngineKeys {
   /** The progress of the {@link ExpiryIndexUpgrade}. */
   static final byte[] EXPIRY_UPGRADE = {0, 3};
 
+  /** The {@link StoredJournal}. */
+  public static final byte[] JOURNAL = {0, 4};
+
   private static final byte DATA = 1;
   private static final byte DEDUPE = 2;
   private static final byte EXPIRY = 3;

@@ -1,9 +1,11 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An entry in the log of a leaderless replica, which has a log of its own. As bytes, little-endian:
@@ -38,6 +40,11 @@ public sealed interface RegisterCommand {
   /** Removes the deletions of some keys, as far as they are forgotten. */
   record Forget(long epoch, List<byte[]> keys) implements RegisterCommand {}
 
+  /**
+   * Replaces {@link JournalState#followed}. The copies that it stands for come earlier in the log.
+   */
+  record Followed(long epoch, Map<Long, JournalPosition> positions) implements RegisterCommand {}
+
   byte FORMAT = 1;
   byte WRITE = 1;
   byte COPY = 2;
@@ -45,6 +52,7 @@ public sealed interface RegisterCommand {
   byte COMPARED = 4;
   byte FORGET = 5;
   byte LOAD = 6;
+  byte FOLLOWED = 7;
 
   default byte[] encode() {
     return switch (this) {
@@ -64,6 +72,8 @@ public sealed interface RegisterCommand {
               .done();
       case Compared compared ->
           begin(COMPARED).u8(compared.isWhole() ? 1 : 0).u64(compared.deletions()).done();
+      case Followed followed ->
+          StoredJournal.encodeFollowed(followed.positions(), begin(FOLLOWED)).done();
       case Forget forget -> {
         WireBuffer out = begin(FORGET).u32(forget.keys().size());
         forget.keys().forEach(out::bytes);
@@ -81,8 +91,13 @@ public sealed interface RegisterCommand {
     return bytes.length > 1 && bytes[1] == ENTER;
   }
 
-  static boolean isLoad(byte[] bytes) {
-    return bytes.length > 1 && bytes[1] == LOAD;
+  /** The level from which on all nodes know an encoded command. */
+  static int featureLevel(byte[] bytes) {
+    return switch (bytes.length > 1 ? bytes[1] : WRITE) {
+      case LOAD -> FeatureLevel.FILLS;
+      case FOLLOWED -> FeatureLevel.JOURNALS;
+      default -> FeatureLevel.LEADERLESS;
+    };
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that this build does not know. */
@@ -110,6 +125,7 @@ public sealed interface RegisterCommand {
               new DeletionBounds(in.getLong(), in.getLong()));
       case COMPARED -> new Compared(epoch, WireBuffer.flag(in), in.getLong());
       case FORGET -> new Forget(epoch, WireBuffer.list(in, WireBuffer::bytes));
+      case FOLLOWED -> new Followed(epoch, StoredJournal.decodeFollowed(in));
       default -> throw new IllegalArgumentException("command " + kind + ": from a newer version");
     };
   }

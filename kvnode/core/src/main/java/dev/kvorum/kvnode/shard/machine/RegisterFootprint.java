@@ -13,7 +13,11 @@ record RegisterFootprint(Engine engine) implements Footprint {
           copy.value().value().isEmpty() ? 0 : growth(copy.key(), copy.value());
       case RegisterCommand.Load load ->
           load.rows().stream().mapToLong(row -> growth(row.key(), row.value())).sum();
-      case RegisterCommand.Enter _, RegisterCommand.Compared _, RegisterCommand.Forget _ -> 0;
+      case RegisterCommand.Enter _,
+          RegisterCommand.Compared _,
+          RegisterCommand.Forget _,
+          RegisterCommand.Followed _ ->
+          0;
     };
   }
 

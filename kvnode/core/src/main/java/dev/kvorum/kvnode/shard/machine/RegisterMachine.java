@@ -6,13 +6,13 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +41,20 @@ public final class RegisterMachine implements StateMachine {
 
   private volatile boolean hasHadRows;
 
-  public RegisterMachine(Engine engine) {
+  private final KeyJournal journal;
+
+  /** What the current batch adds to the journal. */
+  private final List<JournalEntry> journaled = new ArrayList<>();
+
+  /**
+   * Empty until the first {@link RegisterCommand.Followed}. Until then the engine has no {@link
+   * StoredJournal}: an older version may still open it, and would write keys without counting them.
+   */
+  private Optional<Map<Long, JournalPosition>> followed = Optional.empty();
+
+  public RegisterMachine(Engine engine, JournalMemory journalMemory) {
     this.engine = engine;
+    journal = new KeyJournal(journalMemory);
     reload();
   }
 
@@ -79,13 +91,25 @@ public final class RegisterMachine implements StateMachine {
       }
     }
     inBatch.clear();
-    engine.apply(batch);
+    applyWithJournal(batch);
     published = state;
     for (int i = 0; i < ends.length; i++) { // only now: a client may read its write at once
       if (ends[i] != null) {
         applied.applied(entries.get(i), ends[i]);
       }
     }
+  }
+
+  /** The journal comes second: another replica reads an entry, and then asks for its value. */
+  private void applyWithJournal(Batch batch) {
+    followed.ifPresent(
+        positions -> {
+          JournalPosition end = journal.state().end().after(journaled);
+          batch.put(EngineKeys.JOURNAL, new StoredJournal(end, List.of(), positions).encode());
+        });
+    engine.apply(batch);
+    journal.append(journaled, followed.orElse(Map.of()));
+    journaled.clear();
   }
 
   /** Whether an entry may begin an epoch. */
@@ -112,6 +136,10 @@ public final class RegisterMachine implements StateMachine {
       case RegisterCommand.Compared compared -> {
         note(registerState.after(compared), batch);
         yield done(compared.epoch());
+      }
+      case RegisterCommand.Followed next -> {
+        followed = Optional.of(next.positions());
+        yield done(next.epoch());
       }
       case RegisterCommand.Forget forget -> {
         forget.keys().forEach(key -> forget(EngineKeys.data(key), batch));
@@ -151,6 +179,7 @@ public final class RegisterMachine implements StateMachine {
       hasHadRows = true;
       inBatch.put(name, value);
       batch.put(engineKey, value.encode());
+      journaled.add(new JournalEntry(key, value.version()));
     }
     return done(value.version());
   }
@@ -190,7 +219,21 @@ public final class RegisterMachine implements StateMachine {
         Cursor rows = view.scan(EngineKeys.data(KeyRange.ALL), Direction.FORWARD)) {
       hasHadRows = rows.hasNext();
     }
+    reloadJournal();
     published = state;
+  }
+
+  private void reloadJournal() {
+    Optional<StoredJournal> stored = engine.get(EngineKeys.JOURNAL).map(StoredJournal::decode);
+    followed = stored.map(StoredJournal::followed);
+    JournalPosition begin =
+        hasHadRows ? JournalPosition.afterUnknown(engine.appliedIndex()) : JournalPosition.EMPTY;
+    journal.reset(stored.orElse(new StoredJournal(begin, List.of(), Map.of())));
+  }
+
+  @Override
+  public Optional<KeyJournal> journal() {
+    return Optional.of(journal);
   }
 
   /** Only deletions are ever removed, and only a shard that had some gets bounds for them. */
@@ -227,7 +270,7 @@ public final class RegisterMachine implements StateMachine {
 
   @Override
   public int featureLevel(byte[] command) {
-    return RegisterCommand.isLoad(command) ? FeatureLevel.FILLS : FeatureLevel.LEADERLESS;
+    return RegisterCommand.featureLevel(command);
   }
 
   @Override

@@ -45,6 +45,30 @@ public final class RegisterReader {
   }
 
   /**
+   * The values of the first keys, of one at least; empty as for {@link #find}.
+   *
+   * @param bytesMax of the values, which the last one may exceed
+   */
+  public Optional<List<RegisterValue>> findFirst(List<byte[]> keys, int bytesMax, long epoch) {
+    List<RegisterValue> values = new ArrayList<>();
+    long bytes = 0;
+    while (values.size() < keys.size() && bytes <= bytesMax) {
+      Optional<RegisterValue> found = find(keys.get(values.size()), epoch);
+      if (found.isEmpty()) {
+        return Optional.empty();
+      }
+      values.add(found.get());
+      bytes += found.get().value().map(value -> value.length).orElse(0);
+    }
+    return Optional.of(values);
+  }
+
+  /** Empty if the replica isn't in this epoch. */
+  public Optional<KeyJournal> journal(long epoch) {
+    return stateIn(epoch).flatMap(_ -> machine.journal());
+  }
+
+  /**
    * The first keys of a range, deleted ones included; empty as for {@link #find}.
    *
    * @param bytesMax of keys and values, which the last row may exceed

@@ -109,6 +109,11 @@ public interface StateMachine {
     return RegisterState.NEW;
   }
 
+  /** Only a leaderless replica has one. Thread-safe. */
+  default Optional<KeyJournal> journal() {
+    return Optional.empty();
+  }
+
   /**
    * The feature level from which on all nodes know a command, which another node has encoded.
    * Thread-safe.

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
@@ -71,6 +72,7 @@ public final class LocalShards {
   public void remove(RaftReplica replica) {
     leaderless.remove(replica.shard(), replica);
     sweeps.remove(replica.id());
+    replica.machine().journal().ifPresent(KeyJournal::clear);
     byReplica.remove(replica.id(), replica);
     byShard.computeIfPresent(
         replica.shard(), (_, shard) -> shard.replica() == replica ? null : shard);

@@ -11,13 +11,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** The state of the sweeps of the leaderless replicas here, by replica. Thread-safe. */
 public final class LocalSweeps {
 
   private final Clock clock;
   private final Map<Long, Integer> requests = new ConcurrentHashMap<>();
-  private volatile Set<Long> current = Set.of();
+  private volatile Predicate<RaftReplica> current = _ -> false;
   private final Map<Long, Sweeps> sweeps = new ConcurrentHashMap<>();
 
   /**
@@ -76,13 +77,13 @@ public final class LocalSweeps {
     return requests.getOrDefault(replica, 0);
   }
 
-  /** These replicas have all writes of the nodes that they reach, as far as they know. */
-  public void setCurrent(Set<Long> replicas) {
-    current = replicas;
+  /** Tells, on any thread, whether a replica has all writes of the nodes that it reaches. */
+  public void setCurrent(Predicate<RaftReplica> test) {
+    current = test;
   }
 
-  boolean isCurrent(long replica) {
-    return current.contains(replica);
+  boolean isCurrent(RaftReplica replica) {
+    return current.test(replica);
   }
 
   void remove(long replica) {

@@ -260,7 +260,7 @@ public final class NodeView implements NodeControl {
   private Sweep sweep(RaftReplica replica) {
     RegisterState known = replica.machine().registerState();
     return new Sweep(
-        local.sweeps().isCurrent(replica.id()),
+        local.sweeps().isCurrent(replica),
         local.sweeps().millisSinceSweep(replica.id()),
         known.deletions());
   }

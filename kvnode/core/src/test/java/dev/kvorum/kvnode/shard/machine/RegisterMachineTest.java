@@ -10,6 +10,8 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.raft.Entry;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -29,7 +32,9 @@ class RegisterMachineTest {
   /** A replica of a shard, in its first epoch. */
   private static final class Replica {
     private final Engine engine = new MemoryStore().open(1);
-    private RegisterMachine machine = new RegisterMachine(engine);
+    private final JournalMemory memory =
+        new JournalMemory(new HeapBudget(1 << 20).account(HeapShare.JOURNALS));
+    private RegisterMachine machine = new RegisterMachine(engine, memory);
     private long index;
 
     Replica() {
@@ -56,7 +61,11 @@ class RegisterMachineTest {
     }
 
     void restart() {
-      machine = new RegisterMachine(engine);
+      machine = new RegisterMachine(engine, memory);
+    }
+
+    KeyJournal journal() {
+      return machine.journal().orElseThrow();
     }
 
     String values(long epoch) {
@@ -214,5 +223,47 @@ class RegisterMachineTest {
   private static void assertBytes(String hex, RegisterCommand command) {
     assertEquals(hex, HexFormat.of().formatHex(command.encode()));
     assertEquals(hex, HexFormat.of().formatHex(RegisterCommand.decode(command.encode()).encode()));
+  }
+
+  @Test
+  void aCrashKeepsThePositionsOfTheJournalAndLosesItsFlushedEntries() {
+    Map<Long, JournalPosition> followed = Map.of(7L, new JournalPosition(3, 4));
+    replica.apply(new RegisterCommand.Followed(1, followed));
+    replica.apply(put(1, "k", 5));
+    JournalPosition end = replica.journal().state().end();
+    assertEquals(1, replica.journal().after(JournalPosition.EMPTY).orElseThrow().entries().size());
+
+    replica.restart();
+    assertEquals(new JournalState(end, followed), replica.journal().state());
+    assertEquals(Optional.empty(), replica.journal().after(JournalPosition.EMPTY));
+  }
+
+  @Test
+  void anOrderlyStopKeepsTheNewestEntriesOfTheJournal() {
+    replica.apply(put(1, "a", 5));
+    replica.journal().save(replica.engine);
+    assertEquals(
+        Optional.empty(), replica.engine.get(EngineKeys.JOURNAL), "an older version may follow");
+
+    replica.apply(new RegisterCommand.Followed(1, Map.of(7L, JournalPosition.EMPTY)));
+    JournalPosition read = replica.journal().state().end();
+    for (int version = 6; version < 506; version++) {
+      replica.apply(put(1, "b", version));
+    }
+    JournalState before = replica.journal().state();
+    replica.journal().save(replica.engine);
+    replica.restart();
+
+    assertEquals(before, replica.journal().state());
+    assertEquals(before.end(), read.after(replica.journal().after(read).orElseThrow().entries()));
+  }
+
+  /** Otherwise the others take a replica that an older version has filled for an empty one. */
+  @Test
+  void keysFromBeforeTheJournalAreAGap() {
+    replica.apply(put(1, "k", 5));
+    replica.restart();
+
+    assertEquals(Optional.empty(), replica.journal().after(JournalPosition.EMPTY));
   }
 }

@@ -56,6 +56,15 @@ public final class RouteTestAccess {
         : OptionalLong.empty();
   }
 
+  /** As the status of a node shows it for a leaderless replica. */
+  public static boolean isCurrent(LocalShards local, RaftReplica replica) {
+    return local.sweeps().isCurrent(replica);
+  }
+
+  public static OptionalLong millisSinceSweep(LocalShards local, RaftReplica replica) {
+    return local.sweeps().millisSinceSweep(replica.id());
+  }
+
   /** The answer of a node that has too much to do, if the request is a forwarded write. */
   public static Optional<byte[]> busyAnswerTo(byte[] request) {
     boolean isWrite = millisOfWrite(request).isPresent();

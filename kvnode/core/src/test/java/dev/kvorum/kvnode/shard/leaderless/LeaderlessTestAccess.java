@@ -1,0 +1,12 @@
+package dev.kvorum.kvnode.shard.leaderless;
+
+/** Lets the simulation look into requests between nodes. */
+public final class LeaderlessTestAccess {
+
+  private LeaderlessTestAccess() {}
+
+  /** Whether a replica asks for writes that it has found in a journal. */
+  public static boolean isFetch(byte[] request) {
+    return request.length > 0 && request[0] == (byte) ReplicaRequest.GET_VALUES;
+  }
+}

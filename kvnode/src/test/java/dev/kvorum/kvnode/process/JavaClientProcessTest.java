@@ -1,10 +1,13 @@
 package dev.kvorum.kvnode.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import dev.kvorum.chaos.checker.LinearizabilityChecker;
+import dev.kvorum.chaos.checker.Verdict;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.KvorumBuilder;
@@ -17,6 +20,8 @@ import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.TestCa;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,6 +101,57 @@ class JavaClientProcessTest {
       adders.assertExact();
       assertTrue(repeated.get() > 10, () -> repeated + " calls were repeated");
     }
+  }
+
+  @Test
+  void joinedCallsAreLinearizableThroughKillsAndPauses() throws Exception {
+    try (Kvorum kvorum = client().build()) {
+      var callers = new RecordingCallers(kvorum.keyspace("default"));
+      try (callers) {
+        double batchesBefore = batches();
+        ProcessCluster.await(
+            "calls are joined",
+            () -> {
+              callers.awaitProgress();
+              return batches() > batchesBefore + 10;
+            });
+        for (int node = 0; node < NODES - 1; node++) {
+          cluster.pause(node);
+          try {
+            callers.awaitProgress();
+          } finally {
+            cluster.resume(node);
+          }
+          callers.awaitProgress();
+          cluster.kill(node + 1);
+          callers.awaitProgress();
+          cluster.revive(node + 1);
+          callers.awaitProgress();
+        }
+      }
+
+      Verdict verdict = new LinearizabilityChecker().check(callers.history());
+      assertInstanceOf(Verdict.Linearizable.class, verdict, verdict::toString);
+    }
+  }
+
+  /** How many the nodes have answered. */
+  private static double batches() {
+    double sum = 0;
+    for (int node = 0; node < NODES; node++) {
+      try (RawHttp http = new RawHttp(cluster.adminPort(node), 60_000)) {
+        sum +=
+            http.send("GET", "/metrics", Map.of(), "")
+                .body()
+                .lines()
+                .filter(line -> line.matches(".*_count.*operation=\"batch\".*"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return sum;
   }
 
   @Test

@@ -55,7 +55,7 @@ measure() {
   [ "$2" != java ] || client=(java_round)
   "${client[@]}" "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
     >"$dir/$name.round" 2>"$dir/bench.log" || {
-    jq -r '"\(.errors) requests failed: \(.lastError)"' "$dir/$name.round" >>"$dir/bench.log"
+    jq -r '"\(.errors) requests failed: \(.lastError // "see above")"' "$dir/$name.round" >>"$dir/bench.log"
     load_failed "$dir/$name.round"
   }
   cat "$dir/$name.round" >>"$dir/$name"

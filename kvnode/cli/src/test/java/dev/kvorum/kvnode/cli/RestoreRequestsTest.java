@@ -5,8 +5,11 @@ import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RestoreRequestsTest {
 
   private static final String RECORDED = "backup restore b-1 --in DIR/none --all --record drill";
+  private static final String STORED = "20261226T015320Z-e946";
+  private static final String ALL_STORED =
+      "backup restore " + STORED + " --in src/test/resources/backup/format-1 --all --record drill";
+  private static final List<String> LIST_ONLY = List.of("GET /admin/restores");
 
   @TempDir private Path folder;
 
@@ -43,28 +50,55 @@ class RestoreRequestsTest {
 
   @Test
   void aCompletedRestoreNeedsNoBackup() throws IOException {
-    String records =
-        "{\"restores\":[{\"name\":\"drill\",\"backup\":\"b-1\",\"phase\":\"completed\"}]}";
+    var command = new ScriptedCommand(folder);
+
+    assertEquals(LIST_ONLY, command.requests(0, RECORDED, completed("b-1", "orders")));
+    command.assertReports("has no backup b-1, so it is unknown whether that had more keyspaces");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"orders, 3", "carts orders, 0"})
+  void onlyARecordOfOneKeyspaceNeedsAReadablePlace(String recorded, int exitCode)
+      throws IOException {
+    Files.createFile(folder.resolve("none"));
 
     assertEquals(
-        List.of("GET /admin/restores"),
-        new ScriptedCommand(folder).requests(0, RECORDED, response(200, records)));
+        LIST_ONLY,
+        new ScriptedCommand(folder).requests(exitCode, RECORDED, completed("b-1", recorded)));
   }
 
   @ParameterizedTest
   @CsvSource({"orders, 0", "carts, 8", "orders --as copy, 8"})
   void aCompletedRestoreSucceedsOnlyForItsOwnKeyspaces(String keyspace, int exitCode)
       throws IOException {
-    String records =
-        """
-        {"restores":[{"name":"drill","backup":"b-1","phase":"completed",
-          "keyspaces":[{"name":"orders","phase":"restored"}]}]}
-        """;
     String words = RECORDED.replace("--all", "--keyspace " + keyspace);
 
     assertEquals(
-        List.of("GET /admin/restores"),
-        new ScriptedCommand(folder).requests(exitCode, words, response(200, records)));
+        LIST_ONLY,
+        new ScriptedCommand(folder).requests(exitCode, words, completed("b-1", "orders")));
+  }
+
+  @Test
+  void aCompletedRestoreOfAllKeyspacesMustHaveThoseOfTheBackup() throws IOException {
+    var command = new ScriptedCommand(folder);
+
+    assertEquals(LIST_ONLY, command.requests(0, ALL_STORED, completed(STORED, "default")));
+    assertEquals(LIST_ONLY, command.requests(8, ALL_STORED, completed(STORED, "copy")));
+    command.assertReports("was completed without keyspace default");
+  }
+
+  @Test
+  void aRestoreThatAnotherRunCompletesWithOtherKeyspacesIsRefused() throws IOException {
+    var command = new ScriptedCommand(folder);
+
+    assertEquals(
+        List.of("GET /admin/restores", "POST /admin/restores/start"),
+        command.requests(
+            8,
+            ALL_STORED,
+            response(200, "{\"restores\":[]}"),
+            response(200, record(STORED, "copy"))));
+    command.assertReports("was completed without keyspace default");
   }
 
   @Test
@@ -72,7 +106,7 @@ class RestoreRequestsTest {
     String words = RECORDED.replace("DIR/none", "DIR");
 
     assertEquals(
-        List.of("GET /admin/restores"),
+        LIST_ONLY,
         new ScriptedCommand(folder).requests(1, words, response(200, "{\"restores\":[]}")));
   }
 
@@ -85,5 +119,19 @@ class RestoreRequestsTest {
     command.requests(3, "RESTORE", response(200, keyspaces), problem(status, type));
 
     command.assertReports("the keyspace default exists already");
+  }
+
+  private static String completed(String backup, String keyspaces) {
+    return response(200, "{\"restores\":[" + record(backup, keyspaces) + "]}");
+  }
+
+  private static String record(String backup, String keyspaces) {
+    String restored =
+        Stream.of(keyspaces.split(" "))
+            .map("{'name':'%s','phase':'restored'}"::formatted)
+            .collect(Collectors.joining(","));
+    return "{'name':'drill','backup':'%s','phase':'completed','keyspaces':[%s]}"
+        .formatted(backup, restored)
+        .replace('\'', '"');
   }
 }

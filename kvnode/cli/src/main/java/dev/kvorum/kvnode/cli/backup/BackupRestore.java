@@ -90,7 +90,7 @@ final class BackupRestore implements Callable<Integer> {
       // First, as the backup of a completed restore may be deleted by now.
       Optional<RestoreInfo> completed = recorder.flatMap(RestoreRecorder::completed);
       if (completed.isPresent()) {
-        checkRestored(completed.get());
+        RestoreRecorder.checkHas(completed.get(), askedFor(completed.get()));
         report.completedEarlier(completed.get(), ids);
         return ExitCode.OK.number();
       }
@@ -99,16 +99,35 @@ final class BackupRestore implements Callable<Integer> {
     }
   }
 
-  /** A completed record takes no more keyspaces, so success would be claimed for a missing one. */
-  private void checkRestored(RestoreInfo completed) {
-    String name = options.name(oneKeyspace());
-    if (!isAll && completed.keyspaces().stream().noneMatch(each -> each.name().equals(name))) {
-      throw new CommandFailedException(
-          ExitCode.REFUSED,
-          "nothing was changed: restore %s of backup %s was completed without keyspace %s"
-              .formatted(completed.name(), completed.backup(), name),
-          "Give this restore another name.");
+  /** The keyspaces that a completed record must have. It doesn't say what was selected. */
+  private List<String> askedFor(RestoreInfo completed) {
+    if (!isAll) {
+      return List.of(options.name(oneKeyspace()));
     }
+    if (completed.keyspaces().size() > 1 && ids.size() == 1) {
+      return List.of(); // only --all records several, so the backup need not be readable
+    }
+    List<Opened> backups = new ArrayList<>();
+    location.use(commandEnvironment, repository -> backups.addAll(openRemaining(repository)));
+    return keyspaceNames(backups);
+  }
+
+  private List<Opened> openRemaining(BackupRepository repository)
+      throws IOException, DamagedBackupException {
+    List<String> stored = repository.backups().stream().map(each -> each.name().id()).toList();
+    List<Opened> backups = new ArrayList<>();
+    for (String id : ids) {
+      if (stored.contains(id)) {
+        backups.add(open(id, repository));
+      } else {
+        commandEnvironment
+            .err()
+            .println(
+                "%s has no backup %s, so it is unknown whether that had more keyspaces than were restored"
+                    .formatted(location.url(), id));
+      }
+    }
+    return backups;
   }
 
   private void checkUsage() {
@@ -143,14 +162,7 @@ final class BackupRestore implements Callable<Integer> {
     for (String id : ids) {
       backups.add(open(id, repository));
     }
-    List<String> names =
-        isAll
-            ? backups.stream()
-                .flatMap(backup -> backup.manifest().keyspaceNames().stream())
-                .distinct()
-                .sorted()
-                .toList()
-            : List.of(oneKeyspace());
+    List<String> names = isAll ? keyspaceNames(backups) : List.of(oneKeyspace());
     options.checkNames(names.stream().map(options::name).toList());
     List<RestorePlan> plans = new ArrayList<>();
     for (String name : names) {
@@ -162,6 +174,14 @@ final class BackupRestore implements Callable<Integer> {
     } else {
       report.only(sequence.one(plans.getFirst()));
     }
+  }
+
+  private static List<String> keyspaceNames(List<Opened> backups) {
+    return backups.stream()
+        .flatMap(backup -> backup.manifest().keyspaceNames().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private record Opened(BackupFolder folder, Manifest manifest) {}

@@ -6,10 +6,14 @@ import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.client.admin.RestoreList;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +44,19 @@ final class RestoreRecorder {
         .filter(record -> record.phase().equals("completed"));
   }
 
+  /** A completed record takes no more keyspaces, so success would be claimed for a missing one. */
+  static void checkHas(RestoreInfo record, Collection<String> keyspaces) {
+    List<String> missing = new ArrayList<>(keyspaces);
+    record.keyspaces().forEach(each -> missing.remove(each.name()));
+    if (!missing.isEmpty()) {
+      throw new CommandFailedException(
+          ExitCode.REFUSED,
+          "nothing was changed: restore %s of backup %s was completed without keyspace %s"
+              .formatted(record.name(), record.backup(), String.join(", ", missing)),
+          "Give this restore another name.");
+    }
+  }
+
   /**
    * Takes over from earlier runs, and deletes their partial keyspace.
    *
@@ -54,7 +71,9 @@ final class RestoreRecorder {
     ArrayNode keyspaces = body.putArray("keyspaces");
     plans.forEach((name, plan) -> keyspaces.addObject().put("name", name).put("rows", plan.rows()));
     byte[] answer = admin.repeat(BackupClient.post(Restore.ROOT + "/start", body));
-    return Restore.read(answer, RestoreInfo.class).keyspaces().stream()
+    RestoreInfo record = Restore.read(answer, RestoreInfo.class);
+    checkHas(record, plans.keySet()); // another run may have completed it just now
+    return record.keyspaces().stream()
         .filter(keyspace -> !keyspace.phase().equals("restored"))
         .map(RestoreInfo.KeyspaceProgress::name)
         .toList();

@@ -59,6 +59,10 @@ class ChaosMainTest {
     return run(Map.of("KVORUM_CHAOS_COMEBACK", "5s"), args.toArray(String[]::new));
   }
 
+  private String lastLine() {
+    return out().lines().toList().getLast();
+  }
+
   private String report(String name) throws IOException {
     return Files.readString(folder.resolve("report").resolve(name));
   }
@@ -70,6 +74,9 @@ class ChaosMainTest {
     }
     assertTrue(out().contains("schedule of seed 5: 3 kills in 2 s"), this::out);
     assertTrue(out().matches("(?s).*kills: [1-3] of 3.*"), this::out);
+    assertTrue(
+        lastLine().matches("linearizable: .* [1-3] of 3 kills done and [0-2] missed, .*"),
+        this::out);
     assertEquals(
         report("report.txt"),
         out().substring(out().indexOf("verdict: "), out().lastIndexOf("the report is in")));
@@ -116,6 +123,8 @@ class ChaosMainTest {
       throw new AssertionError(e);
     }
     assertTrue(out().contains("1 may not stop: 409"), this::out);
+    assertTrue(lastLine().startsWith("proved nothing: nothing was killed"), this::out);
+    assertTrue(lastLine().contains(" 0 of 3 kills done and 3 missed, "), this::out);
     assertTrue(out().contains("because: nothing was killed"), this::out);
   }
 

@@ -49,16 +49,19 @@ public final class RunReport {
     return gaps;
   }
 
-  /** In one line, as an Event has it. */
+  /** In one line, as an Event and the end of the log have it. */
   public String summary() {
+    int planned = run.schedule().strikes().size();
     return String.format(
         Locale.ROOT,
-        "%s: %s. Seed %d, %d kills, %d operations of which %d answered and %d unknown, longest"
-            + " write gap %s",
+        "%s: %s. Seed %d, %d of %d kills done and %d missed, %d operations of which %d answered"
+            + " and %d unknown, longest write gap %s",
         verdict(),
         conclusion.why(),
         run.schedule().plan().seed(),
         run.kills(),
+        planned,
+        planned - run.kills(),
         counts.operations(),
         counts.answered(),
         counts.unknown(),

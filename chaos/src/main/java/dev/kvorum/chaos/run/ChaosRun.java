@@ -149,6 +149,7 @@ public final class ChaosRun {
     }
     out.println("the report is in " + settings.folder().toAbsolutePath());
     announce(conclusion, report.summary());
+    out.println(report.summary());
     return conclusion.exit();
   }
 

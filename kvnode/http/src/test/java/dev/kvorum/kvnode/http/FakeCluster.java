@@ -118,6 +118,27 @@ public final class FakeCluster {
     change(new Finish(move.id(), operationImpact, NOW_MILLIS + 50));
   }
 
+  /** Gives the shards of a keyspace as many voters as its replication factor asks for. */
+  public void replicate(String keyspace) {
+    int wanted = state().keyspace(keyspace).orElseThrow().replicationFactor();
+    for (ShardDescriptor before : state().shardsOf(keyspace)) {
+      long shard = before.id();
+      for (long node : before.votingNodes().stream().skip(wanted).toList()) {
+        step(shard, new Leave(shard, epoch(shard), replica(shard, node), NOW_MILLIS));
+      }
+      List<Long> added =
+          state().nodes().stream()
+              .map(NodeInfo::id)
+              .filter(node -> before.replicaOn(node).isEmpty())
+              .limit(Math.max(0, wanted - before.voters().size()))
+              .toList();
+      for (long node : added) {
+        step(shard, new AddLearner(shard, epoch(shard), node, NOW_MILLIS));
+        step(shard, new Promote(shard, epoch(shard), replica(shard, node), NOW_MILLIS));
+      }
+    }
+  }
+
   /** Ends a comparison of a shard a minute ago. Suspects differ in two keys. */
   public void compared(long shard, Long... suspectNodes) {
     List<DifferingKey> keys =

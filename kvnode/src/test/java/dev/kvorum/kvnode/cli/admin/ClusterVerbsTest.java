@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
@@ -12,6 +13,7 @@ import dev.kvorum.kvnode.meta.NodeState;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,42 @@ class ClusterVerbsTest {
     assertEquals(
         "keyspace sessions is there again\n", run(0, "keyspaces", "undrop", "sessions~1").out());
     run(0, "keyspaces", "drop", "sessions", "--yes", "--keep=0h");
+  }
+
+  @Test
+  void aNewReplicationFactorIsAwaitedUntilAllShardsHaveIt() {
+    run(0, "upgrade", "finish");
+    for (int replicas : new int[] {1, 3}) {
+      Typed set = Typed.with("KVORUM_ADMIN", servers.adminUrl());
+      var exitCode =
+          CompletableFuture.supplyAsync(
+              () -> set.run("keyspaces", "set", "default", "--replicas=" + replicas));
+      while (!exitCode.isDone() && set.err().isEmpty()) {
+        Thread.yield();
+      }
+      assertTrue(
+          set.err().contains("0 of 2 shards have the replication factor " + replicas), set::err);
+      assertTrue(run(0, "keyspaces", "list").out().contains(replicas + " (2 pending)"));
+      assertFalse(exitCode.isDone());
+
+      servers.cluster.replicate("default");
+
+      assertEquals(0, exitCode.join(), set::err);
+      assertEquals("keyspace default is changed\n", set.out());
+    }
+    assertEquals(
+        "keyspace default is being changed\n",
+        run(0, "keyspaces", "set", "default", "--replicas=1", "--no-wait").out());
+  }
+
+  @Test
+  void aReplicationFactorThatIsEvenOrAboveTheNodesIsRefused() {
+    run(0, "upgrade", "finish");
+    String even = run(2, "keyspaces", "set", "default", "--replicas=2").err();
+    assertTrue(even.contains("must be odd, and not 2"), even);
+    String tooMany = run(3, "keyspaces", "set", "default", "--replicas=5").err();
+    assertTrue(tooMany.contains("5 replicas need as many nodes"), tooMany);
+    assertEquals(3, servers.cluster.state().keyspace("default").orElseThrow().replicationFactor());
   }
 
   @Test

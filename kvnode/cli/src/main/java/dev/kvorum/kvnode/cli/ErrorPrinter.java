@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.access.Token;
-import dev.kvorum.kvnode.cli.backup.TerminationMessage;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ErrorListener;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.text.NameSuggestion;
 import dev.kvorum.kvnode.text.PrintableText;
@@ -21,11 +21,9 @@ final class ErrorPrinter {
 
   private static final int MESSAGE_CHARS_MAX = 4 << 10;
 
-  private final CommandEnvironment commandEnvironment;
   private final PrintStream err;
 
   ErrorPrinter(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
     err = commandEnvironment.err();
   }
 
@@ -67,9 +65,10 @@ final class ErrorPrinter {
     List<String> adviceLines = advice.lines().map(ErrorPrinter::printable).toList();
     err.println(verb + ": " + printable(what));
     adviceLines.forEach(line -> err.println("  " + line));
-    if (verb.startsWith("kv backup")) {
-      TerminationMessage.writeError(
-          commandEnvironment, printable(what), String.join(" ", adviceLines));
+    for (CommandLine each = command; each != null; each = each.getParent()) {
+      if (each.getCommand() instanceof ErrorListener listener) {
+        listener.failed(printable(what), String.join(" ", adviceLines));
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.ErrorListener;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import picocli.CommandLine;
@@ -29,15 +30,19 @@ import picocli.CommandLine.Spec;
       "For s3://bucket/prefix: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, and",
       "AWS_ENDPOINT_URL for another store than Amazon's."
     })
-public final class Backup implements Runnable {
+public final class Backup implements Runnable, ErrorListener {
+
+  private final CommandEnvironment commandEnvironment;
 
   @Mixin private HelpOption help;
   @Spec private CommandSpec spec;
 
-  private Backup() {}
+  private Backup(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
 
   public static CommandLine commandLine(CommandEnvironment commandEnvironment, NodeProgram node) {
-    return new CommandLine(new Backup())
+    return new CommandLine(new Backup(commandEnvironment))
         .addSubcommand(new BackupCreate(commandEnvironment, node.version()))
         .addSubcommand(new BackupList(commandEnvironment))
         .addSubcommand(new BackupVerify(commandEnvironment, node.version()))
@@ -49,5 +54,12 @@ public final class Backup implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "a verb is missing");
+  }
+
+  @Override
+  public void failed(String error, String advice) {
+    TerminationMessage.write(
+        commandEnvironment,
+        Manifest.JSON.createObjectNode().put("error", error).put("advice", advice));
   }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
  * that {@code KV_TERMINATION_LOG} names. Kubernetes copies {@code /dev/termination-log} into the
  * status of the pod.
  */
-public final class TerminationMessage {
+final class TerminationMessage {
 
   private static final String VARIABLE = "KV_TERMINATION_LOG";
 
@@ -25,14 +25,6 @@ public final class TerminationMessage {
   private static final int BYTES_MAX = 4_000;
 
   private TerminationMessage() {}
-
-  /** The texts must be free of secrets. */
-  public static void writeError(
-      CommandEnvironment commandEnvironment, String error, String advice) {
-    write(
-        commandEnvironment,
-        Manifest.JSON.createObjectNode().put("error", error).put("advice", advice));
-  }
 
   /** A failure is only reported: a Job that fails would repeat what it has done. */
   static void write(CommandEnvironment commandEnvironment, ObjectNode message) {

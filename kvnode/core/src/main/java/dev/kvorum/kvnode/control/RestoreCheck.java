@@ -4,8 +4,8 @@ import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NextIds;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreGuard;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Says why a restore can't begin or swap, by the coordinator's view. That view may be a moment old,
  * so a keyspace that it shows as unwritten is checked again when it is closed (safety rule B12).
  */
-record RestoreCheck(ViewedReports reports, long nowMillis) {
+public record RestoreCheck(ViewedReports reports, long nowMillis) {
 
   /** Checks keyspaces in the order of their restores, each with the room that the others leave. */
   Optional<RequestRefusal> all(ClusterState before, List<RestoreRequests.Plan> plans) {
@@ -40,11 +40,11 @@ record RestoreCheck(ViewedReports reports, long nowMillis) {
               .or(() -> plan.fills() ? notKnown(now, plan.name()) : Optional.empty());
       refusal.ifPresent(refusals::add);
       if (refusal.isEmpty()) {
-        KeyspaceCommand.Create create = creation.command(now);
+        MetaCommand.StateChange command = plan.command(creation.command(now));
         state =
-            plan.command(create) instanceof RestoreGuardCommand.Begin guarded
+            command instanceof RestoreGuardCommand.Begin guarded
                 ? guarded.preview(now)
-                : plan.command(create).applyUnversioned(now);
+                : command.applyUnversioned(now);
       }
     }
     return united(refusals);
@@ -65,7 +65,7 @@ record RestoreCheck(ViewedReports reports, long nowMillis) {
 
   /** All reasons but the lack of room. */
   Optional<RequestRefusal> begin(ClusterState state, RestoreRequests.Plan plan) {
-    return clockBehind(plan.backup())
+    return clockBehind(plan.backup().atMillis(), nowMillis)
         .or(() -> impossibleVersion(plan.backup()))
         .or(() -> plan.conditions().flatMap(own -> own.refusalToBegin(state, plan.name())))
         .or(
@@ -76,13 +76,15 @@ record RestoreCheck(ViewedReports reports, long nowMillis) {
         .or(() -> plan.fills() ? written(state, plan.name()) : Optional.empty());
   }
 
-  /** Versions and TTLs of the restored keyspace follow this clock (safety rules B7 and B8). */
-  private Optional<RequestRefusal> clockBehind(RestoreRequests.Source backup) {
-    return nowMillis < backup.atMillis()
+  /**
+   * Versions and TTLs of the restored keyspace follow this clock (safety rules B7 and B8). And a
+   * forgotten record with a time in the future would rule out all backups until then.
+   */
+  public static Optional<RequestRefusal> clockBehind(long backupAtMillis, long nowMillis) {
+    return nowMillis < backupAtMillis
         ? refuseAsConflict(
             "the backup is of %s, and the clock of this node says %s: correct the clock"
-                .formatted(
-                    Instant.ofEpochMilli(backup.atMillis()), Instant.ofEpochMilli(nowMillis)))
+                .formatted(Instant.ofEpochMilli(backupAtMillis), Instant.ofEpochMilli(nowMillis)))
         : Optional.empty();
   }
 

@@ -118,7 +118,7 @@ class GuardedRestoresOverHttpTest {
     assertAnswer(400, "a UUID", "POST /admin/restores", plan("default", "'cluster':'demo'"));
     assertAnswer(400, "lists bodies", "POST /admin/restores/check", "{}");
     assertAnswer(400, "1 to 253", start, start("one").replace("drill", "Drill"));
-    assertAnswer(400, "correct the clock", start, start("one").replace(":5,", ":1700000000001,"));
+    assertAnswer(409, "correct the clock", start, start("one").replace(":5,", ":1700000000001,"));
     assertAnswer(409, "1 to 64 keyspaces", start, run("one", "'atMillis':5,'keyspaces':[]"));
     assertAnswer(
         412,

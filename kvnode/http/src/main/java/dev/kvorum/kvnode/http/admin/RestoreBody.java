@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.meta.RestoreRecord;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import io.helidon.webserver.http.ServerRequest;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,24 +97,13 @@ final class RestoreBody {
     return new RestoreRecordCommand.Start(
         run(json.path("run")),
         cluster(json),
-        pastMillis(json, nowMillis),
+        number(json, "atMillis", START),
         keyspaces(json, START)
             .map(each -> JsonRequestBody.check(each, Set.of("name", "rows"), START))
             .map(
                 each -> RestoreRecord.Part.pending(keyspaceName(each), number(each, "rows", START)))
             .toList(),
         nowMillis);
-  }
-
-  /** A forgotten record with a time in the future would rule out all backups until then. */
-  private static long pastMillis(JsonNode json, long nowMillis) {
-    long millis = number(json, "atMillis", START);
-    if (millis > nowMillis) {
-      throw JsonRequestBody.bad(
-          "The backup is of %s, and the clock of this node says %s: correct the clock."
-              .formatted(Instant.ofEpochMilli(millis), Instant.ofEpochMilli(nowMillis)));
-    }
-    return millis;
   }
 
   static RestoreRecordCommand progress(ServerRequest request, long nowMillis) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.control.RestoreCheck;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
@@ -35,7 +36,11 @@ record RestoreRecordService(ClusterControl cluster) {
   HttpResponse start(ServerRequest request, AuditEntry audit) {
     RestoreRecordCommand.Start start = RestoreBody.start(request, cluster.nowMillis());
     audit.add(start.run().name() + " " + start.run().backup());
-    return answer(cluster.restores().start(start), start.run());
+    AdminRequestOutcome outcome =
+        RestoreCheck.clockBehind(start.backupAtMillis(), start.atMillis())
+            .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
+            .orElseGet(() -> cluster.restores().start(start));
+    return answer(outcome, start.run());
   }
 
   HttpResponse progress(ServerRequest request, AuditEntry audit) {

@@ -110,6 +110,7 @@ final class RestoreService {
     };
   }
 
+  /** By the id, a client tells this success from the 200 of a proxy or another server. */
   private HttpResponse check(ServerRequest request, AuditEntry audit) {
     audit.markUnchanged();
     return AdminRequestResponses.of(

@@ -1,11 +1,9 @@
 package dev.kvorum.kvnode.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +73,7 @@ class BackupProcessTest {
           restore(cluster, "--as", "empty").startsWith("keyspace empty is restored: 0 rows"));
       assertFails(
           cluster,
+          3,
           "the keyspace memory exists already",
           "backup",
           "restore",
@@ -129,7 +128,7 @@ class BackupProcessTest {
     try (var cluster = start("old", 3);
         var writers = new KeyWriters(cluster, 4)) {
       data = cluster.data(2);
-      assertFails(cluster, "stop it first", salvage(data));
+      assertFails(cluster, 3, "stop it first", salvage(data));
       kv(cluster, "shards", "set", "6");
       cluster.kill(1);
       int written = writers.written();
@@ -163,6 +162,7 @@ class BackupProcessTest {
       assertTrue(said.endsWith("left out: gone~1 (dropped)\n"), said);
       assertFails(
           cluster,
+          2,
           "backup " + newer + " has writes that the salvaged disks lack",
           "backup",
           "restore",
@@ -203,12 +203,10 @@ class BackupProcessTest {
       byte[] value = new byte[i < 2 ? 1 << 20 : random.nextInt(300)];
       random.nextBytes(key);
       random.nextBytes(value);
-      Typed typed = typed(cluster).in(value);
       String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(key);
-      assertEquals(
-          0,
-          typed.run("put", "--keyspace", keyspace, "--key64=" + encoded, "--timeout", "60s", "-"),
-          typed.err());
+      new KvRunner(cluster, 0)
+          .in(value)
+          .run(0, "put", "--keyspace", keyspace, "--key64=" + encoded, "--timeout", "60s", "-");
     }
     kv(cluster, "put", "--keyspace", keyspace, "--ttl", "2h", "session", "v");
   }
@@ -257,23 +255,12 @@ class BackupProcessTest {
   }
 
   private static Typed run(ProcessCluster cluster, String... arguments) {
-    Typed typed = typed(cluster);
-    int code = typed.run(arguments);
-    if (code == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
-      throw new OutOfTime(typed.err());
-    }
-    assertEquals(0, code, typed.err());
-    return typed;
+    return new KvRunner(cluster, 0).run(0, arguments);
   }
 
-  private static void assertFails(ProcessCluster cluster, String words, String... arguments) {
-    Typed typed = typed(cluster);
-    assertNotEquals(0, typed.run(arguments), typed.err());
-    assertTrue(typed.err().contains(words), typed.err());
-  }
-
-  private static Typed typed(ProcessCluster cluster) {
-    return Typed.with("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(0))
-        .and("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(0));
+  private static void assertFails(
+      ProcessCluster cluster, int exitCode, String words, String... arguments) {
+    String err = new KvRunner(cluster, 0).run(exitCode, arguments).err();
+    assertTrue(err.contains(words), err);
   }
 }

@@ -3,8 +3,6 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,15 +99,6 @@ class LeaderlessBackupProcessTest {
   }
 
   private String kv(int node, String in, String... words) {
-    Typed typed =
-        Typed.with("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(node))
-            .and("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(node))
-            .in(in.getBytes(StandardCharsets.UTF_8));
-    int code = typed.run(words);
-    if (code == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
-      throw new OutOfTime(typed.err());
-    }
-    assertEquals(0, code, typed.err());
-    return typed.out();
+    return new KvRunner(cluster, node).in(in.getBytes(StandardCharsets.UTF_8)).run(0, words).out();
   }
 }

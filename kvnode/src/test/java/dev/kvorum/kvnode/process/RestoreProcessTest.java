@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -67,8 +66,9 @@ class RestoreProcessTest {
         for (int i = 0; i < 5; i++) {
           kv("put --keyspace %s key%d of-%s".formatted(keyspace, i, keyspace));
         }
-        Typed large = typed().in(new byte[1 << 20]);
-        assertEquals(0, large.run("put", "--keyspace", keyspace, "large", "-"), large.err());
+        new KvRunner(cluster, 0)
+            .in(new byte[1 << 20])
+            .run(0, "put", "--keyspace", keyspace, "large", "-");
       }
       saved.putAll(contents());
       backup = kv("backup create --to " + folder.resolve("backups")).split(" ", -1)[1];
@@ -164,6 +164,8 @@ class RestoreProcessTest {
     assertEquals("newer", kv("get --keyspace carts key0").strip());
 
     restore(0, options.formatted(id, old));
+    String err = restore(8, "--all --record again").err();
+    assertTrue(err.contains("was completed without keyspace default, orders, tags"), err);
     assertEquals(saved.get("carts"), kv("export --keyspace carts"));
     kv("keyspaces undrop " + old + " --replace");
     assertEquals("newer", kv("get --keyspace carts key0").strip());
@@ -220,17 +222,6 @@ class RestoreProcessTest {
   }
 
   private Typed run(int exitCode, String words) {
-    Typed typed = typed();
-    int code = typed.run(words.split(" "));
-    if (code != exitCode && (code == ExitCode.UNKNOWN.number() || typed.err().contains("(503)"))) {
-      throw new OutOfTime(typed.err());
-    }
-    assertEquals(exitCode, code, words + ": " + typed.err());
-    return typed;
-  }
-
-  private Typed typed() {
-    return Typed.with("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(0))
-        .and("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(0));
+    return new KvRunner(cluster, 0).run(exitCode, words.split(" "));
   }
 }

@@ -193,7 +193,8 @@ public final class NodeComponents {
             deadlines,
             meter.retryStats(),
             platform.requestThreads(),
-            self.node() ^ Long.reverse(self.boot()));
+            // An old copy of the disk repeats a boot, but at another time.
+            self.node() ^ Long.reverse(self.boot()) ^ platform.clock().wallMillis());
     var coordinatorContext =
         new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     var leaderless = new LeaderlessStore(coordinatorContext, router, platform.requestThreads());

@@ -32,6 +32,12 @@ public final class Sweeper implements Runnable {
   /** Before the next sweep of a replica that may lack writes. */
   private static final long AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /**
+   * Before a sweep that only closes a gap in a journal, though nothing was missed. Journals that
+   * are short of memory have one again at once.
+   */
+  private static final long GAP_NANOS = Duration.ofMinutes(5).toNanos();
+
   /** After a sweep that has failed, this doubles with each further one, up to a limit. */
   private static final int DOUBLED_MAX = 6;
 
@@ -139,26 +145,46 @@ public final class Sweeper implements Runnable {
 
   private Optional<Due> due(RaftReplica replica, ShardDescriptor shard) {
     ReplicaCatchUp catchUp = follower.of(replica);
-    boolean hasJournals = catchUp.suffices(shard);
+    boolean journalsSuffice = catchUp.suffices(shard);
     Sweep before = last.get(replica.id());
     if (before == null || before.mark().epoch() < shard.epoch() && isAwaited(shard)) {
-      return Optional.of(new Due(replica, shard, !hasJournals, Long.MAX_VALUE));
+      return Optional.of(new Due(replica, shard, !journalsSuffice, Long.MAX_VALUE));
     }
-    long passed = clock.nanos() - before.endNanos();
-    // With journals only a sweep that has left a node out is repeated when that is back.
-    boolean isBack = absences.isAnyBack(before.mark()) && !(hasJournals && before.isWhole());
+    boolean isBack = absences.isAnyBack(before.mark());
     // A requested sweep is not urgent: a replica that was too busy for a write gets little more
     // work.
-    boolean isUrgent = !hasJournals && (isBack || before.failures() > 0);
-    boolean mayRest =
-        hasJournals
-            ? before.failures() == 0
-            : isCurrentAfter(before)
-                && catchUp.gaps(shard).keySet().stream().noneMatch(absences::isConnected);
-    long pause = isBack ? AGAIN_NANOS : mayRest ? everyNanos : before.againNanos();
+    boolean isUrgent = !journalsSuffice && (isBack || before.failures() > 0);
+    long pause =
+        journalsSuffice
+            ? pauseWithJournals(before)
+            : pauseWithoutJournals(before, catchUp.gaps(shard).keySet());
+    long passed = clock.nanos() - before.endNanos();
     return passed >= pause
         ? Optional.of(new Due(replica, shard, isUrgent, passed))
         : Optional.empty();
+  }
+
+  /** Only a sweep that has left a node out is repeated when that is back. */
+  private long pauseWithJournals(Sweep before) {
+    if (!before.isWhole() && absences.isAnyBack(before.mark())) {
+      return AGAIN_NANOS;
+    }
+    return before.failures() == 0 ? everyNanos : before.againNanos();
+  }
+
+  /**
+   * @param gaps the nodes whose journals have a gap
+   */
+  private long pauseWithoutJournals(Sweep before, Set<Long> gaps) {
+    if (absences.isAnyBack(before.mark())) {
+      return AGAIN_NANOS;
+    }
+    if (!isCurrentAfter(before)) {
+      return before.againNanos();
+    }
+    return gaps.stream().anyMatch(absences::isConnected)
+        ? Math.min(GAP_NANOS, everyNanos)
+        : everyNanos;
   }
 
   /**

@@ -42,9 +42,7 @@ public final class InboundEntries {
 
     boolean admits(Message message) {
       long more = countedBytes(message);
-      // Chunks leave half of the room to appends, which requests wait for.
-      return more == 0
-          || reserve(more, message instanceof Message.Append ? bytesMax : bytesMax / 2);
+      return more == 0 || reserve(more, message);
     }
 
     /** A message has left the inbox. */
@@ -77,8 +75,17 @@ public final class InboundEntries {
       release(held);
     }
 
-    private synchronized boolean reserve(long more, long limit) {
-      if (hasEnded || bytes.get() >= limit) {
+    /**
+     * Chunks leave half of the room to appends, but one always fits, so that each transfer gets on.
+     */
+    private boolean hasRoomFor(Message message) {
+      return message instanceof Message.Append
+          ? bytes.get() < bytesMax
+          : held == 0 || bytes.get() < bytesMax / 2;
+    }
+
+    private synchronized boolean reserve(long more, Message message) {
+      if (hasEnded || !hasRoomFor(message)) {
         return false;
       }
       held += more;

@@ -116,10 +116,7 @@ public final class LocalShard implements Shard {
   @Override
   public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
     return switch (proveLeadership(PendingRead.Proof.ROUND, deadlineNanos)) {
-      case ReadPermission.Granted permission -> {
-        List<Outcome.OfRead> outcomes = inEngine(group, deadlineNanos);
-        yield stillHolds(permission) ? outcomes : readGroup(group, deadlineNanos);
-      }
+      case ReadPermission.Granted _ -> inEngine(group, deadlineNanos);
       case ReadPermission.Refused(Outcome.Refusal why) -> List.of(why);
     };
   }

@@ -33,7 +33,7 @@ final class NodeWriters {
 
   private final ClusterMap map;
   private final ReplicaSelector replicas;
-  private final long start;
+  private final long runId;
   private final AtomicLong lastSequence = new AtomicLong();
 
   /**
@@ -43,18 +43,18 @@ final class NodeWriters {
   private final Map<Long, BitSet> busy = new HashMap<>();
 
   /**
-   * @param start differs for each start of each node
+   * @param runId differs for each start of each node
    */
-  NodeWriters(ClusterMap map, ReplicaSelector replicas, long start) {
+  NodeWriters(ClusterMap map, ReplicaSelector replicas, long runId) {
     this.map = map;
     this.replicas = replicas;
-    this.start = start;
+    this.runId = runId;
   }
 
   /** Sends a write or a transaction; without a writer if the shard has no room for its record. */
   Outcome.OfWrite write(String keyspace, Command command, Function<Command, Outcome.OfWrite> send) {
     return withWriter(keyspace, command, request -> send.apply(with(request, command)))
-        .filter(outcome -> !(outcome instanceof Outcome.IdempotencyTableFull))
+        .filter(outcome -> !lacksRoom(outcome))
         .orElseGet(() -> send.apply(command));
   }
 
@@ -66,22 +66,30 @@ final class NodeWriters {
         .orElseGet(() -> send.apply(group));
   }
 
+  boolean isOwn(Command command) {
+    return command.requestId().orElse(null) instanceof WriterRequest request
+        && request.writer().high() == runId;
+  }
+
+  /** A shard is also busy while requests hold the memory that a record needs. */
+  private static boolean lacksRoom(Outcome.OfWrite outcome) {
+    return outcome instanceof Outcome.IdempotencyTableFull || outcome instanceof Outcome.Busy;
+  }
+
   private static List<Outcome.OfWrite> sendRefused(
       List<Command.Write> writes,
       List<Outcome.OfWrite> outcomes,
       Function<WriteGroup, List<Outcome.OfWrite>> send) {
     List<Command.Write> refused =
         IntStream.range(0, writes.size())
-            .filter(i -> outcomes.get(i) instanceof Outcome.IdempotencyTableFull)
+            .filter(i -> lacksRoom(outcomes.get(i)))
             .mapToObj(writes::get)
             .toList();
     if (refused.isEmpty()) {
       return outcomes;
     }
     Iterator<Outcome.OfWrite> again = send.apply(new WriteGroup(refused)).iterator();
-    return outcomes.stream()
-        .map(each -> each instanceof Outcome.IdempotencyTableFull ? again.next() : each)
-        .toList();
+    return outcomes.stream().map(each -> lacksRoom(each) ? again.next() : each).toList();
   }
 
   /** Empty if the command gets no writer, and was not sent. */
@@ -101,7 +109,7 @@ final class NodeWriters {
       if (writer >= WRITERS_OF_SHARD) {
         return Optional.empty();
       }
-      var id = new WriterId(start, shard * WRITERS_OF_SHARD + writer);
+      var id = new WriterId(runId, shard * WRITERS_OF_SHARD + writer);
       return Optional.of(send.apply(new WriterRequest(id, lastSequence.incrementAndGet())));
     } finally {
       giveBack(shard, writer);

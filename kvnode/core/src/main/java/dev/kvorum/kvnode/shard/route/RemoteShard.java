@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;
+import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
@@ -27,6 +28,9 @@ final class RemoteShard implements Shard {
 
   /** The other node ends a request by its deadline; the answer gets this much longer to arrive. */
   private static final long GRACE_NANOS = 100_000_000;
+
+  /** A leader that is still followed so long after a write was lost may never have got it. */
+  private static final long ELECTION_WAIT_NANOS = 1_000_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -97,8 +101,18 @@ final class RemoteShard implements Shard {
       if (!(answer instanceof WriteResult.Ended(Outcome.Unknown _))) {
         return answer;
       }
+      long lostNanos = clock.nanos();
+      BooleanSupplier leaderStays =
+          () ->
+              clock.nanos() - lostNanos > ELECTION_WAIT_NANOS
+                  && follower.leader() != HardState.NOBODY
+                  && follower.status().term() == write.id().term();
       watch.await(
-          () -> write.isTermOver() || write.result().isPresent() || follower.hasEnded(),
+          () ->
+              write.isTermOver()
+                  || write.result().isPresent()
+                  || follower.hasEnded()
+                  || leaderStays.getAsBoolean(),
           deadlineNanos);
       return write.result().orElse(answer);
     }

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.route.WriteRequest.Repeat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -44,7 +45,7 @@ public final class Router implements KeyValueStore {
   /**
    * @param stats counts the retries of clients' requests
    * @param threads runs each task on a virtual thread of its own
-   * @param start differs for each start of each node
+   * @param runId differs for each start of each node
    */
   public Router(
       NodeContext node,
@@ -52,10 +53,10 @@ public final class Router implements KeyValueStore {
       DeadlineWatch watch,
       RetryStats stats,
       Executor threads,
-      long start) {
+      long runId) {
     map = node.map();
     replicas = new ReplicaSelector(node, isSilent, watch);
-    writers = new NodeWriters(map, replicas, start);
+    writers = new NodeWriters(map, replicas, runId);
     scanner = new Scanner(threads);
     shared =
         new RequestRetry.Shared(
@@ -74,7 +75,12 @@ public final class Router implements KeyValueStore {
   }
 
   private WriteRequest writeRequest(String keyspace, Command command) {
-    return new WriteRequest(command, replicas, () -> notFound(keyspace));
+    Repeat ifRepeatable = writers.isOwn(command) ? Repeat.IF_LOST : Repeat.IF_LOST_OR_SLOW;
+    return new WriteRequest(
+        command,
+        command.isRepeatable() ? ifRepeatable : Repeat.NEVER,
+        replicas,
+        () -> notFound(keyspace));
   }
 
   private Outcome.OfWrite send(
@@ -218,7 +224,7 @@ public final class Router implements KeyValueStore {
         new WriteRequest(
             () -> MetaJson.encode(command),
             PendingWrite.DiskSpace.FREED,
-            false,
+            Repeat.NEVER,
             replicas,
             Outcome.NotAMember::new);
     return RequestRetry.of(
@@ -235,7 +241,7 @@ public final class Router implements KeyValueStore {
         new WriteRequest(
             () -> CommandCodec.load(rows),
             PendingWrite.DiskSpace.USED,
-            true,
+            Repeat.IF_LOST_OR_SLOW,
             replicas,
             Outcome.NoSuchKeyspace::new);
     return RequestRetry.of(uncounted, () -> map.shard(shard)).run(request, deadlineNanos);

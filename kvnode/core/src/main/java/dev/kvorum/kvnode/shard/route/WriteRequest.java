@@ -21,49 +21,75 @@ import java.util.function.Supplier;
  */
 final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcome.OfWrite> {
 
+  /** When a write is sent again though it may have been applied. */
+  enum Repeat {
+    NEVER,
+    /** Its answer was lost, or its leader is gone. A slow leader keeps all of the time. */
+    IF_LOST,
+    /** Also after a part of its time, as a leader may hang and still not count as silent. */
+    IF_LOST_OR_SLOW
+  }
+
+  private final Optional<Command> ofClient;
   private final Supplier<byte[]> command;
   private final PendingWrite.DiskSpace diskSpace;
-  private final boolean idempotent;
+  private final Repeat repeat;
   private final ReplicaSelector replicas;
   private final Supplier<Outcome.Refusal> withoutShard;
-  private Optional<Command> ofClient = Optional.empty();
   private boolean mayBeApplied;
 
   /**
+   * A write of the node itself.
+   *
    * @param command encoded anew for each attempt: the bytes of an earlier one may be in a log, with
    *     the leader's time stamp
-   * @param idempotent whether it is applied only once, and has the same outcome, however often it
-   *     is sent
    * @param withoutShard the outcome if the map has no shard for the key
    */
   WriteRequest(
       Supplier<byte[]> command,
       PendingWrite.DiskSpace diskSpace,
-      boolean idempotent,
+      Repeat repeat,
       ReplicaSelector replicas,
       Supplier<Outcome.Refusal> withoutShard) {
+    this(Optional.empty(), command, diskSpace, repeat, replicas, withoutShard);
+  }
+
+  /** A write of a client. */
+  WriteRequest(
+      Command command,
+      Repeat repeat,
+      ReplicaSelector replicas,
+      Supplier<Outcome.Refusal> withoutShard) {
+    this(
+        Optional.of(command),
+        () -> CommandCodec.encode(command),
+        PendingWrite.DiskSpace.of(command),
+        repeat,
+        replicas,
+        withoutShard);
+  }
+
+  private WriteRequest(
+      Optional<Command> ofClient,
+      Supplier<byte[]> command,
+      PendingWrite.DiskSpace diskSpace,
+      Repeat repeat,
+      ReplicaSelector replicas,
+      Supplier<Outcome.Refusal> withoutShard) {
+    this.ofClient = ofClient;
     this.command = command;
     this.diskSpace = diskSpace;
-    this.idempotent = idempotent;
+    this.repeat = repeat;
     this.replicas = replicas;
     this.withoutShard = withoutShard;
   }
 
-  WriteRequest(Command command, ReplicaSelector replicas, Supplier<Outcome.Refusal> withoutShard) {
-    this(
-        () -> CommandCodec.encode(command),
-        PendingWrite.DiskSpace.of(command),
-        command.isRepeatable(),
-        replicas,
-        withoutShard);
-    ofClient = Optional.of(command);
-  }
-
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    // Otherwise a leader that has lost power takes all of the time, and the request never gets to
-    // its successor.
-    long until = isIdempotent() ? replicas.attemptUntil(deadlineNanos, attempt) : deadlineNanos;
+    long until =
+        repeat == Repeat.IF_LOST_OR_SLOW
+            ? replicas.attemptUntil(deadlineNanos, attempt)
+            : deadlineNanos;
     WriteResult end =
         replicas
             .selectLeader(shard, attempt)
@@ -106,7 +132,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   }
 
   private boolean isIdempotent() {
-    return idempotent;
+    return repeat != Repeat.NEVER;
   }
 
   private Attempt<Outcome.OfWrite> ended(ShardDescriptor shard, Outcome.OfWrite outcome) {

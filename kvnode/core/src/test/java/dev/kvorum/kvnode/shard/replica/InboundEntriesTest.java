@@ -43,7 +43,8 @@ class InboundEntriesTest {
 
   @Test
   void chunksOfSnapshotsLeaveHalfOfTheRoomToAppends() {
-    var shared = new InboundEntries(40_000).new Part();
+    var node = new InboundEntries(40_000);
+    var shared = node.new Part();
     var id = new Message.SnapshotId(1, LogPosition.ZERO);
     var chunk =
         new Message.SnapshotChunk(
@@ -55,6 +56,7 @@ class InboundEntriesTest {
     shared.turnEnded();
     assertTrue(shared.admits(chunk));
     assertTrue(shared.admits(LARGE));
+    assertTrue(node.new Part().admits(chunk), "a replica's only chunk");
   }
 
   private static Message.Append append(int bytes) {

@@ -77,6 +77,24 @@ class NodeWritersTest {
   }
 
   @Test
+  void aShardThatIsTooBusyForARecordTakesAPlainWrite() {
+    answer(command -> command.isRepeatable() ? new Outcome.Busy() : CREATED);
+
+    assertEquals(CREATED, write(put("a")));
+  }
+
+  @Test
+  void aSlowLeaderHasAllOfTheTimeOfAPlainWrite() {
+    peers.script =
+        (_, request) -> {
+          assertTrue(request.remainingMillis() > 30_000, request::toString);
+          return new PeerResponse.Replied(ReplyCodec.encode(CREATED));
+        };
+
+    assertEquals(CREATED, write(put("a")));
+  }
+
+  @Test
   void aFullTableAfterALostAttemptLeavesTheOutcomeUnknown() {
     answer(_ -> sent.size() == 1 ? new Outcome.Unknown() : FULL);
 

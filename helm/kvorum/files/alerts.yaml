@@ -166,6 +166,10 @@ groups:
       )
         / sum by (cluster, namespace, job) (rate(kvorum_http_request_duration_seconds_count{operation!="other"}[5m]))
         > 0.05
+      or
+      sum by (cluster, namespace, job) (rate(kvorum_batch_lines_total{outcome=~"refused|unknown|failed"}[5m]))
+        / sum by (cluster, namespace, job) (rate(kvorum_batch_lines_total[5m]))
+        > 0.05
     for: 5m
     labels:
       severity: warning

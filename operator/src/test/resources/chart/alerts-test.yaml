@@ -352,6 +352,20 @@ tests:
   - alertname: KvorumRequestsFail
     eval_time: 25m
 
+- name: batches succeed while their lines fail
+  interval: 1m
+  input_series:
+  - series: kvorum_http_request_duration_seconds_count{job="orders", operation="batch", outcome="ok"}
+    values: 0+60x20
+  - series: kvorum_batch_lines_total{job="orders", operation="put", outcome="unknown"}
+    values: 0+600x20
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 10m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumRequestsFail", alertstate="firing", job="orders", severity="warning"}
+      value: 1
+
 - name: a certificate comes within 21 days of its end, and is renewed after a Secret that was unusable
   interval: 1m
   input_series:

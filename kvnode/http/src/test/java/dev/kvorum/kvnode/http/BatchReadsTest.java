@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.shard.machine.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,22 +50,47 @@ class BatchReadsTest {
   /** Were memory not given back, later batches would read line by line, without groups. */
   @Test
   void valuesThatDoNotFitTheirGroupAreReadAgain() throws IOException {
-    for (int key = 0; key < 4; key++) {
+    for (int round = 0; round < 15; round++) {
+      assertEquals(List.of("0 1 2 2 3 4", "4"), groupsWithValuesOf(50_000));
+    }
+  }
+
+  @Test
+  void largeValuesAreReadOneByOne() throws IOException {
+    assertEquals(List.of("0 1 2 2 3 4"), groupsWithValuesOf(400_000));
+  }
+
+  private List<String> groupsWithValuesOf(int bytes) throws IOException {
+    for (int key = 0; key < 5; key++) {
       fake.store.rows.put(
           RawConnection.latin1("" + key),
-          new FakeStore.Row(RawConnection.latin1("v".repeat(400_000)), key));
+          new FakeStore.Row(RawConnection.latin1("v".repeat(bytes)), key));
     }
-    for (int round = 0; round < 4; round++) {
-      fake.store.readGroups.clear();
-      List<String> answers = batch(IntStream.of(0, 1, 2, 2, 3).mapToObj(key -> get("" + key)));
-      assertEquals(
-          "01223",
-          answers.stream()
-              .limit(5)
-              .map(line -> line.substring(24, 25))
-              .collect(Collectors.joining()));
-      assertEquals(List.of("0 1 2 2 3", "0 1 2 2 3", "2 2 3", "3"), groups());
-    }
+    fake.store.readGroups.clear();
+    List<String> answers = batch(IntStream.of(0, 1, 2, 2, 3, 4).mapToObj(key -> get("" + key)));
+    assertEquals(
+        "012234",
+        answers.stream()
+            .limit(6)
+            .map(line -> line.substring(24, 25))
+            .collect(Collectors.joining()));
+    return groups();
+  }
+
+  @Test
+  void eachLineCountsInTheMetricsByItsOwnOutcome() throws IOException {
+    fake.store.writes = Optional.of(Outcome.NoLeader::new);
+    batch(Stream.of(get("a"), get("b"), "{\"key\":\"c\",\"value\":\"x\"}"));
+    assertEquals(
+        List.of(
+            "kvorum_batch_lines_total{operation=\"get\",outcome=\"not_found\",} 2.0",
+            "kvorum_batch_lines_total{operation=\"put\",outcome=\"refused\",} 1.0"),
+        fake.admin("GET /metrics")
+            .text()
+            .lines()
+            .filter(line -> line.startsWith("kvorum_batch_lines_total") && !line.endsWith(" 0.0"))
+            .sorted()
+            .toList());
   }
 
   private static String get(String key) {

@@ -75,8 +75,8 @@ final class BatchCapacity {
   List<HttpResponse.Whole> end(BatchGroup group, List<HttpResponse.Whole> responses) {
     int free = group.answerBytesMax();
     int kept = 0;
-    while (kept < responses.size() && earlyBytes(group, responses.get(kept)) <= free) {
-      free -= earlyBytes(group, responses.get(kept++));
+    while (kept < responses.size() && reservedBytes(group, responses.get(kept)) <= free) {
+      free -= reservedBytes(group, responses.get(kept++));
     }
     if (free > 0) {
       earlyBytes.release(free);
@@ -92,7 +92,7 @@ final class BatchCapacity {
     }
   }
 
-  private int earlyBytes(BatchGroup group, HttpResponse response) {
+  private int reservedBytes(BatchGroup group, HttpResponse response) {
     return group.answerBytesMax() > 0 ? bytes(response) : 0;
   }
 

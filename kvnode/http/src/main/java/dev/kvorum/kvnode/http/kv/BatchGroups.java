@@ -19,17 +19,17 @@ final class BatchGroups {
 
   private final BatchOperations operations;
   private final BatchCapacity capacity;
-  private final int groupAnswerBytes;
+  private final BatchGroup.Kind reads;
   private final List<BatchGroup> all = new ArrayList<>();
   private final Map<Target, BatchGroup> open = new HashMap<>();
 
   /**
-   * @param groupAnswerBytes the memory that a group of reads reserves for its values
+   * @param reads how gets and checks go
    */
-  BatchGroups(BatchOperations operations, BatchCapacity capacity, int groupAnswerBytes) {
+  BatchGroups(BatchOperations operations, BatchCapacity capacity, BatchGroup.Kind reads) {
     this.operations = operations;
     this.capacity = capacity;
-    this.groupAnswerBytes = groupAnswerBytes;
+    this.reads = reads;
   }
 
   /** Returns the line's group; empty if the node has no room for the line now. */
@@ -61,9 +61,9 @@ final class BatchGroups {
     return all;
   }
 
-  private BatchGroup shared(BatchLine line) {
+  private static BatchGroup shared(BatchLine line) {
     return line.isRead()
-        ? new BatchGroup(BatchGroup.Kind.READS, groupAnswerBytes)
+        ? new BatchGroup(BatchGroup.Kind.READS, BatchGroup.BYTES_MAX)
         : new BatchGroup(BatchGroup.Kind.WRITES, 0);
   }
 
@@ -73,7 +73,7 @@ final class BatchGroups {
 
   /** Empty if the line has to be carried out alone. */
   private Optional<Target> target(BatchLine line) {
-    if (line.isRead()) {
+    if (line.isRead() && reads == BatchGroup.Kind.READS) {
       return target(operations.readGroupOf(line.key()), BatchLine.Get.class);
     }
     if (!(line instanceof BatchLine.Write write)

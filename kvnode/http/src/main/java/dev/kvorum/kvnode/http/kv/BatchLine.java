@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Preconditions;
+import dev.kvorum.kvnode.http.metrics.RequestKind;
 import dev.kvorum.kvnode.shard.machine.Command;
 
 /** One operation of a batch. */
@@ -15,6 +16,14 @@ sealed interface BatchLine {
 
   default boolean isRead() {
     return this instanceof Get || this instanceof Check;
+  }
+
+  default RequestKind kind() {
+    return switch (this) {
+      case Write write -> RequestKind.of(write.command());
+      case Get _, Check _ -> RequestKind.GET;
+      case Refused refused -> refused.line().kind();
+    };
   }
 
   /** Of the value that it stores. */
@@ -45,6 +54,15 @@ sealed interface BatchLine {
   record Check(byte[] key, Preconditions preconditions) implements BatchLine {}
 
   /** Stands for a line that the user may not carry out. */
-  record Refused(byte[] key, Preconditions preconditions, HttpResponse.Whole response)
-      implements BatchLine {}
+  record Refused(BatchLine line, HttpResponse.Whole response) implements BatchLine {
+    @Override
+    public byte[] key() {
+      return line.key();
+    }
+
+    @Override
+    public Preconditions preconditions() {
+      return line.preconditions();
+    }
+  }
 }

@@ -55,7 +55,7 @@ record BatchOperations(
     return store.readGroupOf(keyspace, key);
   }
 
-  /** As {@link #answer}. Of reads, only the first may get a response. */
+  /** As {@link #answer}. Of reads, the last ones may get no response. */
   List<HttpResponse.Whole> answers(BatchGroup group, long deadlineNanos) {
     List<BatchLine> lines = group.lines();
     try {

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,11 +37,13 @@ public final class BatchRun {
    */
   private static final int GROUPED_REFILL = UNDER_WAY_MAX / 4;
 
+  /** Once the values are so large that a group holds fewer, each get goes alone. */
+  private static final int GROUPED_READS_MIN = 4;
+
   /** Answers are sent at least this often while there are any. */
   private static final long FLUSH_NANOS = Duration.ofMillis(100).toNanos();
 
-  private static final ThreadFactory THREADS =
-      Thread.ofVirtual().name("kvorum-batch-line").factory();
+  private static final ThreadFactory THREADS = Thread.ofVirtual().name("kvorum-batch").factory();
 
   private static final HttpResponse.Whole TIMED_OUT =
       Problems.answer(
@@ -84,9 +87,7 @@ public final class BatchRun {
 
   private int underWay;
   private boolean isGrouping;
-
-  /** Little at first, so that many groups fit into the node's memory; then enough for any value. */
-  private int groupAnswerBytes;
+  private BatchGroup.Kind reads = BatchGroup.Kind.READS;
 
   /** The line whose answer is to be written next. */
   private int due;
@@ -105,12 +106,11 @@ public final class BatchRun {
     this.deadlines = deadlines;
     this.memory = memory;
     order = new BatchOrder(lines.stream().map(BatchLine::key).toList());
-    groupAnswerBytes = Math.min(BatchGroup.BYTES_MAX, capacity.valueBytesMax());
     answers = new Ended[lines.size()];
   }
 
   /** Ends when no line is under way any more, also if the client has left. */
-  void writeTo(OutputStream out, LineFormat format) throws IOException {
+  void writeTo(OutputStream out, LineFormat format, Metrics metrics) throws IOException {
     try {
       // Closing it waits for its threads, and interrupts them if this one is interrupted.
       try (var threads = Executors.newThreadPerTaskExecutor(THREADS)) {
@@ -118,7 +118,7 @@ public final class BatchRun {
         while (due < answers.length) {
           beginLines(threads);
           awaitDue(responses);
-          writeAnswers(responses);
+          writeAnswers(responses, metrics);
         }
         responses.end();
       }
@@ -131,7 +131,7 @@ public final class BatchRun {
     if (isGrouping && underWay > GROUPED_REFILL) {
       return;
     }
-    var groups = new BatchGroups(operations, capacity, groupAnswerBytes);
+    var groups = new BatchGroups(operations, capacity, reads);
     while (underWay < UNDER_WAY_MAX && !isOver()) {
       OptionalInt next = order.next();
       if (next.isEmpty()) {
@@ -210,8 +210,8 @@ public final class BatchRun {
     underWay -= group.answered().size() + group.postponed().size();
     group.answered().forEach(this::end);
     group.postponed().forEach(order::postpone);
-    if (!group.postponed().isEmpty()) {
-      groupAnswerBytes = capacity.valueBytesMax();
+    if (!group.postponed().isEmpty() && group.answered().size() < GROUPED_READS_MIN) {
+      reads = BatchGroup.Kind.SINGLE;
     }
   }
 
@@ -247,9 +247,10 @@ public final class BatchRun {
     }
   }
 
-  private void writeAnswers(BatchResponses responses) throws IOException {
+  private void writeAnswers(BatchResponses responses, Metrics metrics) throws IOException {
     while (due < answers.length && (answers[due] != null || isTooLate(due))) {
       Ended answer = answers[due] == null ? answered(due, TIMED_OUT) : answers[due];
+      metrics.lineAnswered(lines.get(due).kind(), answer.response().status().code());
       responses.write(answer.response());
       answer.written().run();
       answers[due] = null;

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.WriterRequest;
@@ -55,6 +56,7 @@ final class BatchService {
   private final AtomicBatches atomicBatches;
   private final BatchWriters writers;
   private final BatchCapacity capacity;
+  private final Metrics metrics;
 
   /** For bodies, until they are parsed. Batches take none from single values. */
   private final ValueMemory bodies;
@@ -67,7 +69,9 @@ final class BatchService {
       Supplier<Optional<ClusterState>> cluster,
       HttpLimits limits,
       RequestMemory memory,
-      SlowRequests slowRequests) {
+      SlowRequests slowRequests,
+      Metrics metrics) {
+    this.metrics = metrics;
     writers = new BatchWriters(store, cluster);
     this.store = store;
     this.limits = limits;
@@ -117,7 +121,7 @@ final class BatchService {
                         capacity,
                         deadlines(deadlineNanos),
                         () -> lines.release(bytes))
-                    .writeTo(out, format));
+                    .writeTo(out, format, metrics));
       } catch (RuntimeException | Error e) {
         lines.release(bytes);
         throw e;
@@ -141,8 +145,7 @@ final class BatchService {
     for (BatchLine line : lines) {
       if (line.isRefused(caller, keyspace)) {
         refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
-        permitted.add(
-            new BatchLine.Refused(line.key(), line.preconditions(), refusal.orElseThrow()));
+        permitted.add(new BatchLine.Refused(line, refusal.orElseThrow()));
       } else {
         permitted.add(line);
       }

@@ -76,7 +76,7 @@ public final class KvService implements Gate.Guarded {
       RequestMemory memory,
       Metrics metrics) {
     var slowRequests = new SlowRequests(options.tracing(), metrics);
-    var service = new KvService(store, cluster, options.limits(), memory, slowRequests);
+    var service = new KvService(store, cluster, options.limits(), memory, slowRequests, metrics);
     return new RequestTracer(service, slowRequests, options.tracing().spans(), cluster);
   }
 
@@ -85,7 +85,8 @@ public final class KvService implements Gate.Guarded {
       Supplier<Optional<ClusterState>> cluster,
       HttpLimits limits,
       RequestMemory memory,
-      SlowRequests slowRequests) {
+      SlowRequests slowRequests,
+      Metrics metrics) {
     this.store = store;
     this.slowRequests = slowRequests;
     writes = new ConditionalWrites(store::write);
@@ -93,7 +94,7 @@ public final class KvService implements Gate.Guarded {
     bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
     scans = new ScanService(store, limits, memory);
     ranges = new RangeDeletionService(store, limits, memory);
-    batches = new BatchService(store, cluster, limits, memory, slowRequests);
+    batches = new BatchService(store, cluster, limits, memory, slowRequests, metrics);
   }
 
   @Override

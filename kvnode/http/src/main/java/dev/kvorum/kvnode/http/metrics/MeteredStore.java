@@ -24,25 +24,15 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
     Outcome.OfWrite outcome = store.write(keyspace, command, deadlineNanos);
-    count(keyspace, kind(command), QUORUM, outcome);
+    count(keyspace, RequestKind.of(command), QUORUM, outcome);
     return outcome;
   }
 
   @Override
   public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
     Outcome.OfWrite outcome = store.writeToOne(keyspace, command, deadlineNanos);
-    count(keyspace, kind(command), ONE, outcome);
+    count(keyspace, RequestKind.of(command), ONE, outcome);
     return outcome;
-  }
-
-  private static RequestKind kind(Command command) {
-    return switch (command) {
-      case Command.Put _ -> RequestKind.PUT;
-      case Command.Delete _ -> RequestKind.DELETE;
-      case Command.Touch _ -> RequestKind.TOUCH;
-      case Command.Add _ -> RequestKind.ADD;
-      default -> RequestKind.BATCH;
-    };
   }
 
   @Override

@@ -16,8 +16,10 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 
@@ -50,6 +52,17 @@ public final class Metrics {
       Counter.build("kvorum_http_responses_total", "Answers by HTTP status.")
           .labelNames("status")
           .register(registry);
+
+  private final Counter.Child[][] lines =
+      children(
+          Counter.build(
+                      "kvorum_batch_lines_total",
+                      "Lines of batches that are not atomic, by their own outcome.")
+                  .labelNames("operation", "outcome")
+                  .register(registry)
+              ::labels,
+          RequestKind.OF_LINES,
+          new Counter.Child[RequestKind.OF_LINES.size()][OutcomeClass.values().length]);
 
   private final Counter malformed =
       Counter.build(
@@ -145,6 +158,13 @@ public final class Metrics {
     response(status).inc();
   }
 
+  /**
+   * @param kind one of {@link RequestKind#OF_LINES}
+   */
+  public void lineAnswered(RequestKind kind, int status) {
+    lines[kind.ordinal()][OutcomeClass.of(status).ordinal()].inc();
+  }
+
   /** A stream of events has ended, whose duration says nothing of the node. */
   public void streamEnded(int status) {
     response(status).inc();
@@ -236,7 +256,7 @@ public final class Metrics {
     }
   }
 
-  /** All requests for keys and all syncs since the start. */
+  /** All requests for keys, lines of batches and syncs since the start. */
   private LoadSample totals() {
     int[] requests = new int[RequestKind.values().length];
     int[][] buckets = new int[requests.length][SECONDS.length + 1];
@@ -244,6 +264,9 @@ public final class Metrics {
     for (RequestKind kind : RequestKind.OF_KEYS) {
       for (OutcomeClass outcome : OutcomeClass.values()) {
         int count = addTo(buckets[kind.ordinal()], durations[kind.ordinal()][outcome.ordinal()]);
+        if (RequestKind.OF_LINES.contains(kind)) {
+          count += (int) (long) lines[kind.ordinal()][outcome.ordinal()].get();
+        }
         requests[kind.ordinal()] += count;
         failed += outcome.isFailure() ? count : 0;
       }
@@ -294,11 +317,18 @@ public final class Metrics {
             .buckets(SECONDS)
             .withoutExemplars()
             .register(registry);
-    var children = new Histogram.Child[RequestKind.values().length][OutcomeClass.values().length];
-    for (RequestKind requestKind : RequestKind.values()) {
+
+    return children(
+        histogram::labels,
+        List.of(RequestKind.values()),
+        new Histogram.Child[RequestKind.values().length][OutcomeClass.values().length]);
+  }
+
+  private static <T> T[][] children(
+      BiFunction<String, String, T> byLabels, List<RequestKind> kinds, T[][] children) {
+    for (RequestKind kind : kinds) {
       for (OutcomeClass outcome : OutcomeClass.values()) {
-        children[requestKind.ordinal()][outcome.ordinal()] =
-            histogram.labels(requestKind.label(), outcome.label());
+        children[kind.ordinal()][outcome.ordinal()] = byLabels.apply(kind.label(), outcome.label());
       }
     }
     return children;

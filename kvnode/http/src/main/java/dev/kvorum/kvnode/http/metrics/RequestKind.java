@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.metrics;
 
+import dev.kvorum.kvnode.shard.machine.Command;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,6 +18,9 @@ public enum RequestKind {
   public static final List<RequestKind> OF_KEYS =
       Stream.of(values()).filter(kind -> kind != OTHER).toList();
 
+  /** Those that a line of a batch can have; they come first. */
+  static final List<RequestKind> OF_LINES = List.of(GET, PUT, DELETE, TOUCH, ADD);
+
   private final String label;
 
   RequestKind(String label) {
@@ -25,5 +29,15 @@ public enum RequestKind {
 
   public String label() {
     return label;
+  }
+
+  public static RequestKind of(Command command) {
+    return switch (command) {
+      case Command.Put _ -> PUT;
+      case Command.Delete _ -> DELETE;
+      case Command.Touch _ -> TOUCH;
+      case Command.Add _ -> ADD;
+      default -> BATCH;
+    };
   }
 }

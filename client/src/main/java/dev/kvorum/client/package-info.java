@@ -15,7 +15,7 @@
  * nothing was changed, and else {@link dev.kvorum.client.OutcomeUnknownException}.
  *
  * <p>Keys and values are bytes; a {@code String} stands for its UTF-8. No argument and no result is
- * null. Blocking calls run on the caller's thread, which may be a virtual one. Only this package is
- * API: the packages below it may change in any release.
+ * null. A blocking call may be made by a virtual thread. It runs on that thread unless it joins a
+ * batch. Only this package is API: the packages below it may change in any release.
  */
 package dev.kvorum.client;

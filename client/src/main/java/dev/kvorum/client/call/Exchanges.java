@@ -21,6 +21,7 @@ import java.util.Optional;
 /** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
 final class Exchanges {
   private static final int UNAUTHORIZED = 401;
+  private static final int ABORTS_MAX = 3;
   private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
   private static final long RETRY_AFTER_SECONDS_MAX = 60;
@@ -131,8 +132,8 @@ final class Exchanges {
     try {
       String token = token();
       Request timed = limit(connection, request, mode);
-      // Only once: a call that is slow wherever it goes must get its answer.
-      boolean isAbortable = route.isPresent() && mode == Mode.REPEATABLE && count == 1;
+      // Not always: a call that is slow wherever it goes must get its answer.
+      boolean isAbortable = route.isPresent() && mode == Mode.REPEATABLE && count <= ABORTS_MAX;
       if (isAbortable) {
         route.get().beginAbortable(connection);
       }

@@ -26,6 +26,9 @@ final class RouteRefresher implements Runnable {
   private static final Duration QUESTION_TIME = Duration.ofSeconds(1);
   private static final long OVERDUE_NANOS = Duration.ofMillis(250).toNanos();
 
+  /** Giving up sooner would add repeats to the load of nodes that are only slow. */
+  private static final long ABORT_NANOS = Duration.ofMillis(750).toNanos();
+
   /** After a rejection while no routes are known, as by nodes of 0.2.0. */
   private static final long REJECTED_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -100,7 +103,8 @@ final class RouteRefresher implements Runnable {
           }
           if (!pool.hasAnsweredSince(leader, sent.atNanos() + OVERDUE_NANOS)) {
             leaders.missed.add(leader);
-          } else if (leaders.abortable.remove(connection, sent)) {
+          } else if (now - sent.atNanos() >= ABORT_NANOS
+              && leaders.abortable.remove(connection, sent)) {
             connection.http.abort();
           }
         });

@@ -64,7 +64,7 @@ public final class CallLoad {
     for (long left = callers.getCount(); left > 0; left--) {
       switch (flags.getOrDefault("-op", "put")) {
         case "put" -> start(() -> repeat(() -> keyspace.put(someKey(), value)));
-        case "get" -> start(() -> repeat(() -> keyspace.get(someKey()).orElseThrow()));
+        case "get" -> start(() -> repeat(this::get));
         case "async" -> putAsync();
         default -> throw new IllegalArgumentException("-op is put, get or async");
       }
@@ -96,6 +96,12 @@ public final class CallLoad {
       }
     }
     callers.countDown();
+  }
+
+  private void get() {
+    if (keyspace.get(someKey()).isEmpty()) {
+      throw new IllegalStateException("a key is missing: fill the keyspace first");
+    }
   }
 
   private void putAsync() {

@@ -206,6 +206,7 @@ public final class StartupTraining {
             "data", files.data(node).toString(),
             "cluster-file", files.clusterFile().toString(),
             "warm-up", WARM_UP,
+            "slow-request", "24h", // on a busy machine the profiles would be of traced requests
             "client-port", own.get(0).toString(),
             "admin-port", own.get(1).toString(),
             "peer-port", own.get(2).toString());

@@ -15,6 +15,7 @@ final class SyntheticRequests {
   private static final String KEYSPACE = "/kv/default";
   private static final int KEYS = 512;
   private static final int VALUE_BYTES_MAX = 256;
+  private static final String BINARY_VALUE = "_wAB".repeat(32);
   private static final int LINES_MAX = 8;
   private static final int WRITER_ID_BYTES = 16;
 
@@ -40,12 +41,13 @@ final class SyntheticRequests {
   }
 
   private Request rarerRequest() {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(7)) {
       case 0 -> Request.of("DELETE", keyPath());
       case 1 -> put().with("If-None-Match", "*");
       case 2 -> put().withParameter("ttl=1h");
       case 3 -> Request.get(keyPath()).withParameter("consistency=stale");
       case 4 -> batch(this::putLine);
+      case 5 -> Request.get(KEYSPACE + "?routes=true");
       default -> Request.get(KEYSPACE + "?limit=4&prefix=" + key(random.nextInt(KEYS)));
     };
   }
@@ -67,11 +69,14 @@ final class SyntheticRequests {
     for (int left = random.nextInt(LINES_MAX); left >= 0; left--) {
       lines.append(lineOfKey.apply(key(first + left))).append('\n');
     }
-    return Request.of("POST", KEYSPACE, lines.toString().getBytes(StandardCharsets.US_ASCII));
+    return Request.of("POST", KEYSPACE, lines.toString().getBytes(StandardCharsets.US_ASCII))
+        .with("Content-Type", "application/x-ndjson");
   }
 
   private String putLine(String key) {
-    return "{\"key\":\"" + key + "\",\"value\":\"" + value() + "\"}";
+    String begin = random.nextBoolean() ? "{" : "{\"op\":\"put\",";
+    String value = random.nextInt(4) > 0 ? "value\":\"" + value() : "value64\":\"" + BINARY_VALUE;
+    return begin + "\"key\":\"" + key + "\",\"" + value + "\"}";
   }
 
   private String getLine(String key) {

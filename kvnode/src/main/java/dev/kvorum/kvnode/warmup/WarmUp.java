@@ -30,6 +30,9 @@ public final class WarmUp {
   /** A process that stops waits this long for the scratch cluster. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
+  /** After fewer, as on a starved machine, the node takes leaderships as late as a cold one. */
+  private static final long WARM_REQUESTS_MIN = 2048;
+
   private enum End {
     COMPILED("the compilers have little left to do"),
     TIME_IS_UP("its time is up"),
@@ -139,6 +142,8 @@ public final class WarmUp {
     }
     if (end == End.COMPILED || end == End.TIME_IS_UP) {
       running.join(REMOVAL_TIME.toMillis());
+    }
+    if (scratch.load().answered() >= WARM_REQUESTS_MIN) {
       window.complete();
     } else {
       window.cancel();

@@ -12,7 +12,7 @@ public final class WarmUpWindow {
 
   /** How far the warm-up is. */
   public enum State {
-    /** There is none, or it was cut short. */
+    /** There is none, or it has ended too early to count. */
     NONE,
     /** It runs, or will run when the node can serve. */
     OPEN,

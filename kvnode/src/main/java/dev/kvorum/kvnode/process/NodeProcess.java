@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.warmup.ScratchCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -34,7 +35,8 @@ public final class NodeProcess {
     try {
       NodeConfig config = ConfigReader.read(flags, System.getenv());
       Logging.begin();
-      NodeThreads.haltOnFatalErrors();
+      Thread.setDefaultUncaughtExceptionHandler(
+          ScratchCluster.catchingOwnFailures(NodeThreads::haltIfFatal));
       serve(config);
       return 0;
     } catch (ConfigException e) {

@@ -40,7 +40,7 @@ public final class ScratchCluster {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
   /** Threads inherit it from the one that starts them. */
-  private static final ThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
+  private static final ThreadLocal<ScratchCluster> OWNER = new InheritableThreadLocal<>();
 
   private final ScratchSettings settings;
   private final LoopbackCluster files;
@@ -50,6 +50,7 @@ public final class ScratchCluster {
   private final List<ScratchNode> nodes = new ArrayList<>();
   private volatile Optional<Throwable> failure = Optional.empty();
   private volatile boolean stopping;
+  private volatile boolean removed;
 
   ScratchCluster(NodeConfig real, EngineKind engine, ScratchNode.Factory factory) {
     settings = new ScratchSettings(real);
@@ -60,7 +61,22 @@ public final class ScratchCluster {
 
   /** Whether the current thread works for a scratch cluster; the node's log leaves those out. */
   public static boolean ownsCurrentThread() {
-    return IS_SCRATCH.get() != null;
+    return owner().isPresent();
+  }
+
+  /** Returns a default handler that ends only the scratch cluster for a failure of its threads. */
+  public static Thread.UncaughtExceptionHandler catchingOwnFailures(
+      Thread.UncaughtExceptionHandler others) {
+    return (thread, cause) ->
+        owner()
+            .ifPresentOrElse(
+                cluster -> cluster.fail(thread, cause),
+                () -> others.uncaughtException(thread, cause));
+  }
+
+  /** A thread that outlives its cluster is one that the process shares. */
+  private static Optional<ScratchCluster> owner() {
+    return Optional.ofNullable(OWNER.get()).filter(cluster -> !cluster.removed);
   }
 
   /** In the data directory: its lock protects it, and the next start finds what a kill has left. */
@@ -91,7 +107,7 @@ public final class ScratchCluster {
   }
 
   private void run() {
-    IS_SCRATCH.set(true);
+    OWNER.set(this);
     try (Closeable _ = () -> Directories.delete(files.folder());
         Closeable _ = this::closeNodes;
         load) {
@@ -108,6 +124,8 @@ public final class ScratchCluster {
       }
     } catch (IOException e) {
       fail(Thread.currentThread(), e);
+    } finally {
+      removed = true;
     }
   }
 

@@ -100,7 +100,7 @@ public final class WarmUp {
   /** Waits until the node could serve; returns whether it warms up then. */
   private boolean awaitWindow() throws InterruptedException {
     while (window.state() == WarmUpWindow.State.OPEN && !isStoppedWithin(START_POLL)) {
-      if (node.control().status().phase() == Phase.WARMING_UP) {
+      if (node.phase() == Phase.WARMING_UP) {
         return true;
       }
     }
@@ -109,7 +109,7 @@ public final class WarmUp {
 
   private void warmUpOrSkip() throws InterruptedException {
     HeapAccount heap = node.heap().account(HeapShare.REQUESTS);
-    if (!peers.serveCluster()) {
+    if (!peers.areEnough()) {
       skip(End.NEEDED);
     } else if (node.spareDiskBytes() < ScratchCluster.DISK_BYTES) {
       skip(End.NO_DISK_SPACE);
@@ -167,7 +167,7 @@ public final class WarmUp {
       if (progress.hasEnded(sample(scratch))) {
         return End.COMPILED;
       }
-      if (!peers.serveCluster()) {
+      if (!peers.areEnough()) {
         return End.NEEDED;
       }
     }

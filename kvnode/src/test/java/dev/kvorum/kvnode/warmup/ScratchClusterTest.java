@@ -104,6 +104,36 @@ class ScratchClusterTest {
     assertFalse(Files.exists(ScratchCluster.folder(config())));
   }
 
+  @Test
+  void anErrorOnAThreadOfItsNodesEndsOnlyTheScratchCluster() throws Exception {
+    var error = new StackOverflowError();
+    List<Throwable> ofProcess = new CopyOnWriteArrayList<>();
+    Thread.Builder failing =
+        Thread.ofVirtual()
+            .uncaughtExceptionHandler(
+                ScratchCluster.catchingOwnFailures((_, cause) -> ofProcess.add(cause)));
+    Runnable work =
+        () -> {
+          throw error;
+        };
+    var scratch =
+        new ScratchCluster(
+            config(),
+            EngineKind.MEMORY,
+            (config, resources) -> {
+              if (nodes.isEmpty()) {
+                failing.start(work);
+              }
+              return startNode(config, resources);
+            });
+    scratch.start().join();
+    assertSame(error, scratch.failure().orElseThrow().getCause());
+    assertEquals(List.of(), ofProcess);
+
+    failing.start(work).join();
+    assertEquals(List.of(error), ofProcess);
+  }
+
   private ScratchNode startNode(NodeConfig config, NodeResources resources) throws IOException {
     ScratchNode node = NodeServer.startScratch(config, resources);
     nodes.add(node);

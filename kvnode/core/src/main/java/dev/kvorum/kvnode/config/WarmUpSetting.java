@@ -11,19 +11,27 @@ final class WarmUpSetting {
   private static final Duration LIMIT_MAX = Duration.ofSeconds(20);
   private static final String SECOND_COMPILER_LEVEL = "4";
 
+  /** A container with a smaller heap has no memory to spare for the threads of three more nodes. */
+  private static final long HEAP_BYTES_MIN = 160 << 20;
+
   private WarmUpSetting() {}
 
   /** Zero for none. The first compiler alone is done before a warm-up has started. */
   static Duration read(ConfigReader settings) {
     return switch (settings.text(NAME)) {
-      case "auto" -> hasSecondCompiler() ? LIMIT_MAX : Duration.ZERO;
-      case "off" -> Duration.ZERO;
+      case "auto" -> hasSecondCompiler() && hasRoom() ? LIMIT_MAX : Duration.ZERO;
+      case "off", "false" -> // the same to YAML, so tools that rewrite the file may swap them
+          Duration.ZERO;
       default ->
           Quantities.duration(settings.text(NAME))
               .filter(limit -> limit.compareTo(LIMIT_MAX) <= 0)
               .orElseThrow(
                   () -> settings.wrong(NAME, "auto, off, or a duration up to 20s, as 10s"));
     };
+  }
+
+  private static boolean hasRoom() {
+    return Runtime.getRuntime().maxMemory() >= HEAP_BYTES_MIN;
   }
 
   private static boolean hasSecondCompiler() {

@@ -54,6 +54,7 @@ public final class Node implements AutoCloseable {
   private final PeerLanes lanes;
   private final Optional<PodDiscovery> discovery;
   private final ClusterBootstrap bootstrap;
+  private final NodeReadiness readiness;
   private final NodeView view;
   private final ClusterControl cluster;
   private final ScheduledExecutorService spaceMonitor;
@@ -99,8 +100,8 @@ public final class Node implements AutoCloseable {
     bootstrap =
         new ClusterBootstrap(
             config, disk, core.context().map(), lanes, core.joinQueue(), discovery, core::join);
-    var readiness = new NodeReadiness(core, disk, platform, bootstrap, discovery);
-    view = view(self.node(), readiness);
+    readiness = new NodeReadiness(core, disk, platform, bootstrap, discovery);
+    view = view(self.node());
     cluster = clusterControl();
     spaceMonitor = Executors.newSingleThreadScheduledExecutor(threads.factory("space"));
   }
@@ -147,6 +148,10 @@ public final class Node implements AutoCloseable {
   /** The disk space that may be taken before the node comes near to refusing puts. */
   public long spareDiskBytes() {
     return log.spareBytes();
+  }
+
+  public NodeControl.Phase phase() {
+    return readiness.phase();
   }
 
   public WarmUpWindow warmUpWindow() {
@@ -233,7 +238,7 @@ public final class Node implements AutoCloseable {
     return new NodeCommand.NodeBooted(self.node(), self.boot(), bootstrap.address(), config.zone());
   }
 
-  private NodeView view(long node, NodeReadiness readiness) {
+  private NodeView view(long node) {
     var self =
         new NodeView.Self(
             node,

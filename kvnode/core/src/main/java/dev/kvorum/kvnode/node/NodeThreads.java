@@ -49,16 +49,12 @@ public final class NodeThreads {
    * For threads of libraries and requests: only a broken invariant or an {@link Error} ends the
    * process; other exceptions fail only the request.
    */
-  public static void haltOnFatalErrors() {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          if (failure instanceof Invariant.Broken || failure instanceof Error) {
-            halt(thread, failure);
-          } else {
-            LOG.log(
-                System.Logger.Level.WARNING, thread.getName() + " ended by an exception", failure);
-          }
-        });
+  public static void haltIfFatal(Thread thread, Throwable failure) {
+    if (failure instanceof Invariant.Broken || failure instanceof Error) {
+      halt(thread, failure);
+    } else {
+      LOG.log(System.Logger.Level.WARNING, thread.getName() + " ended by an exception", failure);
+    }
   }
 
   void start(String name, Runnable work) {

@@ -53,6 +53,14 @@ class ConfigReaderTest {
     assertEquals(Optional.of(used), config.tracing().endpoint());
   }
 
+  @ParameterizedTest
+  @CsvSource({"off, 0", "false, 0", "5s, 5", "20s, 20"})
+  void theWarmUpCanBeShortenedOrTurnedOff(String given, int seconds) {
+    assertEquals(
+        Duration.ofSeconds(seconds),
+        ConfigReader.read(Map.of("warm-up", given), Map.of()).warmUp());
+  }
+
   @Test
   void aNodeMayBeToldWhereToJoinAndWhereItStands() {
     NodeConfig config =

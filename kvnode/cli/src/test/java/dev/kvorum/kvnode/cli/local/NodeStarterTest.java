@@ -45,6 +45,7 @@ class NodeStarterTest {
                 "KVORUM_JAVA_OPTS", "-Xmx2g"));
     List<String> command =
         new NodeStarter(cluster, FakeNodeProgram.class, commandEnvironment).command(1);
+    assertTrue(command.contains("--warm-up=off"), command.toString());
     int own = command.indexOf("-Xmx256m");
     assertTrue(command.indexOf("-Da=b c") > 0 && command.indexOf("-Da=b c") < own);
     assertTrue(command.indexOf("-Dd=e") < own);

@@ -20,7 +20,7 @@ public record ReadyPeers(ClusterControl cluster, long self) {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Whether at least half of all nodes are ready without this one. Blocks for a second at most. */
-  public boolean serveCluster() {
+  public boolean areEnough() {
     List<NodeInfo> nodes = cluster.state().map(ClusterState::nodes).orElse(List.of());
     List<CompletableFuture<Boolean>> answers =
         nodes.stream().map(NodeInfo::id).filter(node -> node != self).map(this::isReady).toList();

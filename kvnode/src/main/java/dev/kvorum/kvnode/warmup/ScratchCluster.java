@@ -161,7 +161,7 @@ public final class ScratchCluster {
   }
 
   private static List<Integer> freePorts() throws IOException {
-    InetAddress host = InetAddress.getByName(LoopbackCluster.HOST);
+    InetAddress host = InetAddress.ofLiteral(LoopbackCluster.HOST);
     try (var first = new ServerSocket(0, 1, host);
         var second = new ServerSocket(0, 1, host);
         var third = new ServerSocket(0, 1, host)) {

@@ -62,7 +62,7 @@ final class AsyncCall<T> extends QueuedCall {
   }
 
   @Override
-  boolean isInterrupted() {
-    return false;
+  boolean claimAttempt() {
+    return true;
   }
 }

@@ -53,18 +53,18 @@ final class Batcher {
   /** A call that has nothing to wait for leaves at once, on this thread. */
   Reply run(BlockingCall call) {
     Optional<Batch> own = Optional.empty();
-    boolean passes = !call.mayWait();
-    if (!passes) {
+    boolean goesAlone = !call.mayWait();
+    if (!goesAlone) {
       synchronized (this) {
-        passes = isClosed || queue.shouldPass(call);
-        if (!passes) {
+        goesAlone = isClosed || queue.shouldGoAlone(call);
+        if (!goesAlone) {
           own = queueNow().beginOrAdd(call);
           startThreads();
         }
       }
     }
-    if (!passes && own.isEmpty()) {
-      return call.await(this::withdraw);
+    if (!goesAlone && own.isEmpty()) {
+      return call.await();
     }
     try {
       return call.runAlone();
@@ -76,15 +76,6 @@ final class Batcher {
   private synchronized void endOwn(Batch batch) {
     queueNow().end(batch);
     startThreads();
-  }
-
-  private void withdraw(BlockingCall call) {
-    synchronized (this) {
-      if (!queue.drop(call)) {
-        return;
-      }
-    }
-    fail(List.of(call), Transport.INTERRUPTED);
   }
 
   void submit(AsyncCall<?> call) {

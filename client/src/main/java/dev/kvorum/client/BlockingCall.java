@@ -1,11 +1,13 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.KeyspaceCalls.Begun;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Route;
+import dev.kvorum.client.call.Transport;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /**
  * A call whose thread waits for it. That thread tells the listener and makes the exception, as if
@@ -17,6 +19,14 @@ final class BlockingCall extends QueuedCall {
 
   private static final long TIMEOUT_NANOS_MIN = Duration.ofMillis(100).toNanos();
 
+  /** The caller and the sender race to end {@code UNSENT}. A withdrawn call is never sent. */
+  private enum Stage {
+    UNSENT,
+    SENT,
+    WITHDRAWN
+  }
+
+  private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.UNSENT);
   private final Thread caller = Thread.currentThread();
   private volatile boolean isComplete;
   private volatile boolean isInterrupted;
@@ -33,17 +43,16 @@ final class BlockingCall extends QueuedCall {
         && !caller.isInterrupted();
   }
 
-  /**
-   * Needs no timer: the queue and the batch both end the call by its deadline.
-   *
-   * @param withdraw ends the call if it is still in the queue
-   */
-  Reply await(Consumer<BlockingCall> withdraw) {
+  /** Needs no timer: the queue and the batch both end the call by its deadline. */
+  Reply await() {
     while (!isComplete) {
       LockSupport.park(this);
       if (Thread.interrupted()) {
         isInterrupted = true;
-        withdraw.accept(this);
+        if (stage.compareAndSet(Stage.UNSENT, Stage.WITHDRAWN)) {
+          caller.interrupt();
+          throw calls.failed(begun, 0, new CallFailedException(Transport.INTERRUPTED));
+        }
       }
     }
     if (isInterrupted) {
@@ -64,8 +73,10 @@ final class BlockingCall extends QueuedCall {
   }
 
   @Override
-  boolean isInterrupted() {
+  boolean claimAttempt() {
     // The flag of a caller that has not woken up yet counts, too.
-    return caller.isInterrupted() || isInterrupted;
+    return !caller.isInterrupted()
+        && !isInterrupted
+        && stage.compareAndExchange(Stage.UNSENT, Stage.SENT) != Stage.WITHDRAWN;
   }
 }

@@ -103,7 +103,7 @@ final class BulkCall {
   private void endInterrupted() {
     boolean endsAll = isStopped.getAsBoolean();
     for (Line line : open) {
-      if (endsAll || line.call.isInterrupted()) {
+      if (endsAll || !line.call.claimAttempt()) {
         fail(line);
       }
     }
@@ -186,7 +186,7 @@ final class BulkCall {
         line.failure != null
             ? new CallFailedException(line.failure, line.rules.giveUp())
             : new CallFailedException(
-                line.call.isInterrupted() ? Transport.INTERRUPTED : Transport.CLOSED),
+                isStopped.getAsBoolean() ? Transport.CLOSED : Transport.INTERRUPTED),
         line.attempts);
     line.isOpen = false;
   }

@@ -64,7 +64,7 @@ final class CallQueue {
   }
 
   /** Whether the next batch can't take it. One by one, the writes of a busy key would be slow. */
-  boolean shouldPass(BlockingCall call) {
+  boolean shouldGoAlone(BlockingCall call) {
     Lane lane = lanes.get(Lane.Id.of(call));
     return lane != null && lane.hasWriteOf(call.key) && hasSpareConnections.getAsBoolean();
   }
@@ -175,11 +175,6 @@ final class CallQueue {
     List<QueuedCall> dropped = waiting.stream().filter(isToDrop).toList();
     dropped.forEach(waiting::remove);
     return dropped;
-  }
-
-  /** Returns false if the call doesn't wait any more. */
-  boolean drop(QueuedCall call) {
-    return waiting.remove(call);
   }
 
   int dueLanes() {

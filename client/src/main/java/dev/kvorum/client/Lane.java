@@ -35,7 +35,7 @@ final class Lane {
    * lanes of their own, reads don't wait for the disk, and threads don't wait behind a backlog of
    * asynchronous calls.
    */
-  record Id(long shard, boolean isWrite, boolean isBlocking) {
+  record Id(long shard, boolean hasWrites, boolean isBlocking) {
     private static final Id WITHOUT_ROUTES = new Id(-1, true, false);
 
     static Id of(QueuedCall call) {
@@ -78,7 +78,7 @@ final class Lane {
 
   void add(QueuedCall call) {
     gathered.add(call);
-    if (id.isWrite()) {
+    if (id.hasWrites()) {
       keys.add(call.key);
     }
     hasBacklog |= gathered.size() >= Writer.LINES_MAX;
@@ -129,7 +129,7 @@ final class Lane {
       boolean fits =
           calls.isEmpty() || (bytes + call.bytes <= BATCH_BYTES_MAX && mayJoin(calls.get(0), call));
       // A batch with a writer has each key once.
-      if (!fits || (id.isWrite() && !written.add(call.key))) {
+      if (!fits || (id.hasWrites() && !written.add(call.key))) {
         passedOver.push(call);
         continue;
       }

@@ -55,8 +55,8 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   /** Hands the outcome to the caller. */
   abstract void complete();
 
-  /** Whether it must get no further attempt. */
-  abstract boolean isInterrupted();
+  /** Returns false if it must get no further attempt, as its caller is interrupted. */
+  abstract boolean claimAttempt();
 
   void end(Reply reply, int attempts) {
     end(

@@ -172,13 +172,13 @@ class CallQueueTest {
   }
 
   @Test
-  void aSecondWriteOfAKeyPassesOrTakesTheNextBatch() {
+  void aSecondWriteOfAKeyGoesAloneOrTakesTheNextBatch() {
     Lane.Batch first = queue.beginOrAdd(blocking(put("a", 1), 1)).orElseThrow();
     var one = addWaiting(put("a", 1));
-    assertTrue(queue.shouldPass(blocking(put("a", 1), 1)));
-    assertFalse(queue.shouldPass(blocking(put("b", 1), 1)));
+    assertTrue(queue.shouldGoAlone(blocking(put("a", 1), 1)));
+    assertFalse(queue.shouldGoAlone(blocking(put("b", 1), 1)));
     hasSpareConnections = false;
-    assertFalse(queue.shouldPass(blocking(put("a", 1), 1)));
+    assertFalse(queue.shouldGoAlone(blocking(put("a", 1), 1)));
     var two = addWaiting(put("a", 1));
     var other = addWaiting(put("b", 1));
 

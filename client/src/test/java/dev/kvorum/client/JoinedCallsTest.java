@@ -122,7 +122,10 @@ class JoinedCallsTest {
     assertEquals("NotDoneException", hasty.outcome().join());
     shop.put(HIGH + "a", "x");
     assertFalse(callers.get(0).outcome().isDone());
-    assertEquals(List.of(), batchSizes());
+
+    held.complete(ok(1, ""));
+    shop.put(LOW + "c", "x");
+    assertTrue(one.requests.stream().noneMatch(sent -> sent.body().contains(LOW + "a")));
   }
 
   @Test
@@ -162,6 +165,30 @@ class JoinedCallsTest {
         first -> assertTrue(two.parameters("writer").contains(first.parameter("writer"))));
   }
 
+  @Test
+  void aSlowCallIsNotGivenUpWhileTheLeadersStay() {
+    connect(64);
+    await(() -> servedBy(LOW) == 1 && servedBy(HIGH) == 2);
+    Caller slow = start(() -> shop.put(LOW + "elsewhere-held", "x"));
+    await(() -> heldAtTwo() > 0);
+
+    // The client asks at most ten times a second while a call is overdue.
+    int goal = questions() + 12;
+    await(() -> questions() >= goal || heldAtTwo() > 1);
+    held.complete(ok(2, ""));
+
+    assertEquals("2", slow.outcome().join());
+    assertEquals(1, heldAtTwo());
+  }
+
+  private int questions() {
+    return one.routeQuestions.get() + two.routeQuestions.get();
+  }
+
+  private long heldAtTwo() {
+    return two.requests.stream().filter(request -> request.line().endsWith("held")).count();
+  }
+
   /** With 2 connections a lane gets no second request, so calls wait however slow the test is. */
   private void connect(int connections) {
     one.routes = routes(1, 1, 1);
@@ -186,7 +213,7 @@ class JoinedCallsTest {
         () -> {
           servedBy(LOW);
           servedBy(HIGH);
-          return one.routeQuestions.get() + two.routeQuestions.get() > 1;
+          return questions() > 1;
         });
     one.requests.clear();
   }
@@ -206,6 +233,9 @@ class JoinedCallsTest {
     }
     if ((request.line() + request.body()).contains("spoils")) {
       return problem(413, "value-too-large");
+    }
+    if (node == 1 && request.line().contains("elsewhere")) {
+      return problem(503, "busy");
     }
     if (!request.line().startsWith("POST")) {
       return request.line().endsWith("held") ? held.join() : ok(node, "");

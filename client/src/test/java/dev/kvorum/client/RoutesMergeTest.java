@@ -19,9 +19,10 @@ class RoutesMergeTest {
     Routes known = led("c", "a", 5);
 
     assertEquals(known, led("c", "b", 4).after(known));
-    assertEquals(known, led("c", Routes.NOBODY, 0).after(known));
-    assertEquals(known, led("c", Routes.NOBODY, 5).after(known));
-    for (Routes news : List.of(led("c", "b", 6), led("c", Routes.NOBODY, 6), led("new", "b", 1))) {
+    assertEquals(known, led("c", Routes.UNKNOWN_NODE, 0).after(known));
+    assertEquals(known, led("c", Routes.UNKNOWN_NODE, 5).after(known));
+    for (Routes news :
+        List.of(led("c", "b", 6), led("c", Routes.UNKNOWN_NODE, 6), led("new", "b", 1))) {
       assertEquals(news, news.after(known));
     }
   }

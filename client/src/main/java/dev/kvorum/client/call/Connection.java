@@ -15,7 +15,7 @@ final class Connection {
   final InetSocketAddress address;
 
   /** The node that it has reached, once it was asked for routes. */
-  volatile String node = Routes.NOBODY;
+  volatile String node = Routes.UNKNOWN_NODE;
 
   /** Whether the pool keeps it after its loan. */
   boolean isWanted = true;

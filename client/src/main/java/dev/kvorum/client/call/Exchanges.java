@@ -44,7 +44,7 @@ final class Exchanges {
   private Optional<ExchangeListener> listener = Optional.empty();
 
   private Optional<Route> route = Optional.empty();
-  private String lastNode = Routes.NOBODY;
+  private String lastNode = Routes.UNKNOWN_NODE;
 
   private record Hold(long untilNanos, Failure failure) {}
 

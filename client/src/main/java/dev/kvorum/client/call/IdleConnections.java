@@ -30,16 +30,11 @@ final class IdleConnections {
 
   /** Takes one to an address that is not avoided. */
   @Nullable Connection takePreferred(long nowNanos) {
-    return takeTo(null, nowNanos);
+    return takeNewest(next -> avoidedNanos(next.address, nowNanos) <= 0, nowNanos);
   }
 
-  @Nullable Connection takeTo(@Nullable InetSocketAddress address, long nowNanos) {
-    Connection next = poll(address, nowNanos);
-    while (next != null && !next.isUsable(nowNanos)) {
-      discard(next);
-      next = poll(address, nowNanos);
-    }
-    return next;
+  @Nullable Connection takeTo(InetSocketAddress address, long nowNanos) {
+    return takeNewest(next -> next.address.equals(address), nowNanos);
   }
 
   /** Takes the last used one that is suitable. */
@@ -55,7 +50,9 @@ final class IdleConnections {
     while (true) {
       Connection next;
       synchronized (this) {
-        next = poll.get();
+        // An expired one is discarded first: under a light load nothing else reaches it.
+        next =
+            !idle.isEmpty() && idle.getLast().isExpired(nowNanos) ? idle.removeLast() : poll.get();
       }
       if (next == null || next.isUsable(nowNanos)) {
         return next;
@@ -78,23 +75,6 @@ final class IdleConnections {
 
   synchronized boolean has(Predicate<Connection> isSuitable) {
     return idle.stream().anyMatch(isSuitable);
-  }
-
-  private synchronized @Nullable Connection poll(
-      @Nullable InetSocketAddress address, long nowNanos) {
-    if (!idle.isEmpty() && idle.getLast().isExpired(nowNanos)) {
-      return idle.removeLast(); // to be discarded: under a light load nothing else reaches it
-    }
-    for (Iterator<Connection> all = idle.iterator(); all.hasNext(); ) {
-      Connection next = all.next();
-      if (address == null
-          ? avoidedNanos(next.address, nowNanos) <= 0
-          : address.equals(next.address)) {
-        all.remove();
-        return next;
-      }
-    }
-    return null;
   }
 
   void add(Connection connection, long nowNanos) {

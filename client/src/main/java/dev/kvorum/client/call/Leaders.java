@@ -63,7 +63,7 @@ public final class Leaders {
       return null;
     }
     String leader = known.shardOf(hash).leader();
-    if (leader.equals(Routes.NOBODY)) {
+    if (leader.equals(Routes.UNKNOWN_NODE)) {
       missed.add(leader);
       return null;
     }

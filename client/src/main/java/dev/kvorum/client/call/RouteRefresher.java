@@ -29,6 +29,12 @@ final class RouteRefresher implements Runnable {
   /** Giving up sooner would add repeats to the load of nodes that are only slow. */
   private static final long ABORT_NANOS = Duration.ofMillis(750).toNanos();
 
+  /**
+   * Attempts are given up only so long after a change of leaders. Otherwise their node is more
+   * likely slow than frozen, and a write would be put in doubt for nothing.
+   */
+  private static final long FAILOVER_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** After a rejection while no routes are known, as by nodes of 0.2.0. */
   private static final long REJECTED_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -44,6 +50,7 @@ final class RouteRefresher implements Runnable {
   private long askedAtNanos = System.nanoTime();
   private long searchedAtNanos = askedAtNanos;
   private long refreshAtNanos = askedAtNanos;
+  private long failoverUntilNanos = askedAtNanos - IDLE_NANOS;
   private long refreshAtCalls;
   private int searchesLeft = SEARCHES_PER_LEADER;
 
@@ -71,7 +78,8 @@ final class RouteRefresher implements Runnable {
 
   private void tick(long now) {
     Set<String> silent = abortOverdue(now);
-    leaders.missed.removeIf(leader -> !leader.equals(Routes.NOBODY) && silent.contains(leader));
+    leaders.missed.removeIf(
+        leader -> !leader.equals(Routes.UNKNOWN_NODE) && silent.contains(leader));
     if (!leaders.missed.isEmpty()
         && (searchesLeft > 0 || now - searchedAtNanos > SLOW_SEARCH_NANOS)) {
       searchesLeft = Math.max(0, searchesLeft - 1);
@@ -98,7 +106,9 @@ final class RouteRefresher implements Runnable {
           silent.add(connection.node);
           pool.avoid(connection.address, QUESTION_TIME);
           String leader = routes.shardOf(sent.hash()).leader();
-          if (leader.equals(Routes.NOBODY) || leader.equals(connection.node)) {
+          if (sent.atNanos() - failoverUntilNanos >= 0
+              || leader.equals(Routes.UNKNOWN_NODE)
+              || leader.equals(connection.node)) {
             return;
           }
           if (!pool.hasAnsweredSince(leader, sent.atNanos() + OVERDUE_NANOS)) {
@@ -144,7 +154,7 @@ final class RouteRefresher implements Runnable {
   private void search(Call call, long deadlineNanos) throws Endpoints.NoneReachable {
     Connection connection = pool.open(deadlineNanos);
     connection.isWanted = false;
-    leaders.missed.remove(Routes.NOBODY);
+    leaders.missed.remove(Routes.UNKNOWN_NODE);
     call.attemptOver(connection, question, answer -> learn(answer, connection));
   }
 
@@ -155,7 +165,11 @@ final class RouteRefresher implements Runnable {
     connection.node = told.node();
     connection.isWanted |= leaders.missed.remove(told.node());
     leaders.routes = merged;
-    if (earlier == null || !merged.shards().equals(earlier.shards())) {
+    boolean hasChanged = earlier != null && !merged.shards().equals(earlier.shards());
+    if (hasChanged) {
+      failoverUntilNanos = System.nanoTime() + FAILOVER_NANOS;
+    }
+    if (earlier == null || hasChanged) {
       leaders.missed.retainAll(merged.leaders());
       searchesLeft = SEARCHES_PER_LEADER * merged.leaders().size();
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public record Routes(String cluster, String node, boolean isLeaderless, List<Shard> shards) {
   /** In place of the id of a node that isn't known. */
-  public static final String NOBODY = "";
+  public static final String UNKNOWN_NODE = "";
 
   /**
    * @param hashFrom its first hash, unsigned
@@ -31,13 +31,13 @@ public record Routes(String cluster, String node, boolean isLeaderless, List<Sha
    * @throws IllegalArgumentException if they are not those
    */
   public static Routes of(List<Map<String, String>> lines) {
-    if (lines.size() < 2 || lines.get(0).getOrDefault("node", NOBODY).equals(NOBODY)) {
+    if (lines.size() < 2 || lines.get(0).getOrDefault("node", UNKNOWN_NODE).equals(UNKNOWN_NODE)) {
       throw new IllegalArgumentException("a node or a shard is missing");
     }
     Map<String, String> head = lines.get(0);
     return new Routes(
         head.getOrDefault("cluster", ""),
-        head.getOrDefault("node", NOBODY),
+        head.getOrDefault("node", UNKNOWN_NODE),
         "leaderless".equals(head.get("mode")),
         lines.stream()
             .skip(1)
@@ -50,7 +50,7 @@ public record Routes(String cluster, String node, boolean isLeaderless, List<Sha
     return new Shard(
         Long.parseLong(line.getOrDefault("shard", "")),
         Long.parseLong(line.getOrDefault("hashFrom", "")),
-        line.getOrDefault("leader", NOBODY),
+        line.getOrDefault("leader", UNKNOWN_NODE),
         Long.parseLong(line.getOrDefault("term", "0")));
   }
 
@@ -82,13 +82,14 @@ public record Routes(String cluster, String node, boolean isLeaderless, List<Sha
     for (Shard told : shards) {
       Shard old = known.getOrDefault(told.id(), told);
       boolean isNews =
-          told.term() > old.term() || (told.term() == old.term() && !told.leader().equals(NOBODY));
+          told.term() > old.term()
+              || (told.term() == old.term() && !told.leader().equals(UNKNOWN_NODE));
       merged.add(isNews ? told : new Shard(told.id(), told.hashFrom(), old.leader(), old.term()));
     }
     return new Routes(cluster, node, isLeaderless, List.copyOf(merged));
   }
 
-  /** With {@link #NOBODY} if a leader isn't known. */
+  /** With {@link #UNKNOWN_NODE} if a leader isn't known. */
   public Set<String> leaders() {
     return shards.stream().map(Shard::leader).collect(Collectors.toSet());
   }

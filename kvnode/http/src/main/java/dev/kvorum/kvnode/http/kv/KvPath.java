@@ -63,9 +63,7 @@ public sealed interface KvPath {
   }
 
   private static RequestKind kindOfListing(HttpPrologue prologue) {
-    return prologue.hasQuery() && ("&" + prologue.query().rawValue()).contains("&routes=true")
-        ? RequestKind.OTHER
-        : RequestKind.SCAN;
+    return RoutesService.isNamedIn(prologue) ? RequestKind.OTHER : RequestKind.SCAN;
   }
 
   static KvPath parse(HttpPrologue prologue) {

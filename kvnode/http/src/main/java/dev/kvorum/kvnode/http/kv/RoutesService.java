@@ -53,9 +53,14 @@ public record RoutesService(NodeControl node, HttpLimits limits, Gate.Guarded ke
     return keys.answer(request, caller);
   }
 
+  /** Without parsing the query, which may be malformed. */
+  static boolean isNamedIn(HttpPrologue prologue) {
+    String query = prologue.hasQuery() ? prologue.query().rawValue() : "";
+    return query.startsWith(PARAMETER) || query.contains("&" + PARAMETER);
+  }
+
   private static boolean mayAskForRoutes(HttpPrologue prologue) {
-    return prologue.hasQuery()
-        && prologue.query().rawValue().contains(PARAMETER)
+    return isNamedIn(prologue)
         && List.of("GET", "HEAD").contains(prologue.method().text())
         && !KvPath.hasKey64(prologue);
   }

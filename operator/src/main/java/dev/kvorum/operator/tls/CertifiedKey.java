@@ -4,15 +4,13 @@ import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.client.tls.TlsFileException;
 import dev.kvorum.client.tls.TlsIdentity;
 import dev.kvorum.operator.model.ObjectNames;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.KeyManager;
 
 /**
  * A private key and its certificate.
@@ -38,10 +36,7 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
             .toList();
     String keyText = files.getOrDefault(ObjectNames.PRIVATE_KEY, "");
     try {
-      TlsIdentity identity =
-          TlsIdentity.of(
-              new PemFile(Path.of(ObjectNames.CERTIFICATE_KEY), Pem.text(given)),
-              new PemFile(Path.of(ObjectNames.PRIVATE_KEY), keyText));
+      TlsIdentity identity = identity(given, keyText);
       return new CertifiedKey(identity.issuerChain(), identity.key());
     } catch (TlsFileException e) {
       throw CertificateProblem.unusable(describe(e.defect(), given.getFirst()));
@@ -86,11 +81,19 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
         ObjectNames.CERTIFICATE_KEY, Pem.text(chain), ObjectNames.PRIVATE_KEY, PemFile.encode(key));
   }
 
-  KeyStore keyStore(String alias, char[] password) throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry(alias, key, password, chain.toArray(X509Certificate[]::new));
-    return store;
+  /**
+   * Presents the certificate also to a node that doesn't name its CA yet. The JDK's key managers
+   * would present none, and that connection would stay anonymous for as long as it is in use.
+   */
+  KeyManager keyManager() throws TlsFileException {
+    return identity(chain, PemFile.encode(key));
+  }
+
+  private static TlsIdentity identity(List<X509Certificate> certificates, String key)
+      throws TlsFileException {
+    return TlsIdentity.of(
+        new PemFile(Path.of(ObjectNames.CERTIFICATE_KEY), Pem.text(certificates)),
+        new PemFile(Path.of(ObjectNames.PRIVATE_KEY), key));
   }
 
   /** Leaves the key out. */

@@ -1,11 +1,11 @@
 package dev.kvorum.operator.tls;
 
 import dev.kvorum.client.tls.NodeTrust;
+import dev.kvorum.client.tls.TlsFileException;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.DataOwner;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.http.HttpClient;
@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -38,9 +38,6 @@ public final class TlsClients {
   private static final Duration READ_AGAIN_AFTER = Duration.ofSeconds(10);
   private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
   private static final Duration CONNECT = Duration.ofSeconds(2);
-
-  /** The key store exists in memory only. */
-  private static final char[] NO_PASSWORD = {};
 
   private final KubernetesClient client;
   private final InstantSource clock;
@@ -100,11 +97,9 @@ public final class TlsClients {
 
   private HttpClient http(CertifiedKey identity, NodeTrust trust) throws CertificateProblem {
     try {
-      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-      keys.init(identity.keyStore("node", NO_PASSWORD), NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(
-          keys.getKeyManagers(),
+          new KeyManager[] {identity.keyManager()},
           new TrustManager[] {new NodeCertificateVerifier(trust, clock)},
           null);
       return HttpClient.newBuilder()
@@ -112,7 +107,7 @@ public final class TlsClients {
           .connectTimeout(CONNECT)
           .sslContext(context)
           .build();
-    } catch (GeneralSecurityException | IOException e) {
+    } catch (GeneralSecurityException | TlsFileException e) {
       throw CertificateProblem.unusable("TLS can't use the certificate: " + e.getMessage());
     }
   }

@@ -106,6 +106,14 @@ class AdminTlsTest {
     assertNotEquals(ANSWERS, ask(first, both), "the former CA is dropped");
   }
 
+  /** Otherwise the connection would still be anonymous when the node has got the new CA. */
+  @Test
+  void certificateIsPresentedToANodeThatNamesOnlyAnotherCa() throws Exception {
+    write(first);
+    String former = ca.issue("former", KeyFormat.P256_SEC1, 30).get("tls.crt");
+    assertEquals(ANSWERS, ask(TlsNode.naming(first, former)));
+  }
+
   @Test
   void unusableSecretLeavesTheFormerCertificateInUse() throws Exception {
     write(first);
@@ -154,7 +162,11 @@ class AdminTlsTest {
 
   /** Asks a node that shows and trusts this, and returns why that fails. */
   private String ask(Map<String, String> presented, String trusted) throws Exception {
-    try (TlsNode node = new TlsNode(presented, trusted)) {
+    return ask(new TlsNode(presented, trusted));
+  }
+
+  private String ask(TlsNode node) throws Exception {
+    try (node) {
       var endpoint = new AdminEndpoint(node.address(), Optional.of(operator.of(CLUSTER, "given")));
       NodePoll<StatusInfo> poll =
           NodePoll.of(

@@ -59,7 +59,6 @@ class NodeSecretContentTest {
     String all = unrelated + good.get("ca.crt").repeat(2) + good.get("tls.crt").repeat(2);
     var identity = NodeSecretContent.of(with("tls.crt", all), TLS_NAME, Instant.now()).identity();
     assertEquals(good.get("tls.crt") + good.get("ca.crt"), identity.files().get("tls.crt"));
-    assertTrue(identity.keyStore("node", new char[0]).isKeyEntry("node"));
   }
 
   @Test

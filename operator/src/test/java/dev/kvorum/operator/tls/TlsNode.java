@@ -8,10 +8,13 @@ import com.sun.net.httpserver.HttpsServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.Map;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /** An admin port on loopback that needs a client's certificate, and answers with a status. */
 public final class TlsNode implements AutoCloseable {
@@ -23,8 +26,29 @@ public final class TlsNode implements AutoCloseable {
    * @param trusted the CAs of its clients, as PEM
    */
   public TlsNode(Map<String, String> presented, String trusted) throws Exception {
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-    keys.init(CertifiedKey.of(presented).keyStore("node", new char[0]), new char[0]);
+    this(presented, trusting(trusted));
+  }
+
+  /** Like a real node, it names its CAs in the handshake, and accepts any certificate there. */
+  public static TlsNode naming(Map<String, String> presented, String cas) throws Exception {
+    var named = Pem.certificates("ca.crt", cas).toArray(X509Certificate[]::new);
+    return new TlsNode(
+        presented,
+        new X509TrustManager() {
+          @Override
+          public X509Certificate[] getAcceptedIssuers() {
+            return named;
+          }
+
+          @Override
+          public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+          @Override
+          public void checkServerTrusted(X509Certificate[] chain, String type) {}
+        });
+  }
+
+  private static TrustManager trusting(String trusted) throws Exception {
     KeyStore cas = KeyStore.getInstance("PKCS12");
     cas.load(null, null);
     for (var ca : Pem.certificates("ca.crt", trusted)) {
@@ -32,8 +56,15 @@ public final class TlsNode implements AutoCloseable {
     }
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(cas);
+    return trust.getTrustManagers()[0];
+  }
+
+  private TlsNode(Map<String, String> presented, TrustManager trust) throws Exception {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    context.init(
+        new KeyManager[] {CertifiedKey.of(presented).keyManager()},
+        new TrustManager[] {trust},
+        null);
     server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(context) {

@@ -1,5 +1,6 @@
 package dev.kvorum.operator;
 
+import io.javaoperatorsdk.operator.LeaderElectionManager;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Logging {
   private static final List<Logger> QUIET =
       List.of(Logger.getLogger("io.javaoperatorsdk"), Logger.getLogger("io.fabric8"));
 
+  /** Alone says that the operator exits because it has lost the Lease, and only at INFO. */
+  private static final Logger ELECTION = Logger.getLogger(LeaderElectionManager.class.getName());
+
   private Logging() {}
 
   static void begin(String level) {
@@ -33,6 +37,7 @@ final class Logging {
     root.addHandler(console);
     OURS.setLevel(Level.parse(level));
     QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
+    ELECTION.setLevel(Level.INFO);
   }
 
   /** One line for each record, with the stack of an exception as one more value. */

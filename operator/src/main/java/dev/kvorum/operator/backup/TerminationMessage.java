@@ -34,7 +34,8 @@ record TerminationMessage(ContainerStateTerminated end) {
     JsonNode json = json();
     if (json.has("error")) {
       String advice = json.path("advice").asText();
-      return json.path("error").asText() + (advice.isEmpty() ? "" : "; " + advice);
+      String error = json.path("error").asText();
+      return advice.isEmpty() ? error : error + (error.endsWith(".") ? " " : "; ") + advice;
     }
     List<String> lines = text().lines().map(String::strip).filter(each -> !each.isEmpty()).toList();
     String last =

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 /** Says what the state of its Job and the cluster's record mean for a restore. */
 record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<RestoreInfo> record) {
 
+  private static final int IDS_IN_MESSAGE_MAX = 4;
+
   /** The record decides: a pod may be killed after its last keyspace is open. */
   boolean isCompleted() {
     return record.filter(each -> each.phase().equals("completed")).isPresent();
@@ -86,13 +88,19 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
         && Set.copyOf(given.keyspaces()).equals(Set.copyOf(now.keyspaces()));
   }
 
-  private static String advice(Replacement ids) {
-    return " To give up the data of these keyspaces, delete this KVRestore, and apply it with 'replace: {clusterId: %s, keyspaces: [%s]}'"
-        .formatted(
-            ids.clusterId(),
-            ids.keyspaces().stream()
-                .map(each -> "{name: %s, id: \"%s\"}".formatted(each.name(), each.id()))
-                .collect(Collectors.joining(", ")));
+  static String advice(Replacement ids) {
+    String advice =
+        " To give up the data of these keyspaces, delete this KVRestore, and apply it with ";
+    if (ids.keyspaces().size() > IDS_IN_MESSAGE_MAX) {
+      return advice + "its status.replace as spec.replace; copy that first";
+    }
+    return advice
+        + "'replace: {clusterId: %s, keyspaces: [%s]}'"
+            .formatted(
+                ids.clusterId(),
+                ids.keyspaces().stream()
+                    .map(each -> "{name: %s, id: \"%s\"}".formatted(each.name(), each.id()))
+                    .collect(Collectors.joining(", ")));
   }
 
   private RestoreState failed(String cause) {

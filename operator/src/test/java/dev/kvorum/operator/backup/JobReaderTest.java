@@ -42,6 +42,16 @@ class JobReaderTest {
   }
 
   @Test
+  void adviceFollowsAWholeSentenceWithoutASemicolon() {
+    assertEquals(
+        new JobState.Failed("It was written. Replace it.", Set.of(8)),
+        state(
+            FAILED,
+            ended(
+                "exitCode: 8, message: '{\"error\":\"It was written.\",\"advice\":\"Replace it.\"}'")));
+  }
+
+  @Test
   void failureWithoutJsonIsTheEndOfTheLog() {
     assertEquals(
         new JobState.Failed("Error with exit code 3: b | kv: 403 | check the key", Set.of(3)),

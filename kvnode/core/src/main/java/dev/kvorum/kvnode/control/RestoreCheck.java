@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,10 +26,15 @@ import java.util.stream.Stream;
  */
 public record RestoreCheck(ViewedReports reports, long nowMillis) {
 
+  /** Dozens of like sentences would be unreadable, and too long for a pod's termination message. */
+  private static final int REASONS_MAX = 3;
+
+  private record Refused(String keyspace, RequestRefusal refusal) {}
+
   /** Checks keyspaces in the order of their restores, each with the room that the others leave. */
   Optional<RequestRefusal> all(ClusterState before, List<RestoreRequests.Plan> plans) {
     ClusterState state = before;
-    List<RequestRefusal> refusals = new ArrayList<>();
+    List<Refused> refused = new ArrayList<>();
     for (RestoreRequests.Plan plan : plans) {
       ClusterState now = state;
       var creation = new KeyspaceCreation(plan.name(), plan.keyspace(), reports, nowMillis);
@@ -38,7 +42,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
           begin(now, plan)
               .or(() -> creation.lackOfRoom(now))
               .or(() -> plan.fills() ? notKnown(now, plan.name()) : Optional.empty());
-      refusal.ifPresent(refusals::add);
+      refusal.ifPresent(each -> refused.add(new Refused(plan.name(), each)));
       if (refusal.isEmpty()) {
         MetaCommand.StateChange command = plan.command(creation.command(now));
         state =
@@ -47,20 +51,40 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
                 : command.applyUnversioned(now);
       }
     }
-    return united(refusals);
+    return united(refused);
   }
 
   /** Of the kind that is the least likely to pass by itself. */
-  private static Optional<RequestRefusal> united(List<RequestRefusal> refusals) {
-    String why =
-        refusals.stream().map(RequestRefusal::why).distinct().collect(Collectors.joining("; "));
-    return refusals.stream()
-        .map(RequestRefusal::kind)
+  private static Optional<RequestRefusal> united(List<Refused> refused) {
+    return refused.stream()
+        .map(each -> each.refusal().kind())
         .min(
             Comparator.comparing(
                     (RequestRefusal.Kind kind) -> kind != RequestRefusal.Kind.PRECONDITION)
                 .thenComparing(kind -> kind == RequestRefusal.Kind.UNAVAILABLE))
-        .map(kind -> new RequestRefusal(kind, why));
+        .map(kind -> new RequestRefusal(kind, reasons(refused, kind)));
+  }
+
+  /** The first reasons, beginning with those of the kind, and the names of the other keyspaces. */
+  private static String reasons(List<Refused> refused, RequestRefusal.Kind kind) {
+    List<String> given =
+        refused.stream()
+            .map(Refused::refusal)
+            .sorted(Comparator.comparing(each -> each.kind() != kind))
+            .map(RequestRefusal::why)
+            .distinct()
+            .limit(REASONS_MAX)
+            .toList();
+    List<String> others =
+        refused.stream()
+            .filter(each -> !given.contains(each.refusal().why()))
+            .map(Refused::keyspace)
+            .toList();
+    return String.join("; ", given)
+        + (others.isEmpty()
+            ? ""
+            : "; %d more can't be restored either: %s"
+                .formatted(others.size(), String.join(", ", others)));
   }
 
   /** All reasons but the lack of room. */

@@ -56,6 +56,22 @@ class GuardedRestoresOverHttpTest {
   }
 
   @Test
+  void theCheckGivesThreeReasonsAndNamesTheOtherKeyspaces() throws IOException {
+    upgrade(false);
+    String[] absent =
+        Stream.of("a", "b", "c", "d", "e")
+            .map(name -> plan(name, "'cluster':'" + CLUSTER + "','replaces':'4'"))
+            .toArray(String[]::new);
+
+    assertAnswer(
+        412,
+        "keyspace c with id 4, and there is no such keyspace; 2 more",
+        "POST /admin/restores/check",
+        all(absent));
+    assertAnswer(412, "restored either: d, e.", "POST /admin/restores/check", all(absent));
+  }
+
+  @Test
   void theCheckCountsTheRoomOfAllKeyspacesTogether() throws IOException {
     upgrade(false);
     String[] large =

@@ -108,8 +108,9 @@ final class RegisterHistory {
           case RegisterCommand.Copy copy -> checkNotOlder(replica, copy.key(), reader);
           case RegisterCommand.Load load ->
               load.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
-          case RegisterCommand.Followed followed ->
-              journals.followed(replica, followed.positions());
+          // Not the command's positions: a replica refuses those of another epoch.
+          case RegisterCommand.Followed _ ->
+              journals.followed(replica, machine.journal().orElseThrow().state().followed());
           case RegisterCommand.Enter _, RegisterCommand.Compared _, RegisterCommand.Forget _ -> {}
         }
       }

@@ -316,7 +316,6 @@ record Scenario(
     return hasLeaderless() && seed > KnownSeeds.COUNT && seed % 2 == 0;
   }
 
-  /** Whether no client uses another keyspace. */
   /** In some seeds the journals of a node have so little room that they overflow. */
   OptionalLong journalChunks() {
     return hasLeaderless() && seed > KnownSeeds.COUNT && seed % 7 < 3
@@ -324,6 +323,7 @@ record Scenario(
         : OptionalLong.empty();
   }
 
+  /** Whether no client uses another keyspace. */
   boolean hasLeaderlessOnly() {
     return kind == Kind.LEADERLESS;
   }

@@ -72,9 +72,20 @@ enum Fault {
    * that it still leads. Requests still reach it. Only in {@link Scenario.Kind#BACKED_UP}, while a
    * cut waits for a late view.
    */
-  UNNOTICED_TRANSFER;
+  UNNOTICED_TRANSFER,
+  /**
+   * Requests to a node are held up while it transfers its leaderships and gets them back. Only in
+   * {@link Scenario.Kind#COUNTED}.
+   */
+  RETURNING_LEADER,
+  /**
+   * A node can send but hears nothing for about a second, and leaders change before it does again.
+   * Only in {@link Scenario.Kind#COUNTED}.
+   */
+  DEAF_FOLLOWER;
 
-  private static final Set<Fault> OF_ONE_KIND = EnumSet.of(IMPOSTOR, HELD_BACK, UNNOTICED_TRANSFER);
+  private static final Set<Fault> OF_ONE_KIND =
+      EnumSet.of(IMPOSTOR, HELD_BACK, UNNOTICED_TRANSFER, RETURNING_LEADER, DEAF_FOLLOWER);
 
   /** The faults of all kinds of scenarios, in the order of their declaration. */
   static final List<Fault> OF_ALL =

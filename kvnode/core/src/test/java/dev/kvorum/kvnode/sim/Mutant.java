@@ -523,7 +523,7 @@ enum Mutant {
   /** A line that a split has moved is refused, though a lost attempt may have applied it. */
   REFUSES_A_MOVED_LINE_IN_DOUBT(Scenario.Kind.COUNTED, WriterMutations.refusesMovedLines()),
   /** A leader proposes a write that was forwarded for another term (safety rule A23). */
-  PROPOSES_IN_ANY_TERM(WriterMutations.inAnyTerm()),
+  PROPOSES_IN_ANY_TERM(Scenario.Kind.COUNTED, WriterMutations.inAnyTerm()),
 
   /** A follower repeats a write that its leader may still commit (safety rule A23). */
   REPEATS_WITHIN_THE_TERM(WriterMutations.beforeTheTermIsOver()),

@@ -205,6 +205,8 @@ final class Nemesis {
       case WIPED_DISK -> wipe(victim);
       case TRANSFER -> transfer(victim);
       case UNNOTICED_TRANSFER -> transfer(victim) && dropRaftMessages(victim);
+      case RETURNING_LEADER -> transferAndReturn(victim);
+      case DEAF_FOLLOWER -> deafen(victim);
       case IMPOSTOR -> impersonate(victim);
       case HELD_BACK -> setConditions(network.conditions().withHeldBack(random.nextDouble(0.3)));
     };
@@ -459,6 +461,34 @@ final class Nemesis {
     List<RaftReplica> leaders = victim.replicas().stream().filter(RaftReplica::leads).toList();
     leaders.forEach(leader -> leader.transferLeadership(OptionalLong.empty()));
     return !leaders.isEmpty();
+  }
+
+  private boolean transferAndReturn(SimNode victim) {
+    List<RaftReplica> leaders = victim.replicas().stream().filter(RaftReplica::leads).toList();
+    if (leaders.isEmpty()) {
+      return false;
+    }
+    network.holdRequestsTo(victim, context.now() + 500 * MILLI);
+    later(100 * MILLI, () -> transfer(victim));
+    for (RaftReplica former : leaders) {
+      later(
+          300 * MILLI,
+          () ->
+              nodes.stream()
+                  .flatMap(node -> node.replica(former.shard()).stream())
+                  .filter(RaftReplica::leads)
+                  .forEach(leader -> leader.transferLeadership(OptionalLong.of(former.id()))));
+    }
+    return true;
+  }
+
+  private boolean deafen(SimNode victim) {
+    List<SimNode> others = nodes.stream().filter(other -> other != victim).toList();
+    long nanos = random.nextLong(500 * MILLI, 1_200 * MILLI);
+    others.forEach(other -> network.cut(other, victim));
+    later(nanos - 100 * MILLI, () -> others.forEach(this::transfer));
+    later(nanos, () -> others.forEach(other -> network.mend(other, victim)));
+    return !others.isEmpty();
   }
 
   private boolean dropRaftMessages(SimNode victim) {

@@ -144,7 +144,7 @@ record Scenario(
             hasZones(seed) ? CHUNK_BYTES_MIN_IN_ZONES : CHUNK_BYTES_MIN,
             hasComparisons(kind, seed) ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0),
         wal,
-        faults(kind, random, shape, wal.sync()),
+        faults(kind, seed, random, shape, wal.sync()),
         random.nextLong(100 * MILLI, SECOND),
         SimFaults.Honesty.HONEST);
   }
@@ -403,7 +403,7 @@ record Scenario(
   }
 
   private static Set<Fault> faults(
-      Kind kind, SplittableRandom random, Shape shape, SyncPolicy sync) {
+      Kind kind, long seed, SplittableRandom random, Shape shape, SyncPolicy sync) {
     var chosen = EnumSet.noneOf(Fault.class);
     int count = random.nextInt(2, 7);
     while (chosen.size() < count) {
@@ -419,6 +419,9 @@ record Scenario(
     }
     if (kind == Kind.LEADERLESS && random.nextBoolean()) {
       chosen.add(Fault.HELD_BACK);
+    }
+    if (kind == Kind.COUNTED && seed > KnownSeeds.COUNT) {
+      chosen.add(seed % 2 == 0 ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
     }
     return chosen;
   }

@@ -91,6 +91,7 @@ final class SimNetwork {
   private final Map<Integer, Long> lateness = new HashMap<>();
   private final Set<SimNode> withoutRaftMessages = new HashSet<>();
   private Burst lastBurst;
+  private final Map<Integer, Long> requestsHeldUntil = new HashMap<>();
   private Runnable lateHoldListener = () -> {};
   private Conditions conditions = Conditions.CALM;
   private final Map<Integer, Long> onlyShard = new HashMap<>();
@@ -140,6 +141,11 @@ final class SimNetwork {
    */
   void restrictToShard(SimNode node, long shard) {
     onlyShard.put(node.ordinal(), shard);
+  }
+
+  /** Requests that are sent to a node from now on arrive no earlier. */
+  void holdRequestsTo(SimNode node, long untilNanos) {
+    requestsHeldUntil.put(node.ordinal(), untilNanos);
   }
 
   /** Drops the Raft messages of one shard from and to a node. */
@@ -389,7 +395,9 @@ final class SimNetwork {
     context
         .events()
         .at(
-            arrival(there) + heldBack() + lateHold(payload),
+            Math.max(arrival(there), requestsHeldUntil.getOrDefault(to.ordinal(), 0L))
+                + heldBack()
+                + lateHold(payload),
             () -> {
               if (CutRequest.decode(payload).orElse(null) instanceof CutRequest.Hold hold) {
                 context.history().keys().holdArrives(hold.cut());

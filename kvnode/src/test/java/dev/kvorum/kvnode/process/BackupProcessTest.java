@@ -173,6 +173,24 @@ class BackupProcessTest {
     }
   }
 
+  @Test
+  void aSalvageThatLacksShardsIsRefusedForGoodUnlessItMayBeIncomplete() throws Exception {
+    Path data;
+    try (var cluster = start("old", 3)) {
+      kv(cluster, "keyspaces", "create", "thin", "--shards", "4", "--replicas", "1");
+      data = cluster.data(2);
+      cluster.killAll();
+    }
+    try (var cluster = start("new", 1)) {
+      String id = kv(cluster, salvage(data)).split(" ", -1)[1];
+      String restore = "backup restore " + id + " --in " + backups() + " --keyspace thin";
+      assertFails(cluster, 3, "no backup has the hashes", restore.split(" "));
+      String recorded = restore + " --record drill";
+      assertFails(cluster, 8, "no backup has the hashes", recorded.split(" "));
+      kv(cluster, (recorded + " --incomplete").split(" "));
+    }
+  }
+
   private String[] salvage(Path data) {
     return new String[] {
       "backup",

@@ -222,7 +222,8 @@ final class BackupRestore implements Callable<Integer> {
     plan.describeSalvage().forEach(commandEnvironment.err()::println);
     compareWithNewestCut(plan, repository);
     if (!plan.gaps().isEmpty() && !isIncomplete) {
-      throw BackupFailures.failed(
+      throw new CommandFailedException(
+          record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED,
           "no backup has " + plan.describeGaps() + (isAll ? " of keyspace " + name : ""),
           "Salvage more disks and name all ids, or restore the other keys with --incomplete.");
     }

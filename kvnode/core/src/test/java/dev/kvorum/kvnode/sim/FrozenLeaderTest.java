@@ -135,6 +135,24 @@ class FrozenLeaderTest {
   }
 
   @Test
+  void aWriteEndsSoonAsUnknownIfItsReplicaHasLeft() {
+    start();
+    long shard = cluster.shard();
+    cluster.network().holdRequestsTo(leader, cluster.now() + 60 * SECOND);
+    List<Outcome.OfWrite> ends =
+        cluster.begin(
+            follower, (store, until) -> store.write(DEFAULT_KEYSPACE, ADD, until + 30 * SECOND));
+    cluster.pass(20);
+    cluster.network().holdRequestsTo(leader, 0);
+    cluster.beginMove(shard, follower, spare);
+    cluster.until("the replica has left", () -> !cluster.isPlaced(shard, follower));
+    assertEquals(List.of(), ends);
+    leader.pause(PAUSE_NANOS);
+
+    assertEquals(new Outcome.Unknown(), soon(ends));
+  }
+
+  @Test
   void belowItsFeatureLevelTheWriteStaysUnknown() {
     findRoles();
     leader.pause(2 * PAUSE_NANOS);

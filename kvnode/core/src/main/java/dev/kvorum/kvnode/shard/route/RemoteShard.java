@@ -93,7 +93,10 @@ final class RemoteShard implements Shard {
   WriteResult write(Command command, RaftReplica follower, long deadlineNanos) {
     try (ForwardedWrites.Write write = follower.forwarded().begin(follower.status().term())) {
       WriteResult answer =
-          until(() -> write.isTermOver() && write.result().isPresent())
+          until(
+                  () ->
+                      isGivenUp.getAsBoolean()
+                          || (write.isTermOver() && write.result().isPresent()))
               .write(
                   CommandCodec.encode(command, write.id()),
                   PendingWrite.DiskSpace.of(command),
@@ -112,6 +115,7 @@ final class RemoteShard implements Shard {
               write.isTermOver()
                   || write.result().isPresent()
                   || follower.hasEnded()
+                  || isGivenUp.getAsBoolean()
                   || leaderStays.getAsBoolean(),
           deadlineNanos);
       return write.result().orElse(answer);

@@ -101,6 +101,20 @@ final class ReplicaSelector {
             () -> node.map().nodeOf(here.get().leader()).orElse(leader.node()) != leader.node());
   }
 
+  /**
+   * Gives up on a silent leader once the follower here has left the shard: its log gets no more
+   * entries, so it can't tell how a write has ended.
+   */
+  RemoteShard untilNobodyAnswers(RemoteShard leader, RaftReplica follower) {
+    return leader.until(
+        () ->
+            isSilent.test(leader.node())
+                && node.map()
+                    .shard(follower.shard())
+                    .flatMap(shard -> shard.place(follower.id()))
+                    .isEmpty());
+  }
+
   /** A node that is silent already is the last resort, and may still answer requests. */
   private RemoteShard untilSilent(RemoteShard remote) {
     return isSilent.test(remote.node()) ? remote : remote.until(() -> isSilent.test(remote.node()));

@@ -110,7 +110,9 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
       }
       Optional<RaftReplica> follower = replicas.follower(shard);
       if (ofClient.isPresent() && follower.isPresent()) {
-        return remote.write(ofClient.get(), follower.get(), untilNanos);
+        return replicas
+            .untilNobodyAnswers(remote, follower.get())
+            .write(ofClient.get(), follower.get(), untilNanos);
       }
     }
     return leader.write(command.get(), diskSpace, untilNanos);

@@ -268,9 +268,12 @@ final class Nemesis {
   }
 
   private boolean isNeeded(SimNode victim) {
+    List<Long> sound =
+        nodes.stream().filter(node -> !lost.contains(node)).map(SimNode::id).toList();
     return ConvergenceChecker.newest(nodes).stream()
         .flatMap(map -> map.shards().stream())
-        .anyMatch(shard -> isNeeded(shard, victim.id()));
+        .anyMatch(
+            shard -> isNeeded(shard, victim.id()) || isNeededOfFour(shard, victim.id(), sound));
   }
 
   /**
@@ -280,6 +283,15 @@ final class Nemesis {
   static boolean isNeeded(ShardDescriptor shard, long node) {
     int promised = shard.change() instanceof ShardChange.Promote ? 1 : 0;
     return shard.voters().size() - promised <= 2 && shard.votingNodes().contains(node);
+  }
+
+  /** Four voters, as while one of five is replaced, can't spare a node beside one that is lost. */
+  private static boolean isNeededOfFour(ShardDescriptor shard, long node, List<Long> sound) {
+    List<Long> voting = shard.votingNodes();
+    int promised = shard.change() instanceof ShardChange.Promote ? 1 : 0;
+    return voting.size() - promised == 4
+        && voting.contains(node)
+        && voting.stream().anyMatch(other -> other != node && !sound.contains(other));
   }
 
   private boolean isReplaced(SimNode victim) {

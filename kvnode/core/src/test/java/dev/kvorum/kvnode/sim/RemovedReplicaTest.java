@@ -39,6 +39,36 @@ class RemovedReplicaTest {
     cluster.close();
   }
 
+  /** The index of that log would take the memory for new entries. */
+  @Test
+  void aLeaderKeepsNoLogForARemovedLearnerThatWasGettingASnapshot() {
+    cluster.close();
+    cluster =
+        ReshardScenario.of(new Scenario.Shape(4, 1, 3, EngineKind.MEMORY), DirectedCluster.TIGHT);
+    shard = cluster.shard();
+    cluster.pass(5_000);
+    writeMoreThanTheLogKeeps();
+    SimNode spare = cluster.spareFor(shard);
+    long chunks = cluster.totals().counted("snapshot chunks");
+    cluster.beginMove(shard, follower(), spare);
+    cluster.until("a snapshot is sent", () -> cluster.totals().counted("snapshot chunks") > chunks);
+    cluster.network().blockShard(spare, shard);
+    long applied = cluster.replica(cluster.leaderOf(shard)).status().applied();
+    long move = cluster.map().moves().findFirst().orElseThrow().id();
+    cluster.propose(new OperationCommand.Abort(move, "asked", OperationImpact.NONE, 0));
+    cluster.until("it is removed", () -> !cluster.isPlaced(shard, spare));
+    writeMoreThanTheLogKeeps();
+
+    assertTrue(cluster.replica(cluster.leaderOf(shard)).status().base() > applied);
+  }
+
+  private void writeMoreThanTheLogKeeps() {
+    for (int i = 0; i < 30; i++) {
+      cluster.write(put("k" + i, "v".repeat(500)));
+    }
+    cluster.pass(500);
+  }
+
   /** A learner never campaigns, so it would name its last leader for ever. */
   @Test
   void writesDoNotFollowTheLeaderThatARemovedLearnerRemembers() {

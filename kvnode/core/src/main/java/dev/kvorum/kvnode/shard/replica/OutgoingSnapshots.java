@@ -50,7 +50,9 @@ final class OutgoingSnapshots {
 
   private record Follow(long upTo, long untilNanos) {
     boolean isOver(RaftStatus status, long peer, long now) {
-      return status.matchOf(peer) >= upTo || now - untilNanos > 0;
+      return status.matchOf(peer) >= upTo
+          || now - untilNanos > 0
+          || !status.members().contains(peer);
     }
   }
 
@@ -247,7 +249,7 @@ final class OutgoingSnapshots {
         following.put(peer, new Follow(status.last(), now + FOLLOW_NANOS));
         logSent(peer, sender, status.term(), now);
       }
-      if (arrived || sender.isGivenUp(now)) {
+      if (arrived || sender.isGivenUp(now) || !status.members().contains(peer)) {
         end(peer);
         core.snapshotEnded(peer);
       } else if (sender.isRefused() && !isWorthKeeping(sender, status)) {

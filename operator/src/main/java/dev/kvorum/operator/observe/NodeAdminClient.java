@@ -1,5 +1,6 @@
 package dev.kvorum.operator.observe;
 
+import dev.kvorum.client.http.DurationText;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,7 +83,8 @@ public final class NodeAdminClient {
     try {
       return AdminAnswers.of(answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException e) {
-      throw new IOException("%s has not answered within %s".formatted(address, deadline), e);
+      throw new IOException(
+          "%s has not answered within %s".formatted(address, DurationText.of(deadline)), e);
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e.getCause());
     } catch (InterruptedException e) {

@@ -78,7 +78,10 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
     return new RestoreState(
         RestorePhase.REFUSED,
         "Refused",
-        sentence(cause) + " " + changes() + ids.map(RestoreOutcome::advice).orElse(""),
+        sentence(cause.replace("--incomplete", "salvage.incomplete"))
+            + " "
+            + changes()
+            + ids.map(RestoreOutcome::advice).orElse(""),
         record,
         ids);
   }

@@ -26,6 +26,7 @@ class LayoutTest {
               List.of(
                   "java.util.",
                   "com.fasterxml.jackson.annotation.",
+                  "org.jspecify.annotations.",
                   "io.fabric8.crd.generator.annotation.",
                   "io.fabric8.generator.annotation.",
                   "io.fabric8.kubernetes.api.model.",

@@ -1,6 +1,5 @@
 package dev.kvorum.operator.model;
 
-import dev.kvorum.client.call.CredentialFiles;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.KVCluster;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
@@ -48,7 +47,7 @@ final class JobConnections {
     String host = ObjectNames.tlsName(cluster);
     if (NodeSecurity.usesTls(cluster.getSpec())) {
       set("KVORUM_ADMIN", "https://" + host + ":" + ObjectNames.ADMIN_TLS_PORT);
-      set(CredentialFiles.CA, "/trust/" + ObjectNames.CA_KEY);
+      set("KVORUM_CA", "/trust/" + ObjectNames.CA_KEY);
       mount(
           "trust",
           "/trust",
@@ -57,7 +56,7 @@ final class JobConnections {
       set("KVORUM_ADMIN", "http://" + host + ":" + ObjectNames.ADMIN_PORT);
     }
     if (JobPod.needsUser(cluster)) {
-      set(CredentialFiles.TOKEN_FILE, "/user/token");
+      set("KVORUM_TOKEN_FILE", "/user/token");
       mount(
           "user",
           "/user",

@@ -93,7 +93,10 @@ final class RightsTable {
     return switch (parts[1]) {
       case "admin" -> LEVELS.indexOf(role.level()) >= LEVELS.indexOf(level(call));
       case "watch" -> role.may("read", parts[2], call.parameter("prefix").orElse("")::startsWith);
-      case "kv" -> allowsOnKeys(role, call, parts);
+      case "kv" ->
+          call.parameter("routes").isPresent()
+              ? role.mayUse(parts[2])
+              : allowsOnKeys(role, call, parts);
       default -> isPublic(call);
     };
   }

@@ -15,7 +15,8 @@ public final class DurationText {
 
   private static final Pattern PART =
       Pattern.compile("(\\d{1,19}(?:\\.\\d{1,19})?)(ns|[uµμ]s|ms|s|m|h|d)");
-  private static final Pattern PARTS = Pattern.compile("(?:" + PART.pattern() + "){1,16}");
+
+  private static final int PARTS_MAX = 16;
 
   /** A date plus this doesn't overflow. */
   private static final BigDecimal MILLIS_MAX =
@@ -28,12 +29,15 @@ public final class DurationText {
    * never becomes 0, which often means no limit.
    */
   public static Optional<Duration> parse(String text) {
-    if (!PARTS.matcher(text).matches()) {
-      return Optional.empty();
-    }
     BigDecimal millis = BigDecimal.ZERO;
-    for (Matcher part = PART.matcher(text); part.find(); ) {
+    Matcher part = PART.matcher(text);
+    int end = 0;
+    for (int parts = 0; parts == 0 || end < text.length(); parts++) {
+      if (parts == PARTS_MAX || !part.region(end, text.length()).lookingAt()) {
+        return Optional.empty();
+      }
       millis = millis.add(new BigDecimal(part.group(1)).multiply(millisOf(part.group(2))));
+      end = part.end();
     }
     return millis.compareTo(MILLIS_MAX) > 0
         ? Optional.empty()

@@ -113,6 +113,10 @@ final class Batcher {
     Optional<Batch> batch = takeFirst();
     while (batch.isPresent()) {
       send(batch.get());
+      Lane.Id lane = batch.get().lane.id;
+      if (lane.isBlocking() && lane.hasWrites()) {
+        Thread.yield(); // on busy processors, the woken callers then get into the next batch
+      }
       batch = takeAfter(batch.get());
     }
   }

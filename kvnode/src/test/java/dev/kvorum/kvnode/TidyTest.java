@@ -54,6 +54,7 @@ class TidyTest {
           "log",
           "engine",
           "heap",
+          "cpu",
           "leaderless",
           "text",
           "raft");

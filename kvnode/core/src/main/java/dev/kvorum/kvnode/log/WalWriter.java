@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.cpu.AdaptiveYield;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 public final class WalWriter implements Runnable {
 
   private final Wal wal;
+  private final AdaptiveYield adaptiveYield = new AdaptiveYield();
 
   /** Held by the thread that currently acts as the writer. */
   private final ReentrantLock duty = new ReentrantLock();
@@ -84,7 +86,7 @@ public final class WalWriter implements Runnable {
     wal.writerWakeup().await(() -> wal.idle() && !stopping, wal.nanosToForce(System.nanoTime()));
     // Lets the threads run first that the last batch has woken, so that their next appends join
     // this batch.
-    Thread.yield();
+    adaptiveYield.run();
   }
 
   private void close() {

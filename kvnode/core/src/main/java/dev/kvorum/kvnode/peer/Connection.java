@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.cpu.AdaptiveYield;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -36,11 +37,12 @@ final class Connection {
    */
   void writeAll() throws IOException {
     var writer = new FrameWriter(counters);
+    var adaptiveYield = new AdaptiveYield();
     while (!writer.isFinished()) {
       sendQueue.await();
       // Lets the sending threads run first, so that their next messages join this write
       // (measured: 35 to 64 of 64 requests in flight instead of 12 to 26).
-      Thread.yield();
+      adaptiveYield.run();
       sendQueue.drain(writer::add);
       while (!writer.isEmpty() && !writer.isFinished()) {
         write(writer.assemble());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.cpu.AdaptiveYield;
 import dev.kvorum.kvnode.log.WalWriter;
 import java.util.List;
 import java.util.Optional;
@@ -144,10 +145,11 @@ final class ReplicaThread implements Runnable, Wakeup {
    */
   private void giveTurns(BooleanSupplier goesOn, Runnable afterTurns) {
     thread = Thread.currentThread();
+    var adaptiveYield = new AdaptiveYield();
     while (!stopping) {
       // A thread that has just put an input often has more: one yield gathers it, which raises the
       // throughput on busy cores by a third.
-      Thread.yield();
+      adaptiveYield.run();
       runTasks();
       int given = replicaTurns.giveWoken(woken);
       afterTurns.run();

@@ -1,0 +1,50 @@
+package dev.kvorum.kvnode.cpu;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets other threads run first, so that their work joins this thread's next batch. It stops doing
+ * so while yields are slow: then threads that never wait have the processors, such as the compilers
+ * of a starting JVM, and each yield costs a request one of their time slices. Used by one thread.
+ */
+public final class AdaptiveYield {
+
+  /** Among the threads of busy nodes a yield takes a quarter of this on average. */
+  static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();
+
+  static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** A single long yield, as during a garbage collection, counts for no more than this. */
+  private static final long SAMPLE_NANOS_MAX = 4 * SLOW_NANOS;
+
+  private static final int SAMPLES = 8;
+
+  private final LongSupplier clock;
+  private final Runnable yielding;
+  private long averageNanos;
+  private long pausedUntilNanos;
+
+  public AdaptiveYield() {
+    this(System::nanoTime, Thread::yield);
+  }
+
+  AdaptiveYield(LongSupplier clock, Runnable yielding) {
+    this.clock = clock;
+    this.yielding = yielding;
+    pausedUntilNanos = clock.getAsLong();
+  }
+
+  public void run() {
+    long began = clock.getAsLong();
+    if (began - pausedUntilNanos < 0) {
+      return;
+    }
+    yielding.run();
+    long took = Math.min(clock.getAsLong() - began, SAMPLE_NANOS_MAX);
+    averageNanos += (took - averageNanos) / SAMPLES;
+    if (averageNanos > SLOW_NANOS) {
+      pausedUntilNanos = began + PAUSE_NANOS;
+    }
+  }
+}

@@ -31,7 +31,7 @@ public final class WarmUp {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   /** After fewer, as on a starved machine, the node takes leaderships as late as a cold one. */
-  private static final long WARM_REQUESTS_MIN = 2048;
+  private static final long WARM_REQUESTS_MIN = 512;
 
   private enum End {
     COMPILED("the compilers have little left to do"),

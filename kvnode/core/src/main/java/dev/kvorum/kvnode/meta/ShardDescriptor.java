@@ -123,6 +123,10 @@ public record ShardDescriptor(
     return voters().size() / 2 + 1;
   }
 
+  public List<Long> nodesBesides(long node) {
+    return nodes().stream().filter(other -> other != node).toList();
+  }
+
   /** How many voters beyond a majority are on some nodes; negative without a majority. */
   public int spareVoters(LongPredicate isCounted) {
     return (int) votingNodes().stream().filter(isCounted::test).count() - majority();

@@ -47,16 +47,12 @@ record Absences(NodeContext node, MessageDispatcher connections) {
   }
 
   List<Long> others(ShardDescriptor shard) {
-    return shard.nodes().stream().filter(other -> other != node.self()).toList();
+    return shard.nodesBesides(node.self());
   }
 
   /** Whether these nodes and this one are a majority of the voters. */
   boolean isMajority(ShardDescriptor shard, Set<Long> answered) {
-    long voters =
-        shard.votingNodes().stream()
-            .filter(voter -> voter == node.self() || answered.contains(voter))
-            .count();
-    return voters > shard.votingNodes().size() / 2;
+    return shard.spareVoters(voter -> voter == node.self() || answered.contains(voter)) >= 0;
   }
 
   /** Whether a majority has answered, and each node that is connected. */

@@ -75,7 +75,7 @@ final class ReplicaSelector {
     if (at.isPresent()) {
       return Optional.of(remote(shard, at.getAsLong()));
     }
-    List<Long> others = othersOf(shard);
+    List<Long> others = shard.nodesBesides(node.self());
     return attempt % 2 == 0 || others.isEmpty() || replica.hasJustLostLeader()
         ? Optional.empty()
         : Optional.of(remote(shard, guessLeader(shard, others, attempt / 2)));
@@ -142,7 +142,8 @@ final class ReplicaSelector {
     if (usable && attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self())) {
       return here.get();
     }
-    List<Long> others = othersOf(shard).stream().filter(at -> !avoids(shard, at, attempt)).toList();
+    List<Long> others =
+        shard.nodesBesides(node.self()).stream().filter(at -> !avoids(shard, at, attempt)).toList();
     if (here.isPresent() && others.isEmpty()) {
       return here.get();
     }
@@ -226,10 +227,6 @@ final class ReplicaSelector {
     return node.local()
         .shard(shard.id())
         .filter(here -> shard.place(here.replica().id()).isPresent());
-  }
-
-  private List<Long> othersOf(ShardDescriptor shard) {
-    return shard.nodes().stream().filter(other -> other != node.self()).toList();
   }
 
   private RemoteShard remote(ShardDescriptor shard, long at) {

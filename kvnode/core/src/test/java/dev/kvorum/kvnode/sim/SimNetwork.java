@@ -288,7 +288,9 @@ final class SimNetwork {
         nodes.stream()
             .filter(other -> other.id() == node)
             .findFirst()
-            .ifPresent(to -> carryRequest(from, to, payload, request));
+            .ifPresentOrElse(
+                to -> carryRequest(from, to, payload, request),
+                () -> refuseIfHealed(from, request));
         long sentAt = from.clock().nanos();
         return () -> {
           long waitedMillis = (from.clock().nanos() - sentAt) / MILLI;
@@ -299,6 +301,16 @@ final class SimNetwork {
         };
       }
     };
+  }
+
+  /**
+   * Real nodes refuse a request at once if they have no connection for it. While faults go on, a
+   * request to a node that is lost for good vanishes, as if its connection had not timed out yet.
+   */
+  private void refuseIfHealed(SimNode from, SimRequest request) {
+    if (context.now() >= context.scenario().nanos()) {
+      from.after(0, () -> request.refused("no lane is open"));
+    }
   }
 
   /**

@@ -417,7 +417,11 @@ final class SimNode {
   }
 
   void disconnected(SimNode other) {
-    arrive(life, () -> process.ifPresent(running -> running.disconnected(other.id())));
+    arrive(
+        life,
+        () ->
+            process.ifPresent(
+                running -> running.connections().broke(other.id(), context.scenario())));
   }
 
   private long format() {

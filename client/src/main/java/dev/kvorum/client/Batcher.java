@@ -114,7 +114,7 @@ final class Batcher {
     while (batch.isPresent()) {
       send(batch.get());
       Lane.Id lane = batch.get().lane.id;
-      if (lane.isBlocking() && lane.hasWrites()) {
+      if (lane.isBlocking() && lane.hasWrites() && batch.get().calls.size() > 1) {
         Thread.yield(); // on busy processors, the woken callers then get into the next batch
       }
       batch = takeAfter(batch.get());

@@ -30,7 +30,10 @@ public final class WarmUp {
   /** A process that stops waits this long for the scratch cluster. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  /** After fewer, as on a starved machine, the node takes leaderships as late as a cold one. */
+  /**
+   * So many load the classes and run the first compiler. After fewer, as on a starved machine, the
+   * node takes leaderships as late as a cold one.
+   */
   private static final long WARM_REQUESTS_MIN = 512;
 
   private enum End {

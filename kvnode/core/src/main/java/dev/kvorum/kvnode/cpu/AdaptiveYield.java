@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  */
 public final class AdaptiveYield {
 
-  /** Among the threads of busy nodes a yield takes a quarter of this on average. */
+  /** Yields pause above this average. Among the threads of busy nodes it is 0.5 ms. */
   static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();
 
   static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
@@ -41,10 +41,11 @@ public final class AdaptiveYield {
       return;
     }
     yielding.run();
-    long took = Math.min(clock.getAsLong() - began, SAMPLE_NANOS_MAX);
+    long ended = clock.getAsLong();
+    long took = Math.min(ended - began, SAMPLE_NANOS_MAX);
     averageNanos += (took - averageNanos) / SAMPLES;
     if (averageNanos > SLOW_NANOS) {
-      pausedUntilNanos = began + PAUSE_NANOS;
+      pausedUntilNanos = ended + PAUSE_NANOS;
     }
   }
 }

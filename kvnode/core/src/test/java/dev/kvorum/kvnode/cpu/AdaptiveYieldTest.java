@@ -23,7 +23,7 @@ class AdaptiveYieldTest {
   @Test
   void oneLongYieldAmongQuickOnesStopsNone() {
     assertEquals(100, yieldsOf(100, SLOW_NANOS / 4));
-    assertEquals(1, yieldsOf(1, 5 * SLOW_NANOS));
+    assertEquals(1, yieldsOf(1, 100 * SLOW_NANOS));
     assertEquals(100, yieldsOf(100, SLOW_NANOS / 4));
   }
 
@@ -32,9 +32,9 @@ class AdaptiveYieldTest {
     int first = yieldsOf(100, 2 * SLOW_NANOS);
     assertTrue(first < 10, first + " yields");
     now += PAUSE_NANOS;
-    assertEquals(1, yieldsOf(100, 2 * SLOW_NANOS));
+    assertEquals(1, yieldsOf(100, 2 * PAUSE_NANOS));
 
-    for (int pause = 0; pause < 3; pause++) {
+    for (int pause = 0; pause < 5; pause++) {
       now += PAUSE_NANOS;
       yieldsOf(1, 0);
     }

@@ -147,8 +147,7 @@ final class ReplicaThread implements Runnable, Wakeup {
     thread = Thread.currentThread();
     var adaptiveYield = new AdaptiveYield();
     while (!stopping) {
-      // A thread that has just put an input often has more: one yield gathers it, which raises the
-      // throughput on busy cores by a third.
+      // A thread that has just put an input often has more: one yield gathers it.
       adaptiveYield.run();
       runTasks();
       int given = replicaTurns.giveWoken(woken);

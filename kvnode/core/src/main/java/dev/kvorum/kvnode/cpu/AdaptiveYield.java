@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
  */
 public final class AdaptiveYield {
 
-  /** Yields pause above this average. Among the threads of busy nodes it is 0.5 ms. */
-  static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();
+  /** Yields pause above this average. The threads of busy nodes keep it below most of the time. */
+  static final long SLOW_NANOS = Duration.ofMillis(3).toNanos();
 
   static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
   /** A single long yield, as during a garbage collection, counts for no more than this. */
-  private static final long SAMPLE_NANOS_MAX = 4 * SLOW_NANOS;
+  private static final long SAMPLE_NANOS_MAX = Duration.ofMillis(8).toNanos();
 
   private static final int SAMPLES = 8;
 

@@ -113,8 +113,7 @@ final class Batcher {
     Optional<Batch> batch = takeFirst();
     while (batch.isPresent()) {
       send(batch.get());
-      Lane.Id lane = batch.get().lane.id;
-      if (lane.isBlocking() && lane.hasWrites() && batch.get().calls.size() > 1) {
+      if (batch.get().joinsBlockingWrites()) {
         Thread.yield(); // on busy processors, the woken callers then get into the next batch
       }
       batch = takeAfter(batch.get());

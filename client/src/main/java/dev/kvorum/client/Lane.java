@@ -55,6 +55,10 @@ final class Lane {
       this.lane = lane;
       this.calls = calls;
     }
+
+    boolean joinsBlockingWrites() {
+      return lane.id.isBlocking() && lane.id.hasWrites() && calls.size() > 1;
+    }
   }
 
   final Id id;

@@ -21,7 +21,7 @@ record ComparisonClient(SimContext context, List<SimNode> nodes, SplittableRando
         .after(
             random.nextLong(20 * MILLI, SECOND),
             () -> {
-              if (context.now() < context.scenario().nanos()) {
+              if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
                 node.after(node.shortly(), () -> ask(node));
                 begin();

@@ -86,8 +86,7 @@ final class FillClient {
     Optional<ClusterState> map =
         ConvergenceChecker.newest(nodes).filter(known -> known.level() >= FeatureLevel.FILLS);
     map.ifPresent(this::check);
-    boolean goesOn =
-        context.now() < context.scenario().nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS;
+    boolean goesOn = context.hasRequests();
     if (goesOn && context.now() >= busyUntil) {
       map.ifPresent(this::takeStep);
     }

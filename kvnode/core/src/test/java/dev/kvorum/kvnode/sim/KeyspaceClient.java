@@ -78,7 +78,7 @@ final class KeyspaceClient {
         .after(
             random.nextLong(10 * MILLI, incarnation().isPresent() ? SECOND : 100 * MILLI),
             () -> {
-              if (context.now() < context.scenario().nanos()) {
+              if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
                 node.after(node.shortly(), () -> node.map().ifPresent(map -> ask(node, map)));
                 administrateLater();
@@ -97,7 +97,7 @@ final class KeyspaceClient {
             nanos + random.nextLong(100 * MILLI),
             () -> {
               SimNode node = MetaClient.someNode(nodes, random);
-              boolean isOver = context.now() >= context.scenario().nanos();
+              boolean isOver = !context.hasFaults();
               long millis =
                   isOver || random.nextInt(4) > 0 ? random.nextLong(100, HISTORY_MILLIS_MAX) : 0;
               node.after(
@@ -154,7 +154,7 @@ final class KeyspaceClient {
               MetaClient.propose(node, command);
             });
     if (map.keyspaces().stream().anyMatch(Keyspace::isDropped)
-        && context.now() < context.scenario().nanos()
+        && context.hasFaults()
         && random.nextInt(4) == 0) {
       node.clock().jump(HOUR_NANOS / MILLI); // a dropped keyspace doesn't age by that
     }

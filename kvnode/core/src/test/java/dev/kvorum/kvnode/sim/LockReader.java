@@ -14,7 +14,7 @@ record LockReader(
     SimContext context, List<SimNode> nodes, LockClient.Locks locks, SplittableRandom random) {
 
   void begin() {
-    if (context.now() < context.scenario().nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS) {
+    if (context.hasRequests()) {
       read(nodes.get(random.nextInt(nodes.size())), LockClient.someLock(random));
       context.events().after(random.nextLong(100 * MILLI), this::begin);
     }

@@ -35,7 +35,7 @@ final class MetaClient {
         .after(
             random.nextLong(500 * MILLI),
             () -> {
-              if (context.now() < context.scenario().nanos()) {
+              if (context.hasFaults()) {
                 SimNode node = nodes.get(random.nextInt(nodes.size()));
                 node.after(node.shortly(), () -> propose(node));
                 begin();

@@ -316,11 +316,6 @@ record Scenario(
     return hasLeaderless() && seed > KnownSeeds.COUNT && seed % 2 == 0;
   }
 
-  /** In the known seeds a node never hears that a broken connection is back. */
-  boolean reopensConnections() {
-    return seed > KnownSeeds.COUNT;
-  }
-
   /** In some seeds the journals of a node have so little room that they overflow. */
   OptionalLong journalChunks() {
     return hasLeaderless() && seed > KnownSeeds.COUNT && seed % 7 < 3

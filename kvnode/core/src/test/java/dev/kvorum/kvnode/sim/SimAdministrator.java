@@ -46,7 +46,7 @@ final class SimAdministrator {
             random.nextLong(
                 50 * MILLI, context.scenario().hasLeaderlessOnly() ? SECOND : 3 * SECOND),
             () -> {
-              if (context.now() < context.scenario().nanos()) {
+              if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
                 node.after(node.shortly(), () -> node.map().ifPresent(map -> ask(node, map)));
                 begin();

@@ -31,12 +31,9 @@ final class SimConnections {
         .findFirst();
   }
 
-  /** Tells the process. Its next message to that node opens a new connection. */
-  void broke(long node, Scenario scenario) {
-    self.disconnected(node);
-    if (scenario.reopensConnections()) {
-      open.removeIf(other -> other.node().id() == node);
-    }
+  /** The next message to that node opens a new connection. */
+  void broke(long node) {
+    open.removeIf(other -> other.node().id() == node);
   }
 
   /** Both ends lose the connection. They connect again, and learn why they are refused. */

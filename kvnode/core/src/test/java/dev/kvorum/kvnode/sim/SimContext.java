@@ -11,7 +11,8 @@ record SimContext(
     ClusterHistory history,
     RunTotals totals,
     Trace trace,
-    SimCarrier carrier) {
+    SimCarrier carrier,
+    HeldRequests heldRequests) {
 
   /**
    * Silent, as a run has thousands of elections. Held here, as its level is lost with the logger.
@@ -31,10 +32,21 @@ record SimContext(
         new ClusterHistory(runTotals),
         runTotals,
         new Trace(events::now, text),
-        new SimCarrier());
+        new SimCarrier(),
+        new HeldRequests(events));
   }
 
   long now() {
     return events.now();
+  }
+
+  /** Whether the time of faults lasts. */
+  boolean hasFaults() {
+    return now() < scenario.nanos();
+  }
+
+  /** Whether the time lasts in which clients certainly send requests. */
+  boolean hasRequests() {
+    return now() < scenario.nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS;
   }
 }

@@ -308,7 +308,7 @@ final class SimNetwork {
    * request to a node that is lost for good vanishes, as if its connection had not timed out yet.
    */
   private void refuseIfHealed(SimNode from, SimRequest request) {
-    if (context.now() >= context.scenario().nanos()) {
+    if (!context.hasFaults()) {
       from.after(0, () -> request.refused("no lane is open"));
     }
   }
@@ -434,14 +434,12 @@ final class SimNetwork {
 
   /** Forwarded writes are refused or lose their answers, often while shards split or merge. */
   private boolean disturbsWriters() {
-    return context.scenario().hasWriters()
-        && context.now() < context.scenario().nanos()
-        && random.nextInt(5) == 0;
+    return context.scenario().hasWriters() && context.hasFaults() && random.nextInt(5) == 0;
   }
 
   private long heldBack() {
     return conditions.heldBack() > 0 && random.nextDouble() < conditions.heldBack()
-        ? random.nextLong(HELD_BACK_NANOS_MAX)
+        ? context.heldRequests().hold(random.nextLong(HELD_BACK_NANOS_MAX))
         : 0;
   }
 

@@ -416,12 +416,12 @@ final class SimNode {
             || process.get().connectsTo(other.process.get()));
   }
 
+  boolean isConnectedWith(SimNode other) {
+    return process.orElseThrow().connections().with(other.id()).isPresent();
+  }
+
   void disconnected(SimNode other) {
-    arrive(
-        life,
-        () ->
-            process.ifPresent(
-                running -> running.connections().broke(other.id(), context.scenario())));
+    arrive(life, () -> process.ifPresent(running -> running.disconnected(other.id())));
   }
 
   private long format() {

@@ -420,6 +420,7 @@ final class SimProcess implements SimPlatform.Host {
 
   void disconnected(long other) {
     node.note("cut", Long.toUnsignedString(other));
+    connections.broke(other);
     platform.events().closed(other);
   }
 

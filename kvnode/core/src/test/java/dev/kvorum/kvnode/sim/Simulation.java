@@ -190,7 +190,7 @@ final class Simulation {
     cutClient.ifPresent(CutClient::stop);
     restoreClient.ifPresent(RestoreClient::stop);
     rangeClient.ifPresent(RangeClient::stop);
-    context.events().runUntil(context.now() + 5 * SECOND);
+    context.heldRequests().awaitEnd();
     var convergenceChecker = new ConvergenceChecker(context, nodes);
     long deadline = context.now() + HEALING_NANOS_MAX;
     Optional<String> missing = missing(convergenceChecker);

@@ -85,7 +85,10 @@ final class WriterCall {
             () -> once.accept(Collections.nCopies(sent.size(), new Outcome.Unknown())));
     Map<Command, Boolean> lines = new LinkedHashMap<>();
     sent.forEach(line -> lines.put(line.command(), line.rules().hasWriter()));
-    long heldUpNanos = random.nextInt(12) == 0 ? random.nextLong(HELD_UP_NANOS_MAX) : 0;
+    long heldUpNanos =
+        random.nextInt(12) == 0
+            ? context.heldRequests().hold(random.nextLong(HELD_UP_NANOS_MAX))
+            : 0;
     boolean losesAnswer = random.nextInt(10) == 0;
     context
         .events()

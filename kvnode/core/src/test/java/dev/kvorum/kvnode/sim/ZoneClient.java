@@ -39,7 +39,7 @@ final class ZoneClient {
         .after(
             random.nextLong(50 * MILLI, 2 * SECOND),
             () -> {
-              if (context.now() < context.scenario().nanos()) {
+              if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
                 node.after(
                     node.shortly(),

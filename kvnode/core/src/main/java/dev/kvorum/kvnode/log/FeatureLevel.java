@@ -90,6 +90,9 @@ public final class FeatureLevel {
   /** Leaderless replicas read each other's journals. */
   public static final int JOURNALS = 3;
 
+  /** Several keys in one request to a leaderless replica, and in one entry of its log. */
+  public static final int LEADERLESS_GROUPS = 3;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 3;
 

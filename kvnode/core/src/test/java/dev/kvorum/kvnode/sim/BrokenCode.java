@@ -76,7 +76,7 @@ public final class BrokenCode {
   public static RegisterCommand copyInAnyEpoch(
       RegisterCommand command, Optional<ShardState> state) {
     return command instanceof RegisterCommand.Copy copy && state.isPresent()
-        ? new RegisterCommand.Copy(state.get().epoch(), copy.key(), copy.value())
+        ? new RegisterCommand.Copy(state.get().epoch(), copy.rows())
         : command;
   }
 

@@ -9,24 +9,35 @@ import dev.kvorum.chaos.history.Output;
 import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Sends one request after the other to a leaderless keyspace, each to any running node. */
 final class LeaderlessClient {
 
+  static final String GROUPED_READS = "leaderless groups read";
+  static final String GROUPED_WRITES = "leaderless groups written";
+
+  private static final int GROUP_KEYS_MAX = 5;
   private static final int CUTS_ONE_IN = 50;
   private static final int STALLS_ONE_IN = 4;
   private static final long SHORT_CUT_NANOS = 10 * MILLI;
@@ -65,7 +76,7 @@ final class LeaderlessClient {
             ? running.stream().max(Comparator.comparing(SimNode::startedAt)).orElseThrow()
             : running.get(random.nextInt(running.size()));
     String value = "l" + number + "-" + requests++;
-    switch (random.nextInt(15)) {
+    switch (random.nextInt(18)) {
       case 0, 1, 2 -> write(node, all.keys().withMajority(), Input.put(value));
       case 3, 13 -> write(node, all.keys().toDelete(), Input.delete());
       case 4, 5, 6, 7 -> read(node, all.keys().withMajority());
@@ -73,6 +84,8 @@ final class LeaderlessClient {
       case 10 -> writeToOne(node, all.keys().withOneReplica(), Input.delete());
       case 11 -> scan(node, all.keys().neighbors());
       case 12 -> writeShortLived(node, Input.put(value));
+      case 14 -> writeGroup(node, value);
+      case 15, 16 -> readGroup(node);
       default -> readOne(node, all.keys().withOneReplica());
     }
   }
@@ -147,7 +160,7 @@ final class LeaderlessClient {
   /** Cuts a node off, as others shall find a write that only some replicas have. */
   private void cutOff(SimNode node, long nanos) {
     SimContext context = all.context();
-    if (context.now() < context.scenario().nanos()) {
+    if (context.hasFaults()) {
       List<SimNode> others = all.nodes().stream().filter(other -> other != node).toList();
       others.forEach(other -> node.network().cut(node, other));
       context
@@ -179,20 +192,100 @@ final class LeaderlessClient {
     Direction direction = random.nextBoolean() ? Direction.FORWARD : Direction.REVERSE;
     var request =
         new ScanRequest(range, direction, Consistency.LINEARIZABLE, random.nextInt(1, 4), 1 << 10);
+    readAll(
+        node,
+        keys,
+        "scan",
+        store -> {
+          ScanResult result = store.scan(LeaderlessClients.NAME, request, deadline(node.clock()));
+          return keys.stream().map(key -> scanned(SimClient.bytes(key), result)).toList();
+        });
+  }
+
+  /** As the gets of a batch, which may repeat a key, and have room for few values. */
+  private void readGroup(SimNode node) {
+    List<String> keys = ofOneShard(Stream.generate(all.keys()::withMajority).limit(GROUP_KEYS_MAX));
+    var group = new ReadGroup(keys.stream().map(SimClient::bytes).toList(), random.nextInt(40));
+    readAll(
+        node,
+        keys,
+        "get",
+        store -> {
+          List<Outcome.OfRead> outcomes =
+              mayGroup(store, keys)
+                  ? store.readGroup(LeaderlessClients.NAME, group, deadline(node.clock()))
+                  : List.of();
+          count(GROUPED_READS, outcomes, Outcome.Found.class);
+          return outcomes.stream().map(LeaderlessClients::output).toList();
+        });
+  }
+
+  /**
+   * @param request returns what it has read of the first keys
+   */
+  private void readAll(
+      SimNode node, List<String> keys, String what, Function<KeyValueStore, List<Output>> request) {
     List<Recorder.Call> calls =
         keys.stream().map(key -> all.recorder().invoke(number, key, Input.get())).toList();
     send(
         node,
-        keys + " scan",
-        store -> {
-          ScanResult result = store.scan(LeaderlessClients.NAME, request, deadline(node.clock()));
-          return keys.stream().map(key -> scanned(SimClient.bytes(key), result)).toList();
-        },
+        keys + " " + what,
+        request,
         outputs -> {
+          Iterator<Output> read = outputs.orElse(List.of()).iterator();
+          calls.forEach(call -> call.complete(read.hasNext() ? read.next() : Output.FAILED));
+        });
+  }
+
+  /** As the writes of a batch. */
+  private void writeGroup(SimNode node, String value) {
+    List<String> keys =
+        ofOneShard(Stream.generate(all.keys()::withMajority).limit(GROUP_KEYS_MAX).distinct());
+    List<Command.Write> writes = new ArrayList<>();
+    List<Recorder.Call> calls = new ArrayList<>();
+    for (String key : keys) {
+      Input input = random.nextInt(4) == 0 ? Input.delete() : Input.put(value + "-" + calls.size());
+      writes.add(command(key, input));
+      calls.add(all.recorder().invoke(number, key, input));
+    }
+    send(
+        node,
+        keys + " write " + value,
+        store ->
+            store.writeGroup(
+                LeaderlessClients.NAME, new WriteGroup(writes), deadline(node.clock())),
+        outcomes -> {
+          count(GROUPED_WRITES, outcomes.orElse(List.of()), Outcome.Replaced.class);
           for (int i = 0; i < calls.size(); i++) {
-            calls.get(i).complete(outputs.isPresent() ? outputs.get().get(i) : Output.FAILED);
+            calls
+                .get(i)
+                .complete(
+                    outcomes.isPresent()
+                        ? written(keys.get(i), outcomes.get().get(i))
+                        : Output.UNKNOWN);
           }
         });
+  }
+
+  /** Now and then of several shards, as if a restore had replaced the keyspace meanwhile. */
+  private List<String> ofOneShard(Stream<String> some) {
+    List<String> keys = some.toList();
+    if (random.nextInt(10) == 0) {
+      return keys;
+    }
+    ClusterState map = ConvergenceChecker.newestMap(all.nodes());
+    Optional<ShardDescriptor> shard = LeaderlessClients.shardOf(map, keys.getFirst());
+    return keys.stream().filter(key -> LeaderlessClients.shardOf(map, key).equals(shard)).toList();
+  }
+
+  private static boolean mayGroup(KeyValueStore store, List<String> keys) {
+    return store.readGroupOf(LeaderlessClients.NAME, SimClient.bytes(keys.getFirst())).isPresent();
+  }
+
+  private void count(String what, List<? extends Outcome> outcomes, Class<?> success) {
+    if (outcomes.stream().filter(success::isInstance).count() > 1) {
+      all.context().totals().count(what);
+    }
   }
 
   private Output scanned(byte[] key, ScanResult result) {

@@ -1,6 +1,10 @@
 package dev.kvorum.kvnode.sim;
 
-import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_List;
+import static java.lang.constant.ConstantDescs.CD_boolean;
+import static java.lang.constant.ConstantDescs.CD_int;
+
+import java.lang.constant.MethodTypeDesc;
 
 /** The longer changes of the {@link Mutant}s that break leaderless keyspaces. */
 final class LeaderlessMutations {
@@ -12,6 +16,30 @@ final class LeaderlessMutations {
         "send",
         "shard.leaderless.QuorumWrite.newestTime",
         (code, _) -> code.pop().lconst_0());
+  }
+
+  static Mutation withoutRepair() {
+    return Mutation.returns("shard.leaderless.ReadRepair", "copy", true);
+  }
+
+  static Mutation comparesOneKey() {
+    return new Mutation(
+        "shard.leaderless.ReplicaValues",
+        "allHave",
+        new Mutation.Change.Body(
+            code ->
+                code.aload(0)
+                    .iload(1)
+                    .aload(2)
+                    .invokestatic(
+                        Mutation.type("shard.leaderless.FirstKeyOnly"),
+                        "allHave",
+                        MethodTypeDesc.of(
+                            CD_boolean,
+                            Mutation.type("shard.leaderless.ReplicaValues"),
+                            CD_int,
+                            Mutation.type("shard.machine.RegisterValue")))
+                    .ireturn()));
   }
 
   static Mutation refusesTheFuture() {
@@ -66,8 +94,8 @@ final class LeaderlessMutations {
         "send",
         "shard.leaderless.ReplicaNodes.of",
         (code, call) -> {
-          code.aload(0).lconst_0();
-          code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "version", CD_long);
+          code.aload(0).invokestatic(CD_List, "of", MethodTypeDesc.of(CD_List), true);
+          code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "rows", CD_List);
           code.with(call);
         });
   }

@@ -435,12 +435,7 @@ enum Mutant {
 
   /** A write is taken though its deletion may be forgotten by now (rule L10). */
   TAKES_LATE_WRITES(
-      Scenario.Kind.LEADERLESS,
-      Mutation.skips(
-          "shard.machine.RegisterMachine",
-          "apply",
-          "meta.DeletionBounds.closed",
-          CodeBuilder::lconst_0)),
+      Scenario.Kind.LEADERLESS, Mutation.returns("shard.machine.RegisterMachine", "isLate", false)),
 
   /** A leaderless replica answers before it has applied its log again (rule L12). */
   ANSWERS_BEFORE_REPLAY(
@@ -464,13 +459,10 @@ enum Mutant {
       Scenario.Kind.LEADERLESS, LeaderlessMutations.newVersionForEachAttempt()),
 
   /** A read tells a value of a leaderless shard that only one replica has (rule L3). */
-  TELLS_BEFORE_WRITING_BACK(
-      Scenario.Kind.LEADERLESS,
-      Mutation.skips(
-          "shard.leaderless.QuorumRead",
-          "readRepair",
-          "shard.leaderless.QuorumRead.copy",
-          CodeBuilder::iconst_1)),
+  TELLS_BEFORE_WRITING_BACK(Scenario.Kind.LEADERLESS, LeaderlessMutations.withoutRepair()),
+
+  /** A group of leaderless reads compares the versions of its first key only (rule L3). */
+  COMPARES_THE_FIRST_KEY_ONLY(Scenario.Kind.LEADERLESS, LeaderlessMutations.comparesOneKey()),
 
   /** A node's versions begin at its date after each start (rule L4). */
   STARTS_AT_THE_WALL_CLOCK(

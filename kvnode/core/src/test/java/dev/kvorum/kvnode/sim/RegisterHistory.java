@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
@@ -99,15 +100,11 @@ final class RegisterHistory {
       if (entry.index() > before && entry.kind() == EntryKind.COMMAND) {
         switch (RegisterCommand.decode(entry.data())) {
           case RegisterCommand.Write write -> {
-            checkUnique(write);
-            if (write.value().value().isEmpty()) {
-              highestDeletions.merge(text(write.key()), write.value().version(), Math::max);
-            }
-            checkNotOlder(replica, write.key(), reader);
+            write.rows().forEach(this::written);
+            write.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
           }
-          case RegisterCommand.Copy copy -> checkNotOlder(replica, copy.key(), reader);
-          case RegisterCommand.Load load ->
-              load.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
+          case RegisterCommand.Copy copy ->
+              copy.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
           // Not the command's positions: a replica refuses those of another epoch.
           case RegisterCommand.Followed _ ->
               journals.followed(replica, machine.journal().orElseThrow().state().followed());
@@ -120,10 +117,13 @@ final class RegisterHistory {
     }
   }
 
-  private void checkUnique(RegisterCommand.Write write) {
+  private void written(RegisterPage.Row write) {
     String what = text(write.key()) + write.value().value().map(RegisterHistory::text);
     String first = writesByVersion.computeIfAbsent(write.value().version(), _ -> what);
     SimFailure.check(first.equals(what), "no two writes have the same version", first, what);
+    if (write.isDeletion()) {
+      highestDeletions.merge(text(write.key()), write.value().version(), Math::max);
+    }
   }
 
   private void checkNotOlder(long replica, byte[] key, RegisterReader reader) {

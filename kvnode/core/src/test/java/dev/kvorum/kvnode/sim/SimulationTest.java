@@ -131,6 +131,8 @@ class SimulationTest {
       Map.of(
           Scenario.Kind.RESHAPED,
           List.of("shards made", "merge done", "move done", "permits to stop"),
+          Scenario.Kind.LEADERLESS,
+          List.of(LeaderlessClient.GROUPED_READS, LeaderlessClient.GROUPED_WRITES),
           Scenario.Kind.BACKED_UP,
           List.of("cuts checked", "restores checked", "restores that replaced a keyspace"),
           Scenario.Kind.COUNTED,

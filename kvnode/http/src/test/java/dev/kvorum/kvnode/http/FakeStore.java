@@ -248,7 +248,7 @@ public final class FakeStore implements KeyValueStore {
 
   @Override
   public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return isLeaderless ? OptionalLong.empty() : groupOf(keyspace, key);
+    return groupOf(keyspace, key);
   }
 
   /** Ignores the limit of bytes, which the caller must not rely on for its memory. */

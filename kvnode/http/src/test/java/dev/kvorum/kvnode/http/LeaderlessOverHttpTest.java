@@ -105,6 +105,18 @@ class LeaderlessOverHttpTest {
     assertCounted(metrics, "delete", "quorum", "unknown");
   }
 
+  @Test
+  void eachLineOfABatchIsCounted() throws Exception {
+    servers.store.isLeaderless = true;
+
+    servers.client(
+        "POST /kv/default", "{'key':'a','value':'v'}\n{'op':'get','key':'b'}".replace('\'', '"'));
+
+    String metrics = servers.admin("GET /metrics").text();
+    assertCounted(metrics, "put", "quorum", "ok");
+    assertCounted(metrics, "get", "quorum", "not_found");
+  }
+
   private static void assertCounted(String metrics, String operation, String need, String end) {
     String sample =
         "kvorum_leaderless_operations_total{operation=\"%s\",need=\"%s\",outcome=\"%s\",} 1.0"

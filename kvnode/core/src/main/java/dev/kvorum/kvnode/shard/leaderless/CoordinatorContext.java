@@ -1,14 +1,16 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -48,24 +50,34 @@ public record CoordinatorContext(
         .filter(shard -> new RegisterReader(replica.machine()).epoch() == shard.epoch());
   }
 
-  /** A request to store a client's value, or deletion, with its version. */
-  ReplicaRequest.Store write(
-      ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
-    return store(
-        shard,
-        new RegisterCommand.Write(shard.epoch(), key, value),
-        value.value().isEmpty(),
-        deadlineNanos);
+  /**
+   * The first keys of a group, as far as the shard of the first one owns them. That is all of them
+   * unless a restore has replaced the keyspace since they were grouped.
+   */
+  static List<byte[]> firstOwnedBy(ShardDescriptor shard, List<byte[]> keys) {
+    int owned = 1;
+    while (owned < keys.size() && shard.range().contains(PartitionKey.hash(keys.get(owned)))) {
+      owned++;
+    }
+    return keys.subList(0, owned);
   }
 
-  /** The same, of a value that a replica has already. */
-  ReplicaRequest.Store copy(
-      ShardDescriptor shard, byte[] key, RegisterValue value, long deadlineNanos) {
+  /** A request to store clients' values, or deletions, with their versions. */
+  ReplicaRequest.Store write(
+      ShardDescriptor shard, List<RegisterPage.Row> rows, long deadlineNanos) {
     return store(
-        shard,
-        new RegisterCommand.Copy(shard.epoch(), key, value),
-        value.value().isEmpty(),
-        deadlineNanos);
+        shard, new RegisterCommand.Write(shard.epoch(), rows), areDeletions(rows), deadlineNanos);
+  }
+
+  /** The same, of values that a replica or a backup has already. */
+  ReplicaRequest.Store copy(
+      ShardDescriptor shard, List<RegisterPage.Row> rows, long deadlineNanos) {
+    return store(
+        shard, new RegisterCommand.Copy(shard.epoch(), rows), areDeletions(rows), deadlineNanos);
+  }
+
+  private static boolean areDeletions(List<RegisterPage.Row> rows) {
+    return rows.stream().allMatch(RegisterPage.Row::isDeletion);
   }
 
   /**

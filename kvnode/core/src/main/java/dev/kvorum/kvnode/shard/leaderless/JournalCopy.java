@@ -25,7 +25,7 @@ import java.util.TreeSet;
 record JournalCopy(OwnReplica own, long node, long[] known) {
 
   private static final int KEYS_MAX = 1024;
-  private static final int BYTES_MAX = 256 << 10;
+  static final int BYTES_MAX = 256 << 10;
 
   /**
    * Reads up to the end that the journal has now.
@@ -73,7 +73,7 @@ record JournalCopy(OwnReplica own, long node, long[] known) {
       List<byte[]> asked = keys.subList(done, Math.min(done + KEYS_MAX, keys.size()));
       ReplicaReply reply =
           ask(new ReplicaRequest.GetValues(shard.id(), shard.epoch(), BYTES_MAX, asked));
-      if (!(reply instanceof ReplicaReply.Values(List<RegisterValue> values))
+      if (!(reply instanceof ReplicaReply.Found(long _, List<RegisterValue> values))
           || !own.copy(rows(asked, values))) {
         return false;
       }

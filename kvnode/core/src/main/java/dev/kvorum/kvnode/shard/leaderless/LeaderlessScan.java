@@ -202,7 +202,7 @@ record LeaderlessScan(
         if (covered.contains(key)) {
           Optional<RegisterValue> value = same(key, pages);
           if (value.isEmpty() && repairs++ < REPAIRS_MAX) {
-            value = new QuorumRead(context, key, withoutKeyspace).read(shard, nodes, until);
+            value = QuorumRead.readOnce(context, key, shard, nodes, until);
           }
           if (value.isEmpty()) {
             return rows.isEmpty()

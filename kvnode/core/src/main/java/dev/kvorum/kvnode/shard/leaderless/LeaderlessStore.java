@@ -15,18 +15,25 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.ShardRead;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.shard.route.RequestRetry;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.Scanner;
+import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The keys of leaderless keyspaces. This node asks the replicas of a key itself. It refuses
@@ -65,35 +72,44 @@ public final class LeaderlessStore implements KeyValueStore {
 
   private Outcome.OfWrite write(
       String keyspace, Command.Write command, ConsistencyLevel level, long deadlineNanos) {
-    if (!(command.condition() instanceof Condition.Always) || command.requestId().isPresent()) {
-      return new Outcome.NeedsRaft(keyspace);
-    }
-    return switch (command) {
-      case Command.Put put when put.ttlMillis().orElse(0) == 0 ->
-          store(keyspace, put.key(), Optional.of(put.value()), level, deadlineNanos);
-      case Command.Delete delete ->
-          store(keyspace, delete.key(), Optional.empty(), level, deadlineNanos);
-      case Command.Put _, Command.Touch _, Command.Add _ -> new Outcome.NeedsRaft(keyspace);
-    };
+    return refusal(keyspace, command)
+        .orElseGet(() -> store(keyspace, List.of(command), level, deadlineNanos).getFirst());
   }
 
-  /**
-   * @param value empty for a deletion
-   */
-  private Outcome.OfWrite store(
-      String keyspace,
-      byte[] key,
-      Optional<byte[]> value,
-      ConsistencyLevel level,
-      long deadlineNanos) {
+  /** Empty if the write is for the replicas to judge. */
+  private Optional<Outcome.OfWrite> refusal(String keyspace, Command.Write command) {
+    if (needsRaft(command)) {
+      return Optional.of(new Outcome.NeedsRaft(keyspace));
+    }
     if (!map.allows(FeatureLevel.LEADERLESS)) {
-      return new Outcome.Busy(); // the cluster uses it, so this node will soon be prepared
+      // The cluster uses it, so this node will soon be prepared.
+      return Optional.of(new Outcome.Busy());
     }
-    if (value.isPresent() && map.isFull(keyspace)) {
-      return new Outcome.QuotaExceeded();
+    return command instanceof Command.Put && map.isFull(keyspace)
+        ? Optional.of(new Outcome.QuotaExceeded())
+        : Optional.empty();
+  }
+
+  private static boolean needsRaft(Command.Write command) {
+    return !(command.condition() instanceof Condition.Always)
+        || command.requestId().isPresent()
+        || switch (command) {
+          case Command.Put put -> put.ttlMillis().orElse(0) != 0;
+          case Command.Delete _ -> false;
+          case Command.Touch _, Command.Add _ -> true;
+        };
+  }
+
+  private List<Outcome.OfWrite> store(
+      String keyspace, List<Command.Write> writes, ConsistencyLevel level, long deadlineNanos) {
+    if (writes.isEmpty()) {
+      return List.of();
     }
-    var request = new QuorumWrite(context, key, value, level, withoutShard(keyspace));
-    return ofKey(keyspace, key).run(request, deadlineNanos);
+    var request = new QuorumWrite(context, writes, level, withoutShard(keyspace));
+    Outcome.OfWrite outcome = ofKey(keyspace, writes.getFirst().key()).run(request, deadlineNanos);
+    return outcome instanceof Outcome.GroupWritten(List<Outcome> stored)
+        ? stored.stream().map(Outcome.OfWrite.class::cast).toList()
+        : Collections.nCopies(writes.size(), outcome);
   }
 
   /** Stores rows of a backup in a loading shard, which must own all of them. */
@@ -123,28 +139,73 @@ public final class LeaderlessStore implements KeyValueStore {
     return () -> router.notFound(keyspace);
   }
 
-  /** No two writes go together. */
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
-    return OptionalLong.empty();
+    return map.allows(FeatureLevel.LEADERLESS_GROUPS)
+        ? router.groupOf(keyspace, key)
+        : OptionalLong.empty();
   }
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    return group.writer().isPresent()
-        ? Collections.nCopies(group.writes().size(), new Outcome.NeedsRaft(keyspace))
-        : group.writes().stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
+    List<Command.Write> writes = group.writes();
+    if (group.writer().isPresent()) {
+      return Collections.nCopies(writes.size(), new Outcome.NeedsRaft(keyspace));
+    }
+    // They were grouped while another keyspace had the name.
+    if (!map.allows(FeatureLevel.LEADERLESS_GROUPS)) {
+      return writes.stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
+    }
+    List<Optional<Outcome.OfWrite>> refusals =
+        writes.stream().map(each -> refusal(keyspace, each)).toList();
+    List<Command.Write> accepted =
+        IntStream.range(0, writes.size())
+            .filter(i -> refusals.get(i).isEmpty())
+            .mapToObj(writes::get)
+            .toList();
+    Iterator<Outcome.OfWrite> outcomes =
+        store(keyspace, accepted, ConsistencyLevel.QUORUM, deadlineNanos).iterator();
+    return refusals.stream().map(refusal -> refusal.orElseGet(outcomes::next)).toList();
   }
 
   @Override
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
-    RequestRetry.Request<ShardDescriptor, Outcome.OfRead> request =
-        switch (levelOf(consistency)) {
-          case ONE -> new SingleRead(context, key, withoutShard(keyspace));
-          case QUORUM -> new QuorumRead(context, key, withoutShard(keyspace));
-        };
-    return ofKey(keyspace, key).run(request, deadlineNanos);
+    return switch (levelOf(consistency)) {
+      case ONE ->
+          ofKey(keyspace, key)
+              .run(new SingleRead(context, key, withoutShard(keyspace)), deadlineNanos);
+      case QUORUM -> readAtMajority(keyspace, ReadGroup.of(key), deadlineNanos).getFirst();
+    };
+  }
+
+  @Override
+  public OptionalLong readGroupOf(String keyspace, byte[] key) {
+    return groupOf(keyspace, key);
+  }
+
+  /**
+   * Reads a repeated key once. Otherwise a repair could give its first read a newer value than its
+   * second one has got.
+   */
+  @Override
+  public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
+    List<byte[]> keys =
+        group.keys().stream().map(ByteBuffer::wrap).distinct().map(ByteBuffer::array).toList();
+    Map<ByteBuffer, ShardRead> answers = new HashMap<>();
+    for (Outcome.OfRead outcome :
+        readAtMajority(keyspace, new ReadGroup(keys, group.bytesMax()), deadlineNanos)) {
+      answers.put(ByteBuffer.wrap(keys.get(answers.size())), new ShardRead.Answered(outcome));
+    }
+    return group.read(
+        key -> answers.getOrDefault(ByteBuffer.wrap(key), new ShardRead.KeyNotInShard()),
+        () -> false);
+  }
+
+  private List<Outcome.OfRead> readAtMajority(
+      String keyspace, ReadGroup group, long deadlineNanos) {
+    return ofKey(keyspace, group.keys().getFirst())
+        .run(new QuorumRead(context, group, withoutShard(keyspace)), deadlineNanos);
   }
 
   private static ConsistencyLevel levelOf(Consistency consistency) {

@@ -46,9 +46,7 @@ record OwnReplica(
   /** Stores rows that another replica had in this epoch. Returns whether all are on the disk. */
   boolean copy(List<RegisterPage.Row> rows) {
     List<ReplicaRequest.Store> stores =
-        rows.stream()
-            .map(row -> context.copy(shard, row.key(), row.value(), deadlineNanos()))
-            .toList();
+        rows.stream().map(row -> context.copy(shard, List.of(row), deadlineNanos())).toList();
     List<CompletableFuture<ReplicaReply>> replies = stores.stream().map(this::store).toList();
     boolean stored = true;
     for (int i = 0; i < stores.size(); i++) {

@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.route.RequestRetry;
@@ -40,8 +39,7 @@ final class QuorumLoad implements RequestRetry.Request<ShardDescriptor, Outcome.
     long now = context.node().clock().nanos();
     long until = now + Math.min(ATTEMPT_NANOS, deadlineNanos - now);
     ReplicaNodes nodes = ReplicaNodes.of(shard, context.node().self(), 0);
-    ReplicaRequest.Store store =
-        context.store(shard, new RegisterCommand.Load(shard.epoch(), rows), false, until);
+    ReplicaRequest.Store store = context.copy(shard, rows, until);
     var stored = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
     List<ReplicaReply> failures = context.calls().askAll(stored, _ -> store, until);
     if (stored.hasEnough()) {

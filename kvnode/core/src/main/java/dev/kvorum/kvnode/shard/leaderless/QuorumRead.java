@@ -5,49 +5,89 @@ import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Reads one key of a leaderless shard at a majority of its replicas. The nearest one sends its
- * value, the others only versions. If they differ, the newest value is first written to a majority.
- * Otherwise one client sees a write that was under way, and the next one the value before it (rule
- * L3).
+ * Reads the first keys of a group at a majority of their shard's replicas. The nearest one sends
+ * its values, the others only versions. Keys whose versions differ need a {@link ReadRepair}.
  */
-final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
+final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>> {
 
   private final CoordinatorContext context;
-  private final byte[] key;
+  private final ReadGroup group;
   private final Supplier<Outcome.Refusal> withoutShard;
   private Outcome.Refusal refusal = new Outcome.NoQuorum(0, 0);
 
   /**
-   * @param withoutShard the outcome if the map has no shard for the key
+   * @param group of different keys
+   * @param withoutShard the outcome if the map has no shard for the first key
    */
-  QuorumRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refusal> withoutShard) {
+  QuorumRead(CoordinatorContext context, ReadGroup group, Supplier<Outcome.Refusal> withoutShard) {
     this.context = context;
-    this.key = key;
+    this.group = group;
     this.withoutShard = withoutShard;
   }
 
   @Override
-  public Attempt<Outcome.OfRead> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    ReplicaNodes nodes = ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(key));
-    return read(shard, nodes, context.attemptUntil(deadlineNanos))
-        .<Attempt<Outcome.OfRead>>map(value -> new Attempt.Done<>(outcome(value), true))
-        .orElseGet(Attempt.NoLeader::new);
+  public Attempt<List<Outcome.OfRead>> send(
+      ShardDescriptor shard, int attempt, long deadlineNanos) {
+    ReplicaNodes nodes =
+        ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(group.keys().getFirst()));
+    List<Optional<RegisterValue>> found = read(shard, nodes, context.attemptUntil(deadlineNanos));
+    // Keys that need no repair don't wait for a replica that has no room for one.
+    boolean isDone =
+        refusal instanceof Outcome.Busy
+            ? found.stream().anyMatch(Optional::isPresent)
+            : found.stream().allMatch(Optional::isPresent);
+    return isDone
+        ? new Attempt.Done<>(
+            found.stream().map(value -> value.map(QuorumRead::outcome).orElse(refusal)).toList(),
+            true)
+        : new Attempt.NoLeader<>();
   }
 
   /** Empty if too few replicas answer. */
-  Optional<RegisterValue> read(ShardDescriptor shard, ReplicaNodes nodes, long until) {
-    return equalAtMajority(shard, nodes, until).or(() -> readRepair(shard, nodes, until));
+  static Optional<RegisterValue> readOnce(
+      CoordinatorContext context,
+      byte[] key,
+      ShardDescriptor shard,
+      ReplicaNodes nodes,
+      long until) {
+    return new QuorumRead(context, ReadGroup.of(key), Outcome.NoSuchKeyspace::new)
+        .read(shard, nodes, until)
+        .getFirst();
+  }
+
+  /** The values of the first keys; empty for a key whose value no majority is known to have. */
+  private List<Optional<RegisterValue>> read(
+      ShardDescriptor shard, ReplicaNodes nodes, long until) {
+    List<byte[]> keys = CoordinatorContext.firstOwnedBy(shard, group.keys());
+    List<Optional<RegisterValue>> found = equalAtMajority(shard, nodes, keys, until);
+    List<Integer> differing =
+        IntStream.range(0, found.size()).filter(i -> found.get(i).isEmpty()).boxed().toList();
+    if (differing.isEmpty()) {
+      return found;
+    }
+    var repair = new ReadRepair(context, shard, nodes, until);
+    List<Optional<RegisterValue>> repaired =
+        repair.run(new ReadGroup(differing.stream().map(keys::get).toList(), group.bytesMax()));
+    refusal = repair.refusal();
+    for (int i = 0; i < repaired.size(); i++) {
+      found.set(differing.get(i), repaired.get(i));
+    }
+    return repaired.size() < differing.size()
+        ? found.subList(0, differing.get(repaired.size()))
+        : found;
   }
 
   static Outcome.OfRead outcome(RegisterValue found) {
@@ -58,9 +98,9 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
         .orElseGet(() -> new Outcome.Missing(OptionalLong.empty()));
   }
 
-  /** The value, if a majority has the same version. */
-  private Optional<RegisterValue> equalAtMajority(
-      ShardDescriptor shard, ReplicaNodes nodes, long until) {
+  /** The values of the first keys, each if a majority has the same version. */
+  private List<Optional<RegisterValue>> equalAtMajority(
+      ShardDescriptor shard, ReplicaNodes nodes, List<byte[]> keys, long until) {
     long nearest = nodes.voters().getFirst();
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
     context
@@ -69,85 +109,30 @@ final class QuorumRead implements Request<ShardDescriptor, Outcome.OfRead> {
             round,
             node ->
                 node == nearest
-                    ? new ReplicaRequest.GetValue(shard.id(), shard.epoch(), false, key)
-                    : new ReplicaRequest.GetVersion(shard.id(), shard.epoch(), key),
+                    ? ReplicaRequest.values(shard, group.bytesMax(), keys)
+                    : new ReplicaRequest.GetVersions(
+                        shard.id(), shard.epoch(), group.bytesMax(), keys),
             until);
     refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
-    return round.hasEnough()
-        ? Optional.ofNullable(round.answers().get(nearest))
-            .map(QuorumRead::value)
-            .filter(value -> holders(value, round.answers().values()) == round.answers().size())
-        : Optional.empty();
-  }
-
-  /** Writes the newest value to the replicas that lack it, until a majority has it. */
-  private Optional<RegisterValue> readRepair(
-      ShardDescriptor shard, ReplicaNodes nodes, long until) {
-    var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
-    context
-        .calls()
-        .askAll(
-            round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), false, key), until);
-    refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
-    if (!round.hasEnough()) {
-      return Optional.empty();
+    var answers = new ReplicaValues(round.answers());
+    if (!round.hasEnough() || !round.answers().containsKey(nearest)) {
+      return new ArrayList<>(Collections.nCopies(keys.size(), Optional.empty()));
     }
-    Map<Long, ReplicaReply> answers = round.answers();
-    RegisterValue newest =
-        answers.values().stream()
-            .map(QuorumRead::value)
-            .max(Comparator.comparingLong(RegisterValue::version))
-            .orElseThrow();
-    int lacking = nodes.majority() - holders(newest, answers.values());
-    return lacking <= 0 || copy(shard, nodes, newest, answers, lacking, until)
-        ? Optional.of(newest)
-        : Optional.empty();
-  }
-
-  private boolean copy(
-      ShardDescriptor shard,
-      ReplicaNodes nodes,
-      RegisterValue newest,
-      Map<Long, ReplicaReply> answers,
-      int lacking,
-      long until) {
-    List<Long> behind =
-        nodes.voters().stream()
-            .filter(node -> !answers.containsKey(node) || !has(answers.get(node), newest))
-            .toList();
-    ReplicaRequest.Store store = context.copy(shard, key, newest, until);
-    var round = new Round<ReplicaReply>(behind, lacking);
-    List<ReplicaReply> failures = context.calls().askAll(round, _ -> store, until);
-    boolean isBusy =
-        failures.stream()
-            .anyMatch(why -> why instanceof ReplicaReply.Busy || why instanceof ReplicaReply.Full);
-    refusal =
-        isBusy
-            ? new Outcome.Busy()
-            : new Outcome.NoQuorum(
-                nodes.majority() - lacking + round.answers().size(), nodes.voters().size());
-    return round.hasEnough();
-  }
-
-  private static int holders(RegisterValue value, Collection<ReplicaReply> answers) {
-    return (int) answers.stream().filter(answer -> has(answer, value)).count();
-  }
-
-  private static boolean has(ReplicaReply answer, RegisterValue value) {
-    return value(answer).version() == value.version();
-  }
-
-  static RegisterValue value(ReplicaReply answer) {
-    return ((ReplicaReply.Found) answer).value();
+    return IntStream.range(0, answers.keyCount())
+        .mapToObj(
+            key ->
+                Optional.of(answers.value(nearest, key))
+                    .filter(value -> answers.allHave(key, value)))
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   @Override
-  public Outcome.OfRead timedOut() {
-    return refusal;
+  public List<Outcome.OfRead> timedOut() {
+    return Collections.nCopies(group.keys().size(), refusal);
   }
 
   @Override
-  public Outcome.OfRead withoutTarget() {
-    return withoutShard.get();
+  public List<Outcome.OfRead> withoutTarget() {
+    return Collections.nCopies(group.keys().size(), withoutShard.get());
   }
 }

@@ -4,101 +4,128 @@ import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Writes one key of a leaderless shard. First it asks a majority for the key's version, and then
- * sends the write with a higher one to all replicas. Otherwise a node whose clock is behind writes
- * after an acknowledged write, and the older value stays (rule L1).
+ * Writes keys of one leaderless shard, all with the same outcome. First it asks a majority for the
+ * keys' versions, and then sends the writes with higher ones to all replicas. Otherwise a node
+ * whose clock is behind writes after an acknowledged write, and the older value stays (rule L1).
  *
- * <p>The version is chosen once, and all attempts send the same (rule L2). So a replica may get the
+ * <p>The versions are chosen once, and all attempts send the same (rule L2). So a replica may get a
  * write several times, and no attempt can undo a later write.
  */
 final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
 
   private final CoordinatorContext context;
-  private final byte[] key;
-  private final Optional<byte[]> value;
+  private final List<Command.Write> writes;
+  private final List<byte[]> keys;
   private final ConsistencyLevel level;
   private final Supplier<Outcome.Refusal> withoutShard;
-  private long version = Version.NONE;
+
+  /** Empty until the versions are chosen. */
+  private List<RegisterPage.Row> rows = List.of();
+
   private boolean mayBeStored;
   private Outcome.Refusal refusal = new Outcome.NoQuorum(0, 0);
 
   /**
-   * @param value empty to delete the key
-   * @param withoutShard the outcome if the map has no shard for the key
+   * @param writes puts and deletions of different keys. If they are stored, the outcome is an
+   *     {@link Outcome.GroupWritten}
+   * @param withoutShard the outcome if the map has no shard for the first key
    */
   QuorumWrite(
       CoordinatorContext context,
-      byte[] key,
-      Optional<byte[]> value,
+      List<Command.Write> writes,
       ConsistencyLevel level,
       Supplier<Outcome.Refusal> withoutShard) {
     this.context = context;
-    this.key = key;
-    this.value = value;
+    this.writes = writes;
+    keys = writes.stream().map(Command::key).toList();
     this.level = level;
     this.withoutShard = withoutShard;
   }
 
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    ReplicaNodes nodes = ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(key));
+    if (CoordinatorContext.firstOwnedBy(shard, keys).size() < keys.size()) {
+      return new Attempt.Done<>(mayBeStored ? new Outcome.Unknown() : new Outcome.Busy(), false);
+    }
+    ReplicaNodes nodes =
+        ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(keys.getFirst()));
     long until = context.attemptUntil(deadlineNanos);
-    if (version == Version.NONE) {
+    if (rows.isEmpty()) {
       var versions = new Round<ReplicaReply>(nodes.voters(), level.of(nodes));
-      List<ReplicaReply> failures =
-          context
-              .calls()
-              .ask(
-                  versions,
-                  _ -> new ReplicaRequest.GetVersion(shard.id(), shard.epoch(), key),
-                  until);
+      var request =
+          new ReplicaRequest.GetVersions(shard.id(), shard.epoch(), Integer.MAX_VALUE, keys);
+      List<ReplicaReply> failures = context.calls().ask(versions, _ -> request, until);
       if (!versions.hasEnough()) {
         return failed(versions, nodes, failures);
       }
-      OptionalLong next = context.nextVersion(newestTime(versions));
-      if (next.isEmpty()) {
-        return new Attempt.Done<>(new Outcome.Busy(), true);
-      }
-      version = next.getAsLong();
+      rows = withVersionsAbove(newestTime(versions));
     }
-    return store(shard, nodes, until);
+    return rows.isEmpty()
+        ? new Attempt.Done<>(new Outcome.Busy(), true)
+        : store(shard, nodes, until);
   }
 
   private static long newestTime(Round<ReplicaReply> versions) {
     long newest = 0;
     for (ReplicaReply answer : versions.answers().values()) {
       var found = (ReplicaReply.Found) answer;
-      newest = Math.max(newest, Math.max(found.time(), Version.timeOf(found.value().version())));
+      newest = Math.max(newest, found.time());
+      for (RegisterValue value : found.values()) {
+        newest = Math.max(newest, Version.timeOf(value.version()));
+      }
     }
     return newest;
   }
 
+  /** Empty if this node can't give versions now. */
+  private List<RegisterPage.Row> withVersionsAbove(long time) {
+    List<RegisterPage.Row> versioned = new ArrayList<>(writes.size());
+    for (Command.Write write : writes) {
+      OptionalLong version = context.nextVersion(time);
+      if (version.isEmpty()) {
+        return List.of();
+      }
+      Optional<byte[]> value =
+          write instanceof Command.Put put ? Optional.of(put.value()) : Optional.empty();
+      versioned.add(
+          new RegisterPage.Row(write.key(), new RegisterValue(version.getAsLong(), value)));
+    }
+    return versioned;
+  }
+
   private Attempt<Outcome.OfWrite> store(ShardDescriptor shard, ReplicaNodes nodes, long until) {
-    ReplicaRequest.Store store =
-        context.write(shard, key, new RegisterValue(version, value), until);
+    ReplicaRequest.Store store = context.write(shard, rows, until);
     var stored = new Round<ReplicaReply>(nodes.voters(), level.of(nodes));
     List<ReplicaReply> failures = context.calls().askAll(stored, _ -> store, until);
     if (stored.hasEnough()) {
       // Only now: a learner could spread a write that was reported as not done.
       context.calls().tell(nodes.learners(), store, until);
       return new Attempt.Done<>(
-          value.isPresent() ? new Outcome.Replaced(version) : new Outcome.Deleted(version), true);
+          new Outcome.GroupWritten(rows.stream().map(QuorumWrite::outcome).toList()), true);
     }
     mayBeStored |=
         !stored.isOver()
             || !stored.answers().isEmpty()
             || failures.stream().anyMatch(ReplicaReply.Unknown.class::isInstance);
     return failed(stored, nodes, failures);
+  }
+
+  private static Outcome outcome(RegisterPage.Row stored) {
+    long version = stored.value().version();
+    return stored.isDeletion() ? new Outcome.Deleted(version) : new Outcome.Replaced(version);
   }
 
   /** Ends a write if waiting doesn't help. */

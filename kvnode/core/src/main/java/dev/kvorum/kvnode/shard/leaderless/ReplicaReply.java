@@ -16,10 +16,11 @@ import java.util.List;
 sealed interface ReplicaReply {
 
   /**
-   * @param time of the node's clock for versions; 0 if the value was asked for
-   * @param value without the value if only the version was asked for
+   * @param time of the node's clock for versions; 0 if the values were asked for
+   * @param values of the first keys of the request, in their order; without the values if only the
+   *     versions were asked for
    */
-  record Found(long time, RegisterValue value) implements ReplicaReply {}
+  record Found(long time, List<RegisterValue> values) implements ReplicaReply {}
 
   /** The replica has the write on its disk, or a newer one; or it has noted to sweep. */
   record Stored() implements ReplicaReply {}
@@ -33,9 +34,6 @@ sealed interface ReplicaReply {
 
   /** The replica's journal can't continue at the position of the request. */
   record Gap(JournalPosition end) implements ReplicaReply {}
-
-  /** Of the first keys of the request, in their order. */
-  record Values(List<RegisterValue> values) implements ReplicaReply {}
 
   /** Nobody knows whether the replica stores the write. */
   record Unknown() implements ReplicaReply {}
@@ -75,11 +73,18 @@ sealed interface ReplicaReply {
   byte MEMORY_FULL = 9;
   byte ENTRIES = 10;
   byte GAP = 11;
-  byte VALUES = 12;
+  byte FOUND_SEVERAL = 12;
 
   default byte[] encode() {
     return switch (this) {
-      case Found(long time, RegisterValue value) -> value.encode(begin(FOUND).u64(time)).done();
+      case Found(long time, List<RegisterValue> values) -> {
+        WireBuffer out =
+            values.size() == 1
+                ? begin(FOUND).u64(time)
+                : begin(FOUND_SEVERAL).u64(time).u32(values.size());
+        values.forEach(value -> value.encode(out));
+        yield out.done();
+      }
       case Stored _ -> begin(STORED).done();
       case Rows(RegisterPage page) -> page.encode(begin(ROWS)).done();
       case Same _ -> begin(SAME).done();
@@ -89,11 +94,6 @@ sealed interface ReplicaReply {
         yield page.end().encode(out).done();
       }
       case Gap(JournalPosition end) -> end.encode(begin(GAP)).done();
-      case Values(List<RegisterValue> values) -> {
-        WireBuffer out = begin(VALUES).u32(values.size());
-        values.forEach(value -> value.encode(out));
-        yield out.done();
-      }
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
       case Busy _ -> begin(BUSY).done();
       case DiskFull _ -> begin(DISK_FULL).done();
@@ -116,7 +116,8 @@ sealed interface ReplicaReply {
 
   private static ReplicaReply read(byte kind, ByteBuffer in) {
     return switch (kind) {
-      case FOUND -> new Found(in.getLong(), RegisterValue.decode(in));
+      case FOUND -> new Found(in.getLong(), List.of(RegisterValue.decode(in)));
+      case FOUND_SEVERAL -> new Found(in.getLong(), WireBuffer.list(in, RegisterValue::decode));
       case STORED -> new Stored();
       case ROWS -> new Rows(RegisterPage.decode(in));
       case SAME -> new Same();
@@ -125,7 +126,6 @@ sealed interface ReplicaReply {
               new KeyJournal.Page(
                   WireBuffer.list(in, JournalEntry::decode), JournalPosition.decode(in)));
       case GAP -> new Gap(JournalPosition.decode(in));
-      case VALUES -> new Values(WireBuffer.list(in, RegisterValue::decode));
       case IN_EPOCH -> new InEpoch(in.getLong());
       case BUSY -> new Busy();
       case DISK_FULL -> new DiskFull();

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.ByteBuffer;
@@ -18,8 +19,13 @@ sealed interface ReplicaRequest {
 
   long epoch();
 
-  /** Asks for a key's version alone. */
-  record GetVersion(long shard, long epoch, byte[] key) implements ReplicaRequest {}
+  /**
+   * Asks for the versions of keys, without their values.
+   *
+   * @param bytesMax as in {@link GetValues}
+   */
+  record GetVersions(long shard, long epoch, int bytesMax, List<byte[]> keys)
+      implements ReplicaRequest {}
 
   /**
    * Asks for a key's version and value.
@@ -30,7 +36,7 @@ sealed interface ReplicaRequest {
   record GetValue(long shard, long epoch, boolean alone, byte[] key) implements ReplicaRequest {}
 
   /**
-   * Stores a value or a deletion.
+   * Stores values or deletions.
    *
    * @param remainingMillis how long the sender still waits
    * @param command encoded, as the log gets it
@@ -69,6 +75,13 @@ sealed interface ReplicaRequest {
   record GetValues(long shard, long epoch, int bytesMax, List<byte[]> keys)
       implements ReplicaRequest {}
 
+  /** Asks for the values of keys; for a single one in the form that all versions know. */
+  static ReplicaRequest values(ShardDescriptor shard, int bytesMax, List<byte[]> keys) {
+    return keys.size() == 1
+        ? new GetValue(shard.id(), shard.epoch(), false, keys.getFirst())
+        : new GetValues(shard.id(), shard.epoch(), bytesMax, keys);
+  }
+
   int GET_VERSION = 0xA0;
   int GET_VALUE = 0xA1;
   int STORE = 0xA2;
@@ -76,6 +89,7 @@ sealed interface ReplicaRequest {
   int SWEEP = 0xA4;
   int READ_JOURNAL = 0xA5;
   int GET_VALUES = 0xA6;
+  int GET_VERSIONS = 0xA7;
   int KINDS = 0xF0;
 
   /** Whether a request of another node is one of these; looks at nothing but its first byte. */
@@ -85,7 +99,9 @@ sealed interface ReplicaRequest {
 
   default byte[] encode() {
     return switch (this) {
-      case GetVersion(long _, long _, byte[] key) -> begin(GET_VERSION).bytes(key).done();
+      case GetVersions get when get.keys().size() == 1 ->
+          begin(GET_VERSION).bytes(get.keys().getFirst()).done();
+      case GetVersions get -> encode(GET_VERSIONS, get.bytesMax(), get.keys());
       case GetValue get -> begin(GET_VALUE).u8(get.alone() ? 1 : 0).bytes(get.key()).done();
       case Store store ->
           begin(STORE)
@@ -95,11 +111,7 @@ sealed interface ReplicaRequest {
               .done();
       case Sweep _ -> begin(SWEEP).done();
       case ReadJournal read -> read.after().encode(begin(READ_JOURNAL)).done();
-      case GetValues get -> {
-        WireBuffer out = begin(GET_VALUES).u32(get.bytesMax()).u32(get.keys().size());
-        get.keys().forEach(out::bytes);
-        yield out.done();
-      }
+      case GetValues get -> encode(GET_VALUES, get.bytesMax(), get.keys());
       case Compare compare ->
           begin(COMPARE)
               .u8(compare.alone() ? 1 : 0)
@@ -110,6 +122,12 @@ sealed interface ReplicaRequest {
               .bytes(compare.digest())
               .done();
     };
+  }
+
+  private byte[] encode(int kind, int bytesMax, List<byte[]> keys) {
+    WireBuffer out = begin(kind).u32(bytesMax).u32(keys.size());
+    keys.forEach(out::bytes);
+    return out.done();
   }
 
   private WireBuffer begin(int kind) {
@@ -126,7 +144,9 @@ sealed interface ReplicaRequest {
     long shard = in.getLong();
     long epoch = in.getLong();
     return switch (kind) {
-      case GET_VERSION -> new GetVersion(shard, epoch, WireBuffer.bytes(in));
+      case GET_VERSION -> new GetVersions(shard, epoch, 0, List.of(WireBuffer.bytes(in)));
+      case GET_VERSIONS ->
+          new GetVersions(shard, epoch, in.getInt(), WireBuffer.list(in, WireBuffer::bytes));
       case GET_VALUE -> new GetValue(shard, epoch, WireBuffer.flag(in), WireBuffer.bytes(in));
       case STORE -> new Store(shard, epoch, in.getInt(), WireBuffer.flag(in), WireBuffer.bytes(in));
       case SWEEP -> new Sweep(shard, epoch);

@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -113,11 +114,11 @@ public final class ReplicaService implements RequestHandler {
         host.local().sweeps().request(replica.id());
         end.accept(new ReplicaReply.Stored());
       }
-      case ReplicaRequest.GetVersion get ->
+      case ReplicaRequest.GetVersions get ->
           end.accept(
               read(
                   replica,
-                  reader -> reader.find(get.key(), get.epoch()).map(ReplicaService::withoutValue),
+                  reader -> reader.findVersions(get.keys(), get.bytesMax(), get.epoch()),
                   found(replica)));
       case ReplicaRequest.GetValue get ->
           end.accept(
@@ -127,8 +128,7 @@ public final class ReplicaService implements RequestHandler {
                       mayAnswer(reader, get.alone())
                           ? reader.find(get.key(), get.epoch())
                           : Optional.empty(),
-                  value -> new ReplicaReply.Found(0, value))); // only writes need the time
-
+                  value -> withoutTime(List.of(value))));
       case ReplicaRequest.Compare compare ->
           end.accept(read(replica, reader -> page(reader, compare), page -> rows(page, compare)));
       case ReplicaRequest.ReadJournal get ->
@@ -142,7 +142,7 @@ public final class ReplicaService implements RequestHandler {
               read(
                   replica,
                   reader -> reader.findFirst(get.keys(), get.bytesMax(), get.epoch()),
-                  ReplicaReply.Values::new));
+                  ReplicaService::withoutTime));
     }
   }
 
@@ -177,15 +177,16 @@ public final class ReplicaService implements RequestHandler {
     };
   }
 
-  private static RegisterValue withoutValue(RegisterValue found) {
-    return new RegisterValue(found.version(), Optional.empty());
+  /** Only writes need the time. */
+  private static ReplicaReply withoutTime(List<RegisterValue> values) {
+    return new ReplicaReply.Found(0, values);
   }
 
   /** The time is above all writes that the replica refuses as too old. */
-  private Function<RegisterValue, ReplicaReply> found(RaftReplica replica) {
+  private Function<List<RegisterValue>, ReplicaReply> found(RaftReplica replica) {
     long closed = replica.machine().registerState().bounds().closed();
-    return value ->
-        new ReplicaReply.Found(Math.max(versions.time(), Version.timeOf(closed)), value);
+    return values ->
+        new ReplicaReply.Found(Math.max(versions.time(), Version.timeOf(closed)), values);
   }
 
   private static boolean mayAnswer(RegisterReader reader, boolean alone) {

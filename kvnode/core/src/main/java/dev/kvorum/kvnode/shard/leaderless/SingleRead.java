@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
@@ -39,7 +40,7 @@ record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refus
     context
         .calls()
         .ask(round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), alone, key), until);
-    return round.answers().values().stream().findFirst().map(QuorumRead::value);
+    return round.answers().values().stream().findFirst().map(ReplicaValues::of).map(List::getFirst);
   }
 
   /**
@@ -47,14 +48,14 @@ record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refus
    * reads it here.
    */
   private Optional<RegisterValue> takenOver(ShardDescriptor shard, ReplicaNodes nodes, long until) {
-    Optional<RegisterValue> current =
-        new QuorumRead(context, key, withoutShard).read(shard, nodes, until);
+    Optional<RegisterValue> current = QuorumRead.readOnce(context, key, shard, nodes, until);
     if (current.isEmpty()) {
       return Optional.empty();
     }
     List<Long> here = List.of(context.node().self());
     var stored = new Round<ReplicaReply>(here, 1);
-    ReplicaRequest.Store store = context.copy(shard, key, current.get(), until);
+    ReplicaRequest.Store store =
+        context.copy(shard, List.of(new RegisterPage.Row(key, current.get())), until);
     context.calls().ask(stored, _ -> store, until);
     return stored.hasEnough() ? ask(shard, here, false, until) : Optional.empty();
   }

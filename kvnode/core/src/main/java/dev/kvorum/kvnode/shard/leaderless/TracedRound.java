@@ -27,12 +27,12 @@ record TracedRound(Round<ReplicaReply> round, ReplicaRequest request, ClusterMap
 
   private String word() {
     return switch (request) {
-      case ReplicaRequest.GetVersion _ -> "version";
-      case ReplicaRequest.GetValue _ -> "value";
+      case ReplicaRequest.GetVersions _ -> "version";
+      case ReplicaRequest.GetValue _, ReplicaRequest.GetValues _ -> "value";
       case ReplicaRequest.Store _ -> "store";
       case ReplicaRequest.Compare _ -> "compare";
       case ReplicaRequest.Sweep _ -> "sweep";
-      case ReplicaRequest.ReadJournal _, ReplicaRequest.GetValues _ -> "journal";
+      case ReplicaRequest.ReadJournal _ -> "journal";
     };
   }
 

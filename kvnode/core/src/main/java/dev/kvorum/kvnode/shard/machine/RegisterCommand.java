@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.RegisterPage.Row;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +17,11 @@ public sealed interface RegisterCommand {
   /** The replica carries it out in this epoch only. */
   long epoch();
 
-  /** Stores a client's value or deletion, unless the replica has a newer one. */
-  record Write(long epoch, byte[] key, RegisterValue value) implements RegisterCommand {}
+  /** Stores clients' values or deletions, each unless the replica has a newer one. */
+  record Write(long epoch, List<Row> rows) implements RegisterCommand {}
 
-  /** The same, of a value that another replica has already. */
-  record Copy(long epoch, byte[] key, RegisterValue value) implements RegisterCommand {}
-
-  /** The same, of rows of a backup. */
-  record Load(long epoch, List<RegisterPage.Row> rows) implements RegisterCommand {}
+  /** The same, of values that another replica or a backup has already. */
+  record Copy(long epoch, List<Row> rows) implements RegisterCommand {}
 
   /** Begins an epoch of the shard. */
   record Enter(long epoch, long shard, HashRange range, DeletionBounds deletions)
@@ -51,18 +49,14 @@ public sealed interface RegisterCommand {
   byte ENTER = 3;
   byte COMPARED = 4;
   byte FORGET = 5;
-  byte LOAD = 6;
+  byte COPY_SEVERAL = 6;
   byte FOLLOWED = 7;
+  byte WRITE_SEVERAL = 8;
 
   default byte[] encode() {
     return switch (this) {
-      case Write write -> write.value().encode(begin(WRITE).bytes(write.key())).done();
-      case Copy copy -> copy.value().encode(begin(COPY).bytes(copy.key())).done();
-      case Load load -> {
-        WireBuffer out = begin(LOAD).u32(load.rows().size());
-        load.rows().forEach(row -> row.value().encode(out.bytes(row.key())));
-        yield out.done();
-      }
+      case Write write -> encode(write.rows(), WRITE, WRITE_SEVERAL);
+      case Copy copy -> encode(copy.rows(), COPY, COPY_SEVERAL);
       case Enter enter ->
           begin(ENTER)
               .u64(enter.shard())
@@ -82,6 +76,12 @@ public sealed interface RegisterCommand {
     };
   }
 
+  private byte[] encode(List<Row> rows, byte kindOfOne, byte kindOfSeveral) {
+    WireBuffer out = rows.size() == 1 ? begin(kindOfOne) : begin(kindOfSeveral).u32(rows.size());
+    rows.forEach(row -> row.encode(out));
+    return out.done();
+  }
+
   private WireBuffer begin(byte kind) {
     return new WireBuffer().u8(FORMAT).u8(kind).u64(epoch());
   }
@@ -94,7 +94,7 @@ public sealed interface RegisterCommand {
   /** The level from which on all nodes know an encoded command. */
   static int featureLevel(byte[] bytes) {
     return switch (bytes.length > 1 ? bytes[1] : WRITE) {
-      case LOAD -> FeatureLevel.FILLS;
+      case COPY_SEVERAL, WRITE_SEVERAL -> FeatureLevel.LEADERLESS_GROUPS;
       case FOLLOWED -> FeatureLevel.JOURNALS;
       default -> FeatureLevel.LEADERLESS;
     };
@@ -109,14 +109,10 @@ public sealed interface RegisterCommand {
     byte kind = in.get();
     long epoch = in.getLong();
     return switch (kind) {
-      case WRITE -> new Write(epoch, WireBuffer.bytes(in), RegisterValue.decode(in));
-      case COPY -> new Copy(epoch, WireBuffer.bytes(in), RegisterValue.decode(in));
-      case LOAD ->
-          new Load(
-              epoch,
-              WireBuffer.list(
-                  in,
-                  row -> new RegisterPage.Row(WireBuffer.bytes(row), RegisterValue.decode(row))));
+      case WRITE -> new Write(epoch, List.of(Row.decode(in)));
+      case WRITE_SEVERAL -> new Write(epoch, WireBuffer.list(in, Row::decode));
+      case COPY -> new Copy(epoch, List.of(Row.decode(in)));
+      case COPY_SEVERAL -> new Copy(epoch, WireBuffer.list(in, Row::decode));
       case ENTER ->
           new Enter(
               epoch,

@@ -7,12 +7,10 @@ record RegisterFootprint(Engine engine) implements Footprint {
   @Override
   public long addedRowBytes(byte[] command) {
     return switch (RegisterCommand.decode(command)) {
-      case RegisterCommand.Write write -> growth(write.key(), write.value());
+      case RegisterCommand.Write write -> write.rows().stream().mapToLong(this::growth).sum();
       // Deletions are forgotten only after all replicas have copied them.
       case RegisterCommand.Copy copy ->
-          copy.value().value().isEmpty() ? 0 : growth(copy.key(), copy.value());
-      case RegisterCommand.Load load ->
-          load.rows().stream().mapToLong(row -> growth(row.key(), row.value())).sum();
+          copy.rows().stream().filter(row -> !row.isDeletion()).mapToLong(this::growth).sum();
       case RegisterCommand.Enter _,
           RegisterCommand.Compared _,
           RegisterCommand.Forget _,
@@ -26,11 +24,11 @@ record RegisterFootprint(Engine engine) implements Footprint {
     return true;
   }
 
-  private long growth(byte[] key, RegisterValue value) {
-    int valueBytes = value.encode().length;
+  private long growth(RegisterPage.Row row) {
+    int valueBytes = row.value().encode().length;
     return engine
-        .get(EngineKeys.data(key))
+        .get(EngineKeys.data(row.key()))
         .map(stored -> Math.max(0, valueBytes - stored.length))
-        .orElse(ROW_BYTES + key.length + valueBytes);
+        .orElse(ROW_BYTES + row.key().length + valueBytes);
   }
 }

@@ -125,13 +125,9 @@ public final class RegisterMachine implements StateMachine {
       return new WriteResult.KeyNotInShard();
     }
     return switch (command) {
-      // Otherwise a write that was stuck for long brings a value back whose deletion is forgotten.
-      case RegisterCommand.Write(long _, byte[] _, RegisterValue value)
-          when value.version() <= registerState.bounds().closed() ->
-          new WriteResult.KeyNotInShard();
-      case RegisterCommand.Write write -> store(write.key(), write.value(), batch);
-      case RegisterCommand.Copy copy -> store(copy.key(), copy.value(), batch);
-      case RegisterCommand.Load load -> load(load, batch);
+      case RegisterCommand.Write write when isLate(write) -> new WriteResult.KeyNotInShard();
+      case RegisterCommand.Write write -> store(write.rows(), write.epoch(), batch);
+      case RegisterCommand.Copy copy -> store(copy.rows(), copy.epoch(), batch);
       case RegisterCommand.Enter _ -> throw new Invariant.Broken("handled above");
       case RegisterCommand.Compared compared -> {
         note(registerState.after(compared), batch);
@@ -146,6 +142,12 @@ public final class RegisterMachine implements StateMachine {
         yield done(forget.epoch());
       }
     };
+  }
+
+  /** A write that was stuck for long would bring a value back whose deletion is forgotten. */
+  private boolean isLate(RegisterCommand.Write write) {
+    long closed = registerState.bounds().closed();
+    return write.rows().stream().anyMatch(row -> row.value().version() <= closed);
   }
 
   private WriteResult enter(RegisterCommand.Enter enter, Batch batch) {
@@ -163,11 +165,18 @@ public final class RegisterMachine implements StateMachine {
     batch.put(EngineKeys.REGISTERS, next.encode());
   }
 
-  /** A replica that has something newer counts as one that has the write: it hides it anyway. */
-  private WriteResult store(byte[] key, RegisterValue value, Batch batch) {
-    if (!state.orElseThrow().serves(PartitionKey.hash(key))) {
+  /** Stores all rows or none: a refusal means that nothing was done. */
+  private WriteResult store(List<RegisterPage.Row> rows, long epoch, Batch batch) {
+    ShardState shard = state.orElseThrow();
+    if (!rows.stream().allMatch(row -> shard.serves(PartitionKey.hash(row.key())))) {
       return new WriteResult.KeyNotInShard();
     }
+    rows.forEach(row -> store(row.key(), row.value(), batch));
+    return done(epoch);
+  }
+
+  /** A replica that has something newer counts as one that has the write: it hides it anyway. */
+  private void store(byte[] key, RegisterValue value, Batch batch) {
     byte[] engineKey = EngineKeys.data(key);
     ByteBuffer name = ByteBuffer.wrap(engineKey);
     RegisterValue written = inBatch.get(name);
@@ -181,16 +190,6 @@ public final class RegisterMachine implements StateMachine {
       batch.put(engineKey, value.encode());
       journaled.add(new JournalEntry(key, value.version()));
     }
-    return done(value.version());
-  }
-
-  private WriteResult load(RegisterCommand.Load load, Batch batch) {
-    for (RegisterPage.Row row : load.rows()) {
-      if (store(row.key(), row.value(), batch) instanceof WriteResult.KeyNotInShard refused) {
-        return refused;
-      }
-    }
-    return done(load.epoch());
   }
 
   private void forget(byte[] engineKey, Batch batch) {
@@ -206,8 +205,8 @@ public final class RegisterMachine implements StateMachine {
     }
   }
 
-  private static WriteResult done(long version) {
-    return new WriteResult.Ended(new Outcome.Replaced(version));
+  private static WriteResult done(long epoch) {
+    return new WriteResult.Ended(new Outcome.Replaced(epoch));
   }
 
   @Override

@@ -23,6 +23,18 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
     public int bytes() {
       return key.length + value.value().map(bytes -> bytes.length).orElse(0);
     }
+
+    public boolean isDeletion() {
+      return value.value().isEmpty();
+    }
+
+    void encode(WireBuffer out) {
+      value.encode(out.bytes(key));
+    }
+
+    static Row decode(ByteBuffer in) {
+      return new Row(WireBuffer.bytes(in), RegisterValue.decode(in));
+    }
   }
 
   /**
@@ -51,13 +63,11 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
   /** Adds it to a message. */
   public WireBuffer encode(WireBuffer out) {
     out.range(covered).u32(rows.size());
-    rows.forEach(row -> row.value().encode(out.bytes(row.key())));
+    rows.forEach(row -> row.encode(out));
     return out;
   }
 
   public static RegisterPage decode(ByteBuffer in) {
-    return new RegisterPage(
-        WireBuffer.range(in),
-        WireBuffer.list(in, row -> new Row(WireBuffer.bytes(row), RegisterValue.decode(row))));
+    return new RegisterPage(WireBuffer.range(in), WireBuffer.list(in, Row::decode));
   }
 }

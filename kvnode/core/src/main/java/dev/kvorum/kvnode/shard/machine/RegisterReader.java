@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.DeletionBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads a leaderless replica's engine, on any thread. An answer belongs to one epoch: the machine
@@ -50,6 +51,17 @@ public final class RegisterReader {
    * @param bytesMax of the values, which the last one may exceed
    */
   public Optional<List<RegisterValue>> findFirst(List<byte[]> keys, int bytesMax, long epoch) {
+    return findFirst(keys, bytesMax, epoch, UnaryOperator.identity());
+  }
+
+  /** The same keys as {@link #findFirst}, without their values. */
+  public Optional<List<RegisterValue>> findVersions(List<byte[]> keys, int bytesMax, long epoch) {
+    return findFirst(
+        keys, bytesMax, epoch, found -> new RegisterValue(found.version(), Optional.empty()));
+  }
+
+  private Optional<List<RegisterValue>> findFirst(
+      List<byte[]> keys, int bytesMax, long epoch, UnaryOperator<RegisterValue> kept) {
     List<RegisterValue> values = new ArrayList<>();
     long bytes = 0;
     while (values.size() < keys.size() && bytes <= bytesMax) {
@@ -57,7 +69,7 @@ public final class RegisterReader {
       if (found.isEmpty()) {
         return Optional.empty();
       }
-      values.add(found.get());
+      values.add(kept.apply(found.get()));
       bytes += found.get().value().map(value -> value.length).orElse(0);
     }
     return Optional.of(values);

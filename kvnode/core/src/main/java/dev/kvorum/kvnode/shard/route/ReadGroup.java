@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Linearizable reads that share a read index (safety rule A22). They go to the shard of the first
- * key, which answers the first of them, and as many more as it can. The caller sends the others
- * again.
+ * Linearizable reads that share a read index (safety rule A22), or the rounds among leaderless
+ * replicas. They go to the shard of the first key, which answers the first of them, and as many
+ * more as it can. The caller sends the others again.
  *
  * @param bytesMax of all values together; the first one may be larger
  */
@@ -24,8 +24,12 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
     }
   }
 
+  public static ReadGroup of(byte[] key) {
+    return new ReadGroup(List.of(key), 0);
+  }
+
   /** Ends before a key of another shard, before a value that doesn't fit, and at the deadline. */
-  List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
+  public List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());
     long bytes = 0;
     for (byte[] key : keys) {

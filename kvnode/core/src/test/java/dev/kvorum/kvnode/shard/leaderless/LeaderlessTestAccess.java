@@ -7,6 +7,9 @@ public final class LeaderlessTestAccess {
 
   /** Whether a replica asks for writes that it has found in a journal. */
   public static boolean isFetch(byte[] request) {
-    return request.length > 0 && request[0] == (byte) ReplicaRequest.GET_VALUES;
+    return request.length > 0
+        && request[0] == (byte) ReplicaRequest.GET_VALUES
+        && ((ReplicaRequest.GetValues) ReplicaRequest.decode(request)).bytesMax()
+            == JournalCopy.BYTES_MAX;
   }
 }

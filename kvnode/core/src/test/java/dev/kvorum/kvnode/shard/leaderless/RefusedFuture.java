@@ -18,8 +18,8 @@ public final class RefusedFuture {
       ReplicaService.Host host) {
     long version =
         switch (RegisterCommand.decode(store.command())) {
-          case RegisterCommand.Write write -> write.value().version();
-          case RegisterCommand.Copy copy -> copy.value().version();
+          case RegisterCommand.Write write -> write.rows().getLast().value().version();
+          case RegisterCommand.Copy copy -> copy.rows().getLast().value().version();
           default -> Version.NONE;
         };
     if (Version.millisOf(version) > host.clock().wallMillis()) {

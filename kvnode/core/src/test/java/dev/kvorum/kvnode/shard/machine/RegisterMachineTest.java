@@ -85,13 +85,31 @@ class RegisterMachineTest {
   private final Replica replica = new Replica();
 
   private static RegisterCommand put(long epoch, String key, long version) {
-    return new RegisterCommand.Write(
-        epoch, bytes(key), new RegisterValue(version, Optional.of(bytes("v" + version))));
+    return new RegisterCommand.Write(epoch, List.of(value(key, version)));
   }
 
   private static RegisterCommand delete(long epoch, String key, long version) {
-    return new RegisterCommand.Write(
-        epoch, bytes(key), new RegisterValue(version, Optional.empty()));
+    return new RegisterCommand.Write(epoch, List.of(deletion(key, version)));
+  }
+
+  private static RegisterPage.Row value(String key, long version) {
+    return new RegisterPage.Row(
+        bytes(key), new RegisterValue(version, Optional.of(bytes("v" + version))));
+  }
+
+  private static RegisterPage.Row deletion(String key, long version) {
+    return new RegisterPage.Row(bytes(key), new RegisterValue(version, Optional.empty()));
+  }
+
+  @Test
+  void aWriteOfSeveralKeysIsStoredWholeOrNotAtAll() {
+    replica.enter(2, new DeletionBounds(10, 5));
+    replica.apply(new RegisterCommand.Write(2, List.of(value("a", 11), deletion("b", 12))));
+
+    assertEquals(
+        new WriteResult.KeyNotInShard(),
+        replica.apply(new RegisterCommand.Write(2, List.of(value("a", 13), value("late", 10)))));
+    assertEquals("a=v11 b-", replica.values(2));
   }
 
   @Test
@@ -205,7 +223,7 @@ class RegisterMachineTest {
     assertBytes("01010700000000000000010000006b050000000000000001020000007635", put(7, "k", 5));
     assertBytes(
         "01020700000000000000010000006b050000000000000000",
-        new RegisterCommand.Copy(7, bytes("k"), new RegisterValue(5, Optional.empty())));
+        new RegisterCommand.Copy(7, List.of(deletion("k", 5))));
     assertBytes(
         "01030700000000000000010000000000000000000000000000"
             + "00000100000000000002000000000000000100000000000000",
@@ -214,10 +232,12 @@ class RegisterMachineTest {
     assertBytes(
         "0105070000000000000001000000010000006b",
         new RegisterCommand.Forget(7, List.of(bytes("k"))));
-    var row = new RegisterPage.Row(bytes("k"), new RegisterValue(5, Optional.of(bytes("v5"))));
-    assertBytes(
-        "0106070000000000000001000000010000006b050000000000000001020000007635",
-        new RegisterCommand.Load(7, List.of(row)));
+    List<RegisterPage.Row> rows = List.of(value("k", 5), deletion("l", 6));
+    String ofRows =
+        "070000000000000002000000010000006b050000000000000001020000007635"
+            + "010000006c060000000000000000";
+    assertBytes("0106" + ofRows, new RegisterCommand.Copy(7, rows));
+    assertBytes("0108" + ofRows, new RegisterCommand.Write(7, rows));
   }
 
   private static void assertBytes(String hex, RegisterCommand command) {

@@ -50,7 +50,11 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
 
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
-    return store.readGroup(keyspace, group, deadlineNanos);
+    List<Outcome.OfRead> outcomes = store.readGroup(keyspace, group, deadlineNanos);
+    if (store.isLeaderless(keyspace)) {
+      outcomes.forEach(outcome -> count(RequestKind.GET, QUORUM, outcome));
+    }
+    return outcomes;
   }
 
   @Override
@@ -70,17 +74,21 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
 
   private void count(String keyspace, RequestKind kind, String consistencyLabel, Object outcome) {
     if (store.isLeaderless(keyspace)) {
-      metrics.leaderlessOperation(
-          kind,
-          consistencyLabel,
-          switch (outcome) {
-            case Outcome.Unknown _ -> OutcomeClass.UNKNOWN;
-            case Outcome.NeedsRaft _ -> OutcomeClass.CLIENT_ERROR;
-            case Outcome.Refusal _ -> OutcomeClass.REFUSED;
-            case Outcome.Missing _ -> OutcomeClass.NOT_FOUND;
-            default -> OutcomeClass.OK;
-          });
+      count(kind, consistencyLabel, outcome);
     }
+  }
+
+  private void count(RequestKind kind, String consistencyLabel, Object outcome) {
+    metrics.leaderlessOperation(
+        kind,
+        consistencyLabel,
+        switch (outcome) {
+          case Outcome.Unknown _ -> OutcomeClass.UNKNOWN;
+          case Outcome.NeedsRaft _ -> OutcomeClass.CLIENT_ERROR;
+          case Outcome.Refusal _ -> OutcomeClass.REFUSED;
+          case Outcome.Missing _ -> OutcomeClass.NOT_FOUND;
+          default -> OutcomeClass.OK;
+        });
   }
 
   @Override
@@ -95,7 +103,13 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    return store.writeGroup(keyspace, group, deadlineNanos);
+    List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
+    if (store.isLeaderless(keyspace)) {
+      for (int i = 0; i < outcomes.size(); i++) {
+        count(RequestKind.of(group.writes().get(i)), QUORUM, outcomes.get(i));
+      }
+    }
+    return outcomes;
   }
 
   @Override

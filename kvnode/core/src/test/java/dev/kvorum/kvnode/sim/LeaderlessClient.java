@@ -91,10 +91,14 @@ final class LeaderlessClient {
   }
 
   private void write(SimNode node, String key, Input input) {
+    cutOffSometimes(node);
+    write(node, key, input, () -> {});
+  }
+
+  private void cutOffSometimes(SimNode node) {
     if (random.nextInt(CUTS_ONE_IN) == 0) {
       cutOffSoon(node, random.nextLong(100 * MILLI));
     }
-    write(node, key, input, () -> {});
   }
 
   /**
@@ -248,6 +252,7 @@ final class LeaderlessClient {
       writes.add(command(key, input));
       calls.add(all.recorder().invoke(number, key, input));
     }
+    cutOffSometimes(node);
     send(
         node,
         keys + " write " + value,

@@ -74,7 +74,7 @@ class LeaderlessGroupsTest {
     write(node, put("a", "123"), put("b", "456"), put("c", "789"));
 
     assertEquals("123 456 123", read(node, 11, "a", "b", "a", "c"));
-    assertEquals("123", read(node, 1, "a", "b"));
+    assertEquals("", read(node, 1, "a", "b"));
   }
 
   /** Otherwise the other two replicas give the next client the older value. */
@@ -93,13 +93,35 @@ class LeaderlessGroupsTest {
   }
 
   @Test
-  void withoutAMajorityAllLinesAreRefused() {
+  void withoutAMajorityAllWritesAreRefusedAndReadsAreLeftToGoOneByOne() {
     cluster.isolate(node);
 
     assertEquals("NoQuorum NoQuorum", write(node, put("a", "1"), put("b", "2")));
-    assertEquals("NoQuorum NoQuorum", read(node, 100, "a", "b"));
+    assertEquals("", read(node, 100, "a", "b"));
+    assertEquals("NoQuorum", read(node, 100, "a"));
     cluster.rejoin(node);
     assertEquals("- -", read(node, 100, "a", "b"));
+  }
+
+  /** The last key has a version from the future, and comes in a later round than the first. */
+  @Test
+  void ruleL1_aGroupAsksForTheVersionsOfAllItsKeysThoughTheirValuesAreLarge() {
+    String large = "x".repeat(1 << 20);
+    for (String key : List.of("a", "b", "c", "d", "e")) {
+      assertEquals("Replaced", write(node, put(key, large)));
+    }
+    SimNode ahead = cluster.node(2);
+    ahead.clock().jump(3_600_000);
+    cluster.kill(ahead);
+    cluster.boot(ahead);
+    cluster.until("it takes part", () -> readHere(ahead, "z").equals("-"));
+    assertEquals("Replaced", write(ahead, put("z", "first")));
+    cluster.pass(100);
+    cluster.isolate(ahead);
+
+    write(node, delete("a"), delete("b"), delete("c"), delete("d"), delete("e"), delete("z"));
+
+    assertEquals("- - - - - -", read(node, 100, "a", "b", "c", "d", "e", "z"));
   }
 
   private String write(SimNode at, Command.Write... writes) {

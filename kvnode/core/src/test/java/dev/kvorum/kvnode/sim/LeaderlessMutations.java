@@ -96,6 +96,8 @@ final class LeaderlessMutations {
         (code, call) -> {
           code.aload(0).invokestatic(CD_List, "of", MethodTypeDesc.of(CD_List), true);
           code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "rows", CD_List);
+          code.aload(0).iconst_0();
+          code.putfield(Mutation.type("shard.leaderless.QuorumWrite"), "askedKeys", CD_int);
           code.with(call);
         });
   }

@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.ShardRead;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
@@ -24,6 +23,7 @@ import dev.kvorum.kvnode.shard.route.RequestRetry;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.Scanner;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -152,7 +152,7 @@ public final class LeaderlessStore implements KeyValueStore {
     if (group.writer().isPresent()) {
       return Collections.nCopies(writes.size(), new Outcome.NeedsRaft(keyspace));
     }
-    // They were grouped while another keyspace had the name.
+    // A restore may have replaced a raft keyspace since the writes were grouped.
     if (!map.allows(FeatureLevel.LEADERLESS_GROUPS)) {
       return writes.stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
     }
@@ -192,14 +192,22 @@ public final class LeaderlessStore implements KeyValueStore {
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     List<byte[]> keys =
         group.keys().stream().map(ByteBuffer::wrap).distinct().map(ByteBuffer::array).toList();
-    Map<ByteBuffer, ShardRead> answers = new HashMap<>();
+    Map<ByteBuffer, Outcome.OfRead> byKey = new HashMap<>();
     for (Outcome.OfRead outcome :
         readAtMajority(keyspace, new ReadGroup(keys, group.bytesMax()), deadlineNanos)) {
-      answers.put(ByteBuffer.wrap(keys.get(answers.size())), new ShardRead.Answered(outcome));
+      byKey.put(ByteBuffer.wrap(keys.get(byKey.size())), outcome);
     }
-    return group.read(
-        key -> answers.getOrDefault(ByteBuffer.wrap(key), new ShardRead.KeyNotInShard()),
-        () -> false);
+    List<Outcome.OfRead> outcomes = new ArrayList<>(group.keys().size());
+    long bytes = 0;
+    for (byte[] key : group.keys()) {
+      Outcome.OfRead outcome = byKey.get(ByteBuffer.wrap(key));
+      bytes += outcome instanceof Outcome.Found found ? found.value().length : 0;
+      if (outcome == null || bytes > group.bytesMax()) {
+        break;
+      }
+      outcomes.add(outcome);
+    }
+    return outcomes;
   }
 
   private List<Outcome.OfRead> readAtMajority(

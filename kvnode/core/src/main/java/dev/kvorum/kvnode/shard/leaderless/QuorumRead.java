@@ -8,18 +8,22 @@ import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Reads the first keys of a group at a majority of their shard's replicas. The nearest one sends
  * its values, the others only versions. Keys whose versions differ need a {@link ReadRepair}.
+ *
+ * <p>Several keys get one attempt, and their result may be empty. So no key waits for another one
+ * that can't be repaired.
  */
 final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>> {
 
@@ -43,17 +47,10 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
       ShardDescriptor shard, int attempt, long deadlineNanos) {
     ReplicaNodes nodes =
         ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(group.keys().getFirst()));
-    List<Optional<RegisterValue>> found = read(shard, nodes, context.attemptUntil(deadlineNanos));
-    // Keys that need no repair don't wait for a replica that has no room for one.
-    boolean isDone =
-        refusal instanceof Outcome.Busy
-            ? found.stream().anyMatch(Optional::isPresent)
-            : found.stream().allMatch(Optional::isPresent);
-    return isDone
-        ? new Attempt.Done<>(
-            found.stream().map(value -> value.map(QuorumRead::outcome).orElse(refusal)).toList(),
-            true)
-        : new Attempt.NoLeader<>();
+    List<RegisterValue> found = read(shard, nodes, context.attemptUntil(deadlineNanos));
+    return found.isEmpty() && group.keys().size() == 1
+        ? new Attempt.NoLeader<>()
+        : new Attempt.Done<>(found.stream().map(QuorumRead::outcome).toList(), true);
   }
 
   /** Empty if too few replicas answer. */
@@ -64,30 +61,32 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
       ReplicaNodes nodes,
       long until) {
     return new QuorumRead(context, ReadGroup.of(key), Outcome.NoSuchKeyspace::new)
-        .read(shard, nodes, until)
-        .getFirst();
+        .read(shard, nodes, until).stream().findFirst();
   }
 
-  /** The values of the first keys; empty for a key whose value no majority is known to have. */
-  private List<Optional<RegisterValue>> read(
-      ShardDescriptor shard, ReplicaNodes nodes, long until) {
+  /** The values of the first keys, as far as a majority has them. */
+  private List<RegisterValue> read(ShardDescriptor shard, ReplicaNodes nodes, long until) {
     List<byte[]> keys = CoordinatorContext.firstOwnedBy(shard, group.keys());
-    List<Optional<RegisterValue>> found = equalAtMajority(shard, nodes, keys, until);
-    List<Integer> differing =
-        IntStream.range(0, found.size()).filter(i -> found.get(i).isEmpty()).boxed().toList();
-    if (differing.isEmpty()) {
-      return found;
+    List<Optional<RegisterValue>> equal = equalAtMajority(shard, nodes, keys, until);
+    List<byte[]> differing =
+        IntStream.range(0, equal.size())
+            .filter(key -> equal.get(key).isEmpty())
+            .mapToObj(keys::get)
+            .toList();
+    Deque<RegisterValue> repaired = new ArrayDeque<>();
+    if (!differing.isEmpty()) {
+      var repair = new ReadRepair(context, shard, nodes, until);
+      repaired.addAll(repair.run(new ReadGroup(differing, group.bytesMax())));
+      refusal = repair.refusal();
     }
-    var repair = new ReadRepair(context, shard, nodes, until);
-    List<Optional<RegisterValue>> repaired =
-        repair.run(new ReadGroup(differing.stream().map(keys::get).toList(), group.bytesMax()));
-    refusal = repair.refusal();
-    for (int i = 0; i < repaired.size(); i++) {
-      found.set(differing.get(i), repaired.get(i));
+    List<RegisterValue> found = new ArrayList<>(equal.size());
+    for (Optional<RegisterValue> value : equal) {
+      if (value.isEmpty() && repaired.isEmpty()) {
+        break;
+      }
+      found.add(value.orElseGet(repaired::remove));
     }
-    return repaired.size() < differing.size()
-        ? found.subList(0, differing.get(repaired.size()))
-        : found;
+    return found;
   }
 
   static Outcome.OfRead outcome(RegisterValue found) {
@@ -113,22 +112,21 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
                     : new ReplicaRequest.GetVersions(
                         shard.id(), shard.epoch(), group.bytesMax(), keys),
             until);
-    refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
     var answers = new ReplicaValues(round.answers());
     if (!round.hasEnough() || !round.answers().containsKey(nearest)) {
-      return new ArrayList<>(Collections.nCopies(keys.size(), Optional.empty()));
+      return Collections.nCopies(keys.size(), Optional.empty());
     }
     return IntStream.range(0, answers.keyCount())
         .mapToObj(
             key ->
                 Optional.of(answers.value(nearest, key))
                     .filter(value -> answers.allHave(key, value)))
-        .collect(Collectors.toCollection(ArrayList::new));
+        .toList();
   }
 
   @Override
   public List<Outcome.OfRead> timedOut() {
-    return Collections.nCopies(group.keys().size(), refusal);
+    return List.of(refusal);
   }
 
   @Override

@@ -26,11 +26,20 @@ import java.util.function.Supplier;
  */
 final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
 
+  /** The values that a replica reads for their versions, in one round. */
+  private static final int READ_BYTES_MAX = 4 << 20;
+
   private final CoordinatorContext context;
   private final List<Command.Write> writes;
   private final List<byte[]> keys;
   private final ConsistencyLevel level;
   private final Supplier<Outcome.Refusal> withoutShard;
+
+  /** How many of the first keys a majority has told the versions of. */
+  private int askedKeys;
+
+  /** The latest time in those answers. */
+  private long knownTime;
 
   /** Empty until the versions are chosen. */
   private List<RegisterPage.Row> rows = List.of();
@@ -62,20 +71,25 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     }
     ReplicaNodes nodes =
         ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(keys.getFirst()));
-    long until = context.attemptUntil(deadlineNanos);
-    if (rows.isEmpty()) {
+    while (askedKeys < keys.size()) {
       var versions = new Round<ReplicaReply>(nodes.voters(), level.of(nodes));
       var request =
-          new ReplicaRequest.GetVersions(shard.id(), shard.epoch(), Integer.MAX_VALUE, keys);
-      List<ReplicaReply> failures = context.calls().ask(versions, _ -> request, until);
+          new ReplicaRequest.GetVersions(
+              shard.id(), shard.epoch(), READ_BYTES_MAX, keys.subList(askedKeys, keys.size()));
+      List<ReplicaReply> failures =
+          context.calls().ask(versions, _ -> request, context.attemptUntil(deadlineNanos));
       if (!versions.hasEnough()) {
         return failed(versions, nodes, failures);
       }
-      rows = withVersionsAbove(newestTime(versions));
+      knownTime = Math.max(knownTime, newestTime(versions));
+      askedKeys += new ReplicaValues(versions.answers()).keyCount();
+    }
+    if (rows.isEmpty()) {
+      rows = withVersionsAbove(knownTime);
     }
     return rows.isEmpty()
         ? new Attempt.Done<>(new Outcome.Busy(), true)
-        : store(shard, nodes, until);
+        : store(shard, nodes, context.attemptUntil(deadlineNanos));
   }
 
   private static long newestTime(Round<ReplicaReply> versions) {

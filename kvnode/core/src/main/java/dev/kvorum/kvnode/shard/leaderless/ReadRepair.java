@@ -7,9 +7,8 @@ import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads the newest values of keys, and writes them to the replicas that lack them until a majority
@@ -32,52 +31,34 @@ final class ReadRepair {
     this.deadlineNanos = deadlineNanos;
   }
 
-  /** Why {@link #run} has left values empty. */
+  /** Why {@link #run} has failed. */
   Outcome.Refusal refusal() {
     return refusal;
   }
 
-  /** The values of the first keys; empty for a key whose value no majority is known to have. */
-  List<Optional<RegisterValue>> run(ReadGroup group) {
+  /** The values of the first keys; none if no majority is known to have them all. */
+  List<RegisterValue> run(ReadGroup group) {
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
     ReplicaRequest request = ReplicaRequest.values(shard, group.bytesMax(), group.keys());
     context.calls().askAll(round, _ -> request, deadlineNanos);
     refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
     if (!round.hasEnough()) {
-      return Collections.nCopies(group.keys().size(), Optional.empty());
+      return List.of();
     }
     var answers = new ReplicaValues(round.answers());
-    List<RegisterPage.Row> newest = newestRows(answers, group);
+    List<RegisterValue> newest =
+        IntStream.range(0, answers.keyCount()).mapToObj(answers::newest).toList();
     List<Long> holders = new ArrayList<>(round.answers().keySet());
     List<RegisterPage.Row> lacked = new ArrayList<>();
     for (int i = 0; i < newest.size(); i++) {
       int key = i;
-      RegisterPage.Row row = newest.get(key);
-      if (!answers.allHave(key, row.value())) {
-        lacked.add(row);
-        holders.removeIf(node -> !answers.has(node, key, row.value()));
+      RegisterValue value = newest.get(key);
+      if (!answers.allHave(key, value)) {
+        lacked.add(new RegisterPage.Row(group.keys().get(key), value));
+        holders.removeIf(node -> !answers.has(node, key, value));
       }
     }
-    boolean isRepaired = lacked.isEmpty() || copy(lacked, holders);
-    return newest.stream()
-        .map(row -> Optional.of(row.value()).filter(_ -> isRepaired || !lacked.contains(row)))
-        .toList();
-  }
-
-  /** The first ones, as far as they fit into the group; at least one. */
-  private static List<RegisterPage.Row> newestRows(ReplicaValues answers, ReadGroup group) {
-    List<RegisterPage.Row> rows = new ArrayList<>();
-    int keyCount = answers.keyCount();
-    long bytes = 0;
-    for (int key = 0; key < keyCount; key++) {
-      RegisterValue newest = answers.newest(key);
-      bytes += newest.value().map(value -> value.length).orElse(0);
-      if (key > 0 && bytes > group.bytesMax()) {
-        break;
-      }
-      rows.add(new RegisterPage.Row(group.keys().get(key), newest));
-    }
-    return rows;
+    return lacked.isEmpty() || copy(lacked, holders) ? newest : List.of();
   }
 
   /**

@@ -70,7 +70,7 @@ sealed interface ReplicaRequest {
   /**
    * Asks for the versions and values of keys.
    *
-   * @param bytesMax of values, after which the reply leaves out the other keys
+   * @param bytesMax of values. The reply leaves out the keys that don't fit, but never the first
    */
   record GetValues(long shard, long epoch, int bytesMax, List<byte[]> keys)
       implements ReplicaRequest {}

@@ -37,6 +37,9 @@ public final class ReplicaService implements RequestHandler {
   /** More than any request takes that only reads. */
   private static final long READ_NANOS = 2_000 * NANOS_PER_MILLI;
 
+  /** After this time a reply leaves out the keys that are not read yet: the disk may be slow. */
+  private static final long KEYS_NANOS = 100 * NANOS_PER_MILLI;
+
   /**
    * The parts of the node that it uses.
    *
@@ -118,8 +121,8 @@ public final class ReplicaService implements RequestHandler {
           end.accept(
               read(
                   replica,
-                  reader -> reader.findVersions(get.keys(), get.bytesMax(), get.epoch()),
-                  found(replica)));
+                  reader -> reader.findFirst(get.keys(), get.bytesMax(), get.epoch(), overdue()),
+                  versionsOf(replica)));
       case ReplicaRequest.GetValue get ->
           end.accept(
               read(
@@ -141,7 +144,7 @@ public final class ReplicaService implements RequestHandler {
           end.accept(
               read(
                   replica,
-                  reader -> reader.findFirst(get.keys(), get.bytesMax(), get.epoch()),
+                  reader -> reader.findFirst(get.keys(), get.bytesMax(), get.epoch(), overdue()),
                   ReplicaService::withoutTime));
     }
   }
@@ -177,16 +180,27 @@ public final class ReplicaService implements RequestHandler {
     };
   }
 
+  private BooleanSupplier overdue() {
+    long began = host.clock().nanos();
+    return () -> host.clock().nanos() - began >= KEYS_NANOS;
+  }
+
+  private static RegisterValue withoutValue(RegisterValue found) {
+    return new RegisterValue(found.version(), Optional.empty());
+  }
+
   /** Only writes need the time. */
   private static ReplicaReply withoutTime(List<RegisterValue> values) {
     return new ReplicaReply.Found(0, values);
   }
 
   /** The time is above all writes that the replica refuses as too old. */
-  private Function<List<RegisterValue>, ReplicaReply> found(RaftReplica replica) {
+  private Function<List<RegisterValue>, ReplicaReply> versionsOf(RaftReplica replica) {
     long closed = replica.machine().registerState().bounds().closed();
     return values ->
-        new ReplicaReply.Found(Math.max(versions.time(), Version.timeOf(closed)), values);
+        new ReplicaReply.Found(
+            Math.max(versions.time(), Version.timeOf(closed)),
+            values.stream().map(ReplicaService::withoutValue).toList());
   }
 
   private static boolean mayAnswer(RegisterReader reader, boolean alone) {

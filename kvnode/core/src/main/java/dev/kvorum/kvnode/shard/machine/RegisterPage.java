@@ -21,7 +21,7 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
 
     /** Of key and value. */
     public int bytes() {
-      return key.length + value.value().map(bytes -> bytes.length).orElse(0);
+      return key.length + value.valueBytes();
     }
 
     public boolean isDeletion() {

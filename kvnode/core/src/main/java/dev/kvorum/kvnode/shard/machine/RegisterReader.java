@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.meta.DeletionBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads a leaderless replica's engine, on any thread. An answer belongs to one epoch: the machine
@@ -48,29 +48,25 @@ public final class RegisterReader {
   /**
    * The values of the first keys, of one at least; empty as for {@link #find}.
    *
-   * @param bytesMax of the values, which the last one may exceed
+   * @param bytesMax of all values together; the first one may be larger
+   * @param isOverdue ends the reading
    */
-  public Optional<List<RegisterValue>> findFirst(List<byte[]> keys, int bytesMax, long epoch) {
-    return findFirst(keys, bytesMax, epoch, UnaryOperator.identity());
-  }
-
-  /** The same keys as {@link #findFirst}, without their values. */
-  public Optional<List<RegisterValue>> findVersions(List<byte[]> keys, int bytesMax, long epoch) {
-    return findFirst(
-        keys, bytesMax, epoch, found -> new RegisterValue(found.version(), Optional.empty()));
-  }
-
-  private Optional<List<RegisterValue>> findFirst(
-      List<byte[]> keys, int bytesMax, long epoch, UnaryOperator<RegisterValue> kept) {
+  public Optional<List<RegisterValue>> findFirst(
+      List<byte[]> keys, int bytesMax, long epoch, BooleanSupplier isOverdue) {
     List<RegisterValue> values = new ArrayList<>();
     long bytes = 0;
-    while (values.size() < keys.size() && bytes <= bytesMax) {
-      Optional<RegisterValue> found = find(keys.get(values.size()), epoch);
+    for (byte[] key : keys) {
+      Optional<RegisterValue> found = find(key, epoch);
       if (found.isEmpty()) {
         return Optional.empty();
       }
-      values.add(kept.apply(found.get()));
-      bytes += found.get().value().map(value -> value.length).orElse(0);
+      bytes += found.get().valueBytes();
+      if (bytes <= bytesMax || values.isEmpty()) {
+        values.add(found.get());
+      }
+      if (bytes > bytesMax || isOverdue.getAsBoolean()) {
+        break;
+      }
     }
     return Optional.of(values);
   }

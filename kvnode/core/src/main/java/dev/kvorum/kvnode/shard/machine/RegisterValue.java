@@ -48,6 +48,11 @@ public record RegisterValue(long version, Optional<byte[]> value) {
     return bytes.length > 0 && bytes[0] == DELETED;
   }
 
+  /** 0 for a deletion. */
+  public int valueBytes() {
+    return value.map(bytes -> bytes.length).orElse(0);
+  }
+
   /** Adds it to a message. */
   public WireBuffer encode(WireBuffer out) {
     out.u64(version).u8(value.isPresent() ? 1 : 0);

@@ -54,7 +54,7 @@ public interface KeyValueStore {
   }
 
   /**
-   * Returns the outcomes of the first keys: at least one.
+   * Returns the outcomes of the first keys. If there is none, the caller reads them one by one.
    *
    * @param group whose keys have the same {@link #readGroupOf}
    */

@@ -29,7 +29,7 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
   }
 
   /** Ends before a key of another shard, before a value that doesn't fit, and at the deadline. */
-  public List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
+  List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());
     long bytes = 0;
     for (byte[] key : keys) {

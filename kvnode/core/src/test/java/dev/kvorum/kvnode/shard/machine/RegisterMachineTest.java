@@ -102,6 +102,19 @@ class RegisterMachineTest {
   }
 
   @Test
+  void aReadOfSeveralKeysEndsAtItsLimitOfBytesOrTimeButNotBeforeTheFirst() {
+    replica.apply(
+        new RegisterCommand.Write(1, List.of(value("a", 1), value("b", 2), value("c", 3))));
+    var reader = new RegisterReader(replica.machine);
+    List<byte[]> keys = List.of(bytes("a"), bytes("b"), bytes("c"));
+
+    assertEquals(3, reader.findFirst(keys, 6, 1, () -> false).orElseThrow().size());
+    assertEquals(2, reader.findFirst(keys, 5, 1, () -> false).orElseThrow().size());
+    assertEquals(1, reader.findFirst(keys, 0, 1, () -> false).orElseThrow().size());
+    assertEquals(1, reader.findFirst(keys, 6, 1, () -> true).orElseThrow().size());
+  }
+
+  @Test
   void aWriteOfSeveralKeysIsStoredWholeOrNotAtAll() {
     replica.enter(2, new DeletionBounds(10, 5));
     replica.apply(new RegisterCommand.Write(2, List.of(value("a", 11), deletion("b", 12))));

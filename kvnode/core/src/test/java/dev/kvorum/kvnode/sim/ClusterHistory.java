@@ -56,6 +56,7 @@ final class ClusterHistory {
   private final Set<ShardComparison> comparisons = new HashSet<>(Set.of(ShardComparison.NONE));
   private int level = FeatureLevel.FIRST;
   private boolean allowsSuspects;
+  private Optional<ClusterState> newestMap = Optional.empty();
 
   ClusterHistory(RunTotals runTotals) {
     this.runTotals = runTotals;
@@ -131,10 +132,18 @@ final class ClusterHistory {
     }
   }
 
+  /** The newest map that any node has had, also one that is down now. */
+  Optional<ClusterState> newestMap() {
+    return newestMap;
+  }
+
   /** Takes a node's map of the cluster, and checks its dropped keyspaces and its merges. */
   void knows(ClusterState map) {
     if (!checkedMaps.add(map)) {
       return;
+    }
+    if (newestMap.filter(known -> known.version() >= map.version()).isEmpty()) {
+      newestMap = Optional.of(map);
     }
     map.keyspaces().stream()
         .filter(keyspace -> keyspace.isDropped() && !keyspace.isLeaderless())

@@ -261,7 +261,9 @@ final class Nemesis {
    */
   private boolean awaitsKeyspace() {
     return context.scenario().hasLeaderlessOnly()
-        && ConvergenceChecker.newest(nodes)
+        && context
+            .history()
+            .newestMap()
             .filter(map -> map.keyspace(LeaderlessClients.NAME).isPresent())
             .filter(map -> !map.isFounding(LeaderlessClients.NAME))
             .isEmpty();
@@ -270,7 +272,7 @@ final class Nemesis {
   private boolean isNeeded(SimNode victim) {
     List<Long> sound =
         nodes.stream().filter(node -> !lost.contains(node)).map(SimNode::id).toList();
-    return ConvergenceChecker.newest(nodes).stream()
+    return context.history().newestMap().stream()
         .flatMap(map -> map.shards().stream())
         .anyMatch(
             shard -> isNeeded(shard, victim.id()) || isNeededOfFour(shard, victim.id(), sound));
@@ -295,7 +297,9 @@ final class Nemesis {
   }
 
   private boolean isReplaced(SimNode victim) {
-    return ConvergenceChecker.newest(nodes)
+    return context
+        .history()
+        .newestMap()
         .filter(
             map ->
                 map.nodes().stream()

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,23 @@ class NemesisTest {
     assertFalse(Nemesis.isNeeded(threeVoters(ShardChange.NONE), 10));
     assertTrue(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 10));
     assertFalse(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 40));
+  }
+
+  /** Otherwise a node with an old map hides that a shard is down to two voters. */
+  @Test
+  void theMapByWhichNodesMayBeLostIncludesThoseOfNodesThatAreDown() {
+    try (DirectedCluster cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      SimNode behind = cluster.others(cluster.leaderOf(ShardDescriptor.META)).getFirst();
+      cluster.isolate(behind);
+      cluster.registerFirstStarts();
+      cluster.pass(1_000);
+      long version = cluster.map().version();
+
+      cluster.others(behind).forEach(cluster::kill);
+
+      assertTrue(cluster.map().version() < version);
+      assertEquals(version, cluster.history().newestMap().orElseThrow().version());
+    }
   }
 
   /** In this seed faults begin before the level is raised, and one of three nodes loses power. */

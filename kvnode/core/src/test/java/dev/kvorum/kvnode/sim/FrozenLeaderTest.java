@@ -135,6 +135,25 @@ class FrozenLeaderTest {
   }
 
   @Test
+  void aSnapshotThatCameBeforeAWriteDoesNotKeepItFromBeingRepeated() {
+    start();
+    cluster.network().blockShard(follower, cluster.shard());
+    for (int i = 0; i < 30; i++) {
+      cluster.write(put("k", "v".repeat(500)));
+    }
+    long before = cluster.replica(follower).status().commit();
+    follower.disk().faults().slowBackground(200 * MILLI);
+    cluster.network().endRestriction(follower);
+    cluster.until("a snapshot", () -> cluster.replica(follower).status().commit() > before);
+    leader.pause(PAUSE_NANOS);
+    List<Outcome.OfWrite> ends = begin(follower, ADD);
+    cluster.pass(1);
+    assertEquals(before, cluster.replica(follower).status().applied(), "not restored yet");
+
+    assertAddedOnce(ends);
+  }
+
+  @Test
   void aWriteEndsSoonAsUnknownIfItsReplicaHasLeft() {
     start();
     long shard = cluster.shard();

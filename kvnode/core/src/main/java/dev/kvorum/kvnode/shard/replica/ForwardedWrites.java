@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
+import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.ForwardId;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
@@ -37,9 +38,10 @@ public final class ForwardedWrites {
     this.lastNumber = new AtomicLong(lastNumber);
   }
 
-  /** Called before the write is sent to the leader of this term. */
-  public Write begin(long term) {
-    var write = new Write(new ForwardId(replica, lastNumber.incrementAndGet(), term));
+  /** Called before the write is sent to the leader of the term in the replica's status. */
+  public Write begin(RaftStatus status) {
+    var id = new ForwardId(replica, lastNumber.incrementAndGet(), status.term());
+    var write = new Write(id, status.commit());
     open.put(write.id, write);
     return write;
   }
@@ -57,9 +59,11 @@ public final class ForwardedWrites {
     appliedTerm = term;
   }
 
-  /** A snapshot has taken the place of entries, which may include any open write. */
-  void restored() {
-    open.values().forEach(write -> write.mayBeInSnapshot = true);
+  /** A snapshot has taken the place of the entries up to an index. */
+  void restored(long index) {
+    open.values().stream()
+        .filter(write -> write.committedBefore < index)
+        .forEach(write -> write.mayBeInSnapshot = true);
   }
 
   private Optional<Write> find(Entry entry) {
@@ -71,11 +75,16 @@ public final class ForwardedWrites {
   /** One attempt of a write. Thread-safe. */
   public final class Write implements AutoCloseable {
     private final ForwardId id;
+
+    /** The log was committed up to here before the write was sent, so its entry comes later. */
+    private final long committedBefore;
+
     private volatile @Nullable WriteResult applied;
     private volatile boolean mayBeInSnapshot;
 
-    private Write(ForwardId id) {
+    private Write(ForwardId id, long committedBefore) {
       this.id = id;
+      this.committedBefore = committedBefore;
     }
 
     public ForwardId id() {

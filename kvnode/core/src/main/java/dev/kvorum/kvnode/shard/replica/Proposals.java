@@ -246,7 +246,7 @@ final class Proposals implements StateMachine.Applied {
   /** The state was replaced by a snapshot at an index. */
   void restored(long index) {
     writes.covered(index);
-    forwarded.restored();
+    forwarded.restored(index);
     holdTimeForEarlierTerms();
     observeStamp();
   }

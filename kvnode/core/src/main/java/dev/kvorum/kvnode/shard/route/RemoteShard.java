@@ -91,7 +91,7 @@ final class RemoteShard implements Shard {
    * @param follower its term is the only one in which the write is valid
    */
   WriteResult write(Command command, RaftReplica follower, long deadlineNanos) {
-    try (ForwardedWrites.Write write = follower.forwarded().begin(follower.status().term())) {
+    try (ForwardedWrites.Write write = follower.forwarded().begin(follower.status())) {
       WriteResult answer =
           until(
                   () ->

@@ -164,9 +164,13 @@ final class SimPlatform implements NodePlatform {
     return host.termination();
   }
 
-  /** How long a request's thread waits for a processor: rarely up to two seconds. */
+  /**
+   * How long a request's thread waits for a processor: rarely up to two seconds, but not in a
+   * drill.
+   */
   private long threadDelay() {
-    boolean stalls = !context.scenario().isDirected() && random.nextInt(80) == 0;
+    boolean stalls =
+        !context.scenario().isDirected() && context.hasRequests() && random.nextInt(80) == 0;
     return stalls ? random.nextLong(2_000 * MILLI) : node.shortly();
   }
 }

@@ -113,6 +113,9 @@ record Scenario(
   /** Each chunk takes a round trip, and snapshots must arrive within a run. */
   private static final int CHUNK_BYTES_MIN_IN_ZONES = 128;
 
+  /** The keyspaces of restores make meta so large that smaller chunks take half a minute. */
+  private static final int CHUNK_BYTES_MIN_WITH_RESTORES = 32;
+
   /** Meta's entries of comparisons go on in a healed cluster, and must leave room for writes. */
   private static final long ENTRY_BYTES_MIN_WITH_COMPARISONS = 16 << 10;
 
@@ -141,12 +144,19 @@ record Scenario(
         limits(
             random,
             wal,
-            hasZones(seed) ? CHUNK_BYTES_MIN_IN_ZONES : CHUNK_BYTES_MIN,
+            chunkBytesMin(kind, seed),
             hasComparisons(kind, seed) ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0),
         wal,
         faults(kind, seed, random, shape, wal.sync()),
         random.nextLong(100 * MILLI, SECOND),
         SimFaults.Honesty.HONEST);
+  }
+
+  private static int chunkBytesMin(Kind kind, long seed) {
+    if (hasZones(seed)) {
+      return CHUNK_BYTES_MIN_IN_ZONES;
+    }
+    return kind == Kind.BACKED_UP ? CHUNK_BYTES_MIN_WITH_RESTORES : CHUNK_BYTES_MIN;
   }
 
   /** The same scenario on other disks. */

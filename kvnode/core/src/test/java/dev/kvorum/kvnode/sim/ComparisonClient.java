@@ -12,9 +12,19 @@ import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
-/** Asks for comparisons, and replaces sound replicas, while faults happen. */
-record ComparisonClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
+/**
+ * Asks for comparisons, and replaces sound replicas, while faults happen.
+ *
+ * @param hasLostNoNode a replacement needs the shard's other replicas, and the cluster may not know
+ *     yet that one is lost
+ */
+record ComparisonClient(
+    SimContext context,
+    List<SimNode> nodes,
+    SplittableRandom random,
+    BooleanSupplier hasLostNoNode) {
   void begin() {
     context
         .events()
@@ -36,7 +46,7 @@ record ComparisonClient(SimContext context, List<SimNode> nodes, SplittableRando
   }
 
   private MetaCommand nextCommand(ClusterState map) {
-    if (random.nextInt(4) > 0) {
+    if (random.nextInt(4) > 0 || !hasLostNoNode.getAsBoolean()) {
       return new ComparisonCommand.Requested();
     }
     ShardDescriptor shard = map.shards().get(random.nextInt(map.shards().size()));

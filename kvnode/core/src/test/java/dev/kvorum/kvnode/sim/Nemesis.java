@@ -4,6 +4,8 @@ import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
@@ -247,12 +249,19 @@ final class Nemesis {
    * voters, two of them gone for good, and the other two are no majority.
    */
   private boolean mayBeLost(SimNode victim) {
-    if (isNeeded(victim) || awaitsKeyspace()) {
+    if (isNeeded(victim) || awaitsKeyspace() || replacesReplica()) {
       return false;
     }
     return lost.contains(victim)
         ? isReplaced(victim)
         : lost.size() < context.scenario().lostMax() && lost.add(victim);
+  }
+
+  /** A replacement takes a voter from its shard, maybe only after the node is lost. */
+  private boolean replacesReplica() {
+    return context.history().newestMap().stream()
+        .flatMap(ClusterState::moves)
+        .anyMatch(Operation.Move::isReplacement);
   }
 
   /**

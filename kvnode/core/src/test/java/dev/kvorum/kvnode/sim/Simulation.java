@@ -110,7 +110,7 @@ final class Simulation {
       rangeClient = Optional.of(new RangeClient(context, nodes, random.split()));
     }
     if (scenario.hasComparisons()) {
-      new ComparisonClient(context, nodes, random.split()).begin();
+      new ComparisonClient(context, nodes, random.split(), nemesis::hasLostNoNode).begin();
       damageDrill = Optional.of(new DamageDrill(context, nodes, network, random.split()));
     }
     if (scenario.hasMachines()) {

@@ -55,7 +55,7 @@ final class ZoneDrill {
     }
     spread(random.nextBoolean() ? 3 : 5);
     for (String zone : new TreeSet<>(ZoneClient.ZONES.values())) {
-      drill.until("the cluster survives a zone", this::survivesZone);
+      drill.until("the cluster survives a zone", () -> survivesZone() && hasCaughtUp());
       lose(zone);
     }
     drill.until(
@@ -91,6 +91,14 @@ final class ZoneDrill {
     return map.nodes().stream().allMatch(node -> node.state().isUsable())
         && ConvergenceChecker.unfinished(map).isEmpty()
         && Survival.of(map, _ -> true, true).failure() == Survival.Failure.ZONE;
+  }
+
+  /** The replicas of the zone that was cut off before may still need a snapshot. */
+  private boolean hasCaughtUp() {
+    var convergence = new ConvergenceChecker(context, nodes);
+    return map().shards().stream()
+        .filter(shard -> !map().isLeaderless(shard))
+        .allMatch(shard -> convergence.missing(shard).isEmpty());
   }
 
   private void lose(String zone) {

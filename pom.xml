@@ -58,7 +58,8 @@
     <!-- All warnings are errors. A JDK newer than 25 may have new ones: with this false it compiles all the same. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <lint.skip>${maven.test.skip}</lint.skip>
-    <lint>-Xlint:all,-serial,-processing,-requires-automatic,-classfile</lint>
+    <!-- "path" is off because the linters have target/test-classes on their class path, which a module without tests lacks. -->
+    <lint>-Xlint:all,-serial,-processing,-requires-automatic,-classfile,-path</lint>
     <!-- Rules of Error Prone that don't fit this code:
          keys, values and log entries are byte arrays, also in records and constants;
          records and threads' states are compared by identity where the same object is meant;

@@ -43,22 +43,35 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * This build opens the data of each release and finds every key. {@code
  * src/test/resources/released} has the data directories of three killed nodes and the rows of
- * earlier scans: of 0.1.0 for each engine, and of 0.2.0 with a keyspace of each kind and two
- * backups.
+ * earlier scans: of 0.1.0 for each engine, and of the later releases with a keyspace of each kind
+ * and two backups.
  */
 @Timeout(600)
 @Tag("process")
 class ReleasedDataTest {
 
   private static final String FIRST_RELEASE = "/released/c50bb3f/";
-  private static final String SECOND_RELEASE = "/released/1c60a9d5/data.zip";
-  private static final List<String> BACKED_UP =
-      List.of("default", "lmdb", "leveldb", "memory", "sessions");
   private static final String BACKUP_KEY = "0123456789abcdef".repeat(4);
   private static final int NODES = 3;
 
   /** Much longer than needed: three nodes in one process replay a few hundred entries. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** The releases after the first. */
+  enum Release {
+    SECOND("1c60a9d5", 2, "default", "lmdb", "leveldb", "memory", "sessions"),
+    THIRD("60c6fa65", 3, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored");
+
+    final String data;
+    final int level;
+    final List<String> backedUp;
+
+    Release(String commit, int level, String... backedUp) {
+      data = "/released/" + commit + "/data.zip";
+      this.level = level;
+      this.backedUp = List.of(backedUp);
+    }
+  }
 
   @TempDir private Path folder;
 
@@ -88,39 +101,41 @@ class ReleasedDataTest {
     assertRows(rows, "default");
   }
 
-  @Test
-  void theSecondReleaseOpensWholeBeforeAndAfterItsUpgradeIsFinished() throws Exception {
-    unpack(SECOND_RELEASE);
+  @ParameterizedTest
+  @EnumSource
+  void aLaterReleaseOpensWholeBeforeAndAfterItsUpgradeIsFinished(Release release) throws Exception {
+    unpack(release.data);
     Path cluster = folder.resolve("cluster");
     start(cluster);
-    assertWhole();
-    assertDiskLevel(2, cluster);
+    assertWhole(release);
+    assertDiskLevel(release.level, cluster);
 
     kv("upgrade", "finish");
     assertDiskLevel(FeatureLevel.NEWEST, cluster);
-    assertWhole();
+    assertWhole(release);
 
     stop();
     start(cluster);
-    assertWhole();
+    assertWhole(release);
     kv("keyspaces", "undrop", "6");
     assertRows(expected("dropped"), "dropped");
   }
 
   /** TTLs go on by the wall clock in a backup, and those of these backups end in December 2036. */
-  @Test
-  void backupsOfTheSecondReleaseAreRestored() throws Exception {
-    unpack(SECOND_RELEASE);
+  @ParameterizedTest
+  @EnumSource
+  void backupsOfAReleaseAreRestored(Release release) throws Exception {
+    unpack(release.data);
     start(folder.resolve("cluster"));
-    assertRestored("backups");
+    assertRestored(release, "backups");
     kv("upgrade", "finish");
     Path key = Files.writeString(folder.resolve("backup.key"), BACKUP_KEY);
-    assertRestored("encrypted", "--key-file=" + key);
+    assertRestored(release, "encrypted", "--key-file=" + key);
   }
 
   @Test
   void aLeaderlessKeyspaceIsBackedUpOnceTheUpgradeIsFinished() throws Exception {
-    unpack(SECOND_RELEASE);
+    unpack(Release.SECOND.data);
     start(folder.resolve("cluster"));
     String backups = folder.resolve("new-backups").toString();
     String said = kv("backup", "create", "--to", backups);
@@ -136,8 +151,21 @@ class ReleasedDataTest {
         kv("backup", "cat", "latest", "--in", backups, "--keyspace=carts").lines().toList());
   }
 
-  private void assertWhole() throws Exception {
-    for (String keyspace : BACKED_UP) {
+  @Test
+  void theThirdReleaseKeepsItsCounterItsFactorAndItsRestoreRecord() throws Exception {
+    unpack(Release.THIRD.data);
+    start(folder.resolve("cluster"));
+    kv("upgrade", "finish");
+
+    assertEquals("7", kv("add", "count", "2").strip());
+    assertEquals(1, admin("keyspaces/leveldb").path("replicationFactor").asInt());
+    JsonNode record = admin("restores").path("restores").path(0);
+    assertEquals("drill", record.path("name").asText(), record::toString);
+    assertEquals("completed", record.path("phase").asText(), record::toString);
+  }
+
+  private void assertWhole(Release release) throws Exception {
+    for (String keyspace : release.backedUp) {
       assertRows(expected(keyspace), keyspace);
     }
     assertRows(expected("carts"), "carts");
@@ -148,8 +176,8 @@ class ReleasedDataTest {
     assertTrue(users.contains("orders"), users);
   }
 
-  private void assertRestored(String backups, String... options) throws Exception {
-    for (String keyspace : BACKED_UP) {
+  private void assertRestored(Release release, String backups, String... options) throws Exception {
+    for (String keyspace : release.backedUp) {
       String copy = backups + "-" + keyspace;
       var words = new ArrayList<>(List.of("backup", "restore", "latest", "--as=" + copy));
       words.addAll(List.of("--in=" + folder.resolve(backups), "--keyspace=" + keyspace));
@@ -162,14 +190,15 @@ class ReleasedDataTest {
 
   /** Only such nodes get replicas of a new keyspace. */
   private boolean areAllHeard() {
-    try (InputStream answer =
-        URI.create("http://127.0.0.1:" + adminPort(0) + "/admin/cluster").toURL().openStream()) {
-      JsonNode cluster = new ObjectMapper().readTree(answer);
-      return cluster.path("conductorHeard").asBoolean()
-          && cluster
-              .path("nodes")
-              .valueStream()
-              .allMatch(node -> node.path("reachable").asBoolean());
+    JsonNode cluster = admin("cluster");
+    return cluster.path("conductorHeard").asBoolean()
+        && cluster.path("nodes").valueStream().allMatch(node -> node.path("reachable").asBoolean());
+  }
+
+  private JsonNode admin(String path) {
+    URI uri = URI.create("http://127.0.0.1:" + adminPort(0) + "/admin/" + path);
+    try (InputStream answer = uri.toURL().openStream()) {
+      return new ObjectMapper().readTree(answer);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -52,7 +52,7 @@ public class TlsProcessTest {
       roll(cluster, "--tls-nodes=required", "--access=enforced");
       ProcessCluster.await(
           "the upgrade is finished",
-          () -> kv(0, "upgrade --json").out().contains("\"level\":3,\"newestLevel\""));
+          () -> kv(0, "upgrade --json").out().contains("\"level\":4,\"newestLevel\""));
       succeeded(kv(0, "users add orders --grant default:orders/:read,write"));
       String token = succeeded(kv(1, "tokens create orders")).strip();
       assertEquals(401, status(cluster, 2, ""));

@@ -7,20 +7,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The chart and the manifests of the last release, from the history. */
-public final class ReleasedFiles {
+/** The chart and the manifests of a release, from the history. */
+public record ReleasedFiles(String commit) {
 
-  private static final String COMMIT = "1c60a9d5";
+  /** 0.2.0, whose chart and samples had a CronJob of their own. */
+  public static final ReleasedFiles SECOND = new ReleasedFiles("1c60a9d5");
 
-  private ReleasedFiles() {}
+  public static final ReleasedFiles LAST = new ReleasedFiles("60c6fa65");
 
   /** Writes {@code helm} and {@code manifests} into the folder, and returns it. */
-  public static Path extract(Path folder) throws IOException, InterruptedException {
+  public Path extract(Path folder) throws IOException, InterruptedException {
     String archive = folder.resolve("released.tar").toAbsolutePath().toString();
     Program.Answer archived =
         Program.orSkip("git", "what was released", folder)
-            .run(List.of("-C", "..", "archive", "--output", archive, COMMIT, "helm", "manifests"));
-    assumeTrue(archived.exit() == 0, "this checkout lacks the last release: " + archived.err());
+            .run(List.of("-C", "..", "archive", "--output", archive, commit, "helm", "manifests"));
+    assumeTrue(archived.exit() == 0, "this checkout lacks that release: " + archived.err());
     Program.Answer extracted =
         Program.orSkip("tar", "what was released", folder)
             .run(List.of("-xf", archive, "-C", folder.toString()));

@@ -31,7 +31,7 @@ class BackupUpgradeTest {
     cluster.installation().ownOrSkip();
     assumeFalse(settings.releasedNodeImage().isEmpty(), "E2E_KVNODE_IMAGE_RELEASED names no image");
     cluster.installation().dropSpare();
-    Path chart = ReleasedFiles.extract(scratch).resolve("helm/kvorum");
+    Path chart = ReleasedFiles.LAST.extract(scratch).resolve("helm/kvorum");
     try (S3Server s3 = new S3Server(settings, scratch)) {
       BackupJob.prepare(cluster, s3.variables());
       try {

@@ -52,7 +52,7 @@ class BackupChartLiveTest {
     backups = new LiveBackups(given);
     Files.writeString(scratch.resolve("kubeconfig"), server.kubeconfig());
     Path values = Files.writeString(scratch.resolve("values.yaml"), VALUES);
-    Path chart = ReleasedFiles.extract(scratch).resolve("helm/kvorum");
+    Path chart = ReleasedFiles.SECOND.extract(scratch).resolve("helm/kvorum");
     // The release has no such CRD, and Helm adopts none that it hasn't made.
     server
         .client()

@@ -36,7 +36,7 @@ class BackupTakeoverLiveTest {
   void begin(LiveCluster given, @TempDir Path scratch) throws Exception {
     cluster = given;
     backups = new LiveBackups(given);
-    samples = ReleasedFiles.extract(scratch).resolve("manifests");
+    samples = ReleasedFiles.SECOND.extract(scratch).resolve("manifests");
     cluster.create(3, "storage: {size: 1Gi}", "access: {mode: Observe}");
   }
 

@@ -94,7 +94,7 @@ public final class FeatureLevel {
   public static final int LEADERLESS_GROUPS = 3;
 
   /** The newest one that this build knows. */
-  public static final int NEWEST = 3;
+  public static final int NEWEST = 4;
 
   private FeatureLevel() {}
 
@@ -104,6 +104,7 @@ public final class FeatureLevel {
       case FIRST -> "0.1.0";
       case 2 -> "0.2.0";
       case 3 -> "0.3.0";
+      case 4 -> "0.4.0";
       default -> "a later version";
     };
   }

@@ -65,7 +65,7 @@ class ClusterVerbsTest {
         kv-0  0        member  yes        2         1      -     127.0.0.1:7081  7
         #1    1        member  no         3         0      -     127.0.0.1:7082  17446744073709551615
         #2    2        member  no         3         0      -     127.0.0.1:7083  101
-        #3    3        member  no         2         0      -     127.0.0.1:7084  102
+        #3    4        member  no         2         0      -     127.0.0.1:7084  102
         """,
         run(0, "nodes", "list").out());
     assertTrue(run(0, "nodes", "list", "--json").out().startsWith("[{\"id\":\"7\""));
@@ -147,12 +147,12 @@ class ClusterVerbsTest {
     assertEquals(
         """
         NODE  FEATURE LEVEL
-        kv-0  3
-        #1    3
+        kv-0  4
+        #1    4
         #2    1
-        #3    3
+        #3    4
 
-        The cluster uses feature level 1, and 3 is the newest.
+        The cluster uses feature level 1, and 4 is the newest.
         The upgrade can't be finished: node 2 is old
         """,
         run(0, "upgrade").out());
@@ -160,10 +160,10 @@ class ClusterVerbsTest {
     servers.cluster.levels.old.clear();
     assertTrue(run(0, "upgrade").out().contains("'kv upgrade finish' does it now"));
     assertEquals(
-        "the cluster uses feature level 3; older versions can't join it any more\n",
+        "the cluster uses feature level 4; older versions can't join it any more\n",
         run(0, "upgrade", "finish").out());
     assertTrue(run(0, "upgrade").out().contains("The upgrade is finished"));
-    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":3,"));
+    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":4,"));
   }
 
   @Test

@@ -68,7 +68,7 @@ final class DirectedCluster implements AutoCloseable {
 
   DirectedCluster(Scenario scenario) {
     context = SimContext.of(scenario, Trace.SILENT);
-    var random = new SplittableRandom(scenario.seed());
+    var random = new SplittableRandom(scenario.streams().seed());
     network = new SimNetwork(context, random.split(), nodes);
     for (int i = 0; i < scenario.shape().nodes(); i++) {
       nodes.add(new SimNode(context, network, i, random.split()));

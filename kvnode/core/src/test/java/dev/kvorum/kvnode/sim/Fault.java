@@ -1,10 +1,5 @@
 package dev.kvorum.kvnode.sim;
 
-import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
-
 /** The faults that the simulation injects. */
 enum Fault {
   /** The power of a node fails: data that was not forced is lost or torn. */
@@ -60,34 +55,21 @@ enum Fault {
   /**
    * An impostor greets all nodes in a node's name, with a boot number that it never had. For a
    * while it also answers at the node's address, and refuses every connection as from an old copy
-   * or a removed node. Only in {@link Scenario.Kind#DECEIVED}.
+   * or a removed node.
    */
   IMPOSTOR,
-  /**
-   * Some requests between nodes arrive many seconds late. Only in {@link Scenario.Kind#LEADERLESS}.
-   */
+  /** Some requests between nodes arrive many seconds late. */
   HELD_BACK,
   /**
    * A node transfers its leaderships and then gets no Raft messages for a while, so it believes
-   * that it still leads. Requests still reach it. Only in {@link Scenario.Kind#BACKED_UP}, while a
-   * cut waits for a late view.
+   * that it still leads. Requests still reach it. It also strikes while a cut waits for a late
+   * view.
    */
   UNNOTICED_TRANSFER,
-  /**
-   * Requests to a node are held up while it transfers its leaderships and gets them back. Only in
-   * {@link Scenario.Kind#COUNTED}.
-   */
+  /** Requests to a node are held up while it transfers its leaderships and gets them back. */
   RETURNING_LEADER,
   /**
    * A node can send but hears nothing for about a second, and leaders change before it does again.
-   * Only in {@link Scenario.Kind#COUNTED}.
    */
-  DEAF_FOLLOWER;
-
-  private static final Set<Fault> OF_ONE_KIND =
-      EnumSet.of(IMPOSTOR, HELD_BACK, UNNOTICED_TRANSFER, RETURNING_LEADER, DEAF_FOLLOWER);
-
-  /** The faults of all kinds of scenarios, in the order of their declaration. */
-  static final List<Fault> OF_ALL =
-      Arrays.stream(values()).filter(kind -> !OF_ONE_KIND.contains(kind)).toList();
+  DEAF_FOLLOWER
 }

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,7 +63,8 @@ class FeatureLevelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
+  @ValueSource(ints = {1, 2, 3})
+  @Tag("gate")
   void anUpgradeCanBeUndoneUntilItIsFinished(int old) {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.nodes().forEach(node -> install(cluster, node, old));

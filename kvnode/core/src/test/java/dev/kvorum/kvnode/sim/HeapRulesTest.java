@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -105,6 +106,7 @@ class HeapRulesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("gate")
   void idempotencyRecordsOfAllShardsShareOneLimitAndExpireWhileIdle(EngineKind engine) {
     start(engine, 2);
     cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));

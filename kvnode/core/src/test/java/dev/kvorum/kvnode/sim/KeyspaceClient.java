@@ -34,7 +34,6 @@ final class KeyspaceClient {
   private static final long WATCH_NANOS = 20 * MILLI;
   private static final int WRITERS = 4;
   private static final int KEEP_HOURS_MAX = 3;
-  private static final long HISTORY_MILLIS_MAX = 3_000;
   private static final long HOUR_NANOS = Scenario.BALANCER_LIMITS.hourMillis() * MILLI;
 
   /** Nodes' clocks run at different rates. */
@@ -59,9 +58,6 @@ final class KeyspaceClient {
 
   void begin() {
     administrateLater();
-    if (context.scenario().hasWatches()) {
-      changeHistoryLater(0);
-    }
     watchLater();
     for (int i = 0; i < WRITERS; i++) {
       new Writer().goOn();
@@ -84,43 +80,6 @@ final class KeyspaceClient {
                 administrateLater();
               }
             });
-  }
-
-  /**
-   * Turns the history of the first keyspace on, changes it, and turns it off now and then. In the
-   * end it is on.
-   */
-  private void changeHistoryLater(long nanos) {
-    context
-        .events()
-        .after(
-            nanos + random.nextLong(100 * MILLI),
-            () -> {
-              SimNode node = MetaClient.someNode(nodes, random);
-              boolean isOver = !context.hasFaults();
-              long millis =
-                  isOver || random.nextInt(4) > 0 ? random.nextLong(100, HISTORY_MILLIS_MAX) : 0;
-              node.after(
-                  node.shortly(),
-                  () ->
-                      node.map()
-                          .filter(map -> map.level() >= FeatureLevel.KEYSPACES)
-                          .ifPresent(
-                              _ ->
-                                  MetaClient.propose(
-                                      node,
-                                      new KeyspaceCommand.SetHistory(Keyspace.FIRST, millis))));
-              if (!stopped || !hasHistory()) {
-                changeHistoryLater(SECOND);
-              }
-            });
-  }
-
-  private boolean hasHistory() {
-    return ConvergenceChecker.newest(nodes)
-        .flatMap(map -> map.keyspace(Keyspace.FIRST))
-        .filter(keyspace -> keyspace.settings().historyMillis() > 0)
-        .isPresent();
   }
 
   private void watchLater() {

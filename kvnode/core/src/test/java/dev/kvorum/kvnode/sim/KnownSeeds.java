@@ -19,7 +19,7 @@ final class KnownSeeds {
     List<Long> seeds = Share.parse(args[0]).of(LongStream.rangeClosed(1, COUNT).boxed().toList());
     try {
       for (Scenario.Kind kind : Scenario.Kind.values()) {
-        SimulationTest.runs(kind, seeds.getFirst(), seeds.size(), SECONDS);
+        SimulationTest.runs(kind, seeds, SECONDS);
       }
     } catch (RuntimeException | AssertionError e) {
       e.printStackTrace(System.out);

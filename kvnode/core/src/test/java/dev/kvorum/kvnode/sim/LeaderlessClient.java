@@ -122,7 +122,7 @@ final class LeaderlessClient {
   /** The write may be stuck on its node while the others delete the key and forget that. */
   private void writeShortLived(SimNode node, Input input) {
     String key = all.keys().shortLived();
-    if (all.context().scenario().hasLeaderlessOnly()
+    if (all.context().scenario().isMostlyLeaderless()
         && stallNanosMax > 0
         && random.nextInt(STALLS_ONE_IN) == 0) {
       write(node, key, input, () -> stallBeforeNextAttempt(node));

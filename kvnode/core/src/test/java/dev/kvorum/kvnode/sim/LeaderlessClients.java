@@ -58,11 +58,11 @@ final class LeaderlessClients {
 
   void begin() {
     createLater();
-    int clients = context.scenario().hasLeaderlessOnly() ? CLIENTS_ALONE : CLIENTS;
+    int clients = context.scenario().isMostlyLeaderless() ? CLIENTS_ALONE : CLIENTS;
     for (int i = 1; i <= clients; i++) {
       new LeaderlessClient(this, i, random.split()).goOn();
     }
-    if (context.scenario().hasLeaderlessBackups()) {
+    if (context.scenario().has(Feature.LEADERLESS_BACKUPS)) {
       new LeaderlessBackupClient(this, random.split()).goOn();
     }
   }

@@ -13,8 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * The file {@code src/test/resources/sim/mutants.txt}: for each mutant a line with its name and a
- * seed that finds it. A change of {@link Scenario} changes what all seeds do; {@code .ci/full
- * mutants} then finds new ones and writes them there.
+ * seed that finds it. It is only a cache, which {@code .ci/full mutants} renews.
  */
 final class MutantSeeds {
 

@@ -2,11 +2,11 @@ package dev.kvorum.kvnode.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,12 +30,9 @@ class MutantTest {
   @Tag("gate")
   @Tag("simulation")
   void everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne() {
-    MutantSeeds known = MutantSeeds.read();
     System.out.println(HEAD);
     List<Mutant> escaped =
-        Share.parse(Share.CHOSEN).of(List.of(Mutant.values())).parallelStream()
-            .filter(mutant -> !isCaughtBySeed(mutant, known.of(mutant)))
-            .toList();
+        escaped(Share.parse(Share.CHOSEN).of(List.of(Mutant.values())), MutantSeeds.read());
     if (!escaped.isEmpty()) {
       System.out.println("their known seeds don't find them; others: " + hunting(escaped));
     }
@@ -47,26 +44,32 @@ class MutantTest {
   }
 
   /**
-   * Finds new seeds for the mutants in {@code -Dsim.mutant=} ({@code all}, or names with commas)
-   * and writes them to the file. Begins at a random seed or {@code -Dsim.from=}.
+   * Renews the file of seeds for the mutants in {@code -Dsim.mutant=} ({@code all}, or names with
+   * commas). A seed that still finds its mutant stays. The search begins at {@code -Dsim.from=}.
    */
   @Test
   @Tag("slow")
   @EnabledIfSystemProperty(named = "sim.mutant", matches = ".+")
-  void everyMutantIsCaughtByOneOfManyNewSeeds() {
+  void everyMutantIsCaughtByOneOfManySeeds() {
     MutantSeeds known = MutantSeeds.read();
-    long from = Long.getLong("sim.from", RandomGenerator.getDefault().nextLong(1, 1L << 40));
+    long from = Long.getLong("sim.from", 1);
     System.out.printf("mutants: seeds from %d on%n%s%n", from, HEAD);
-    List<Mutant> missed =
-        wanted(System.getProperty("sim.mutant")).stream()
-            .filter(
-                mutant -> {
-                  var caught = new MutantHunt(mutant, from, SEEDS_MAX, SECONDS).run();
-                  caught.ifPresent(each -> known.put(mutant, each.seed()));
-                  return !isCaught(caught);
-                })
-            .toList();
+    List<Mutant> missed = new ArrayList<>();
+    for (Mutant mutant : escaped(wanted(System.getProperty("sim.mutant")), known)) {
+      var caught = new MutantHunt(mutant, from, SEEDS_MAX, SECONDS).run();
+      if (isCaught(caught)) {
+        known.put(mutant, caught.orElseThrow().seed());
+      } else {
+        missed.add(mutant);
+      }
+    }
     assertEquals(List.of(), missed, "mutants that no seed has found");
+  }
+
+  private static List<Mutant> escaped(List<Mutant> mutants, MutantSeeds known) {
+    return mutants.parallelStream()
+        .filter(mutant -> !isCaughtBySeed(mutant, known.of(mutant)))
+        .toList();
   }
 
   /** The command that finds new seeds for mutants. */

@@ -4,10 +4,6 @@ import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.Operation;
-import dev.kvorum.kvnode.meta.ShardChange;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
@@ -39,8 +35,7 @@ final class Nemesis {
   private final List<Fault> kinds;
   private final List<Runnable> remedies = new ArrayList<>();
 
-  /** Nodes that may have lost acknowledged data, and then can't take part any more. */
-  private final Set<SimNode> lost = new HashSet<>();
+  private final NodeLosses losses;
 
   /** Nodes whose disks don't belong to the first members of the cluster: they have to join. */
   private final Set<SimNode> joining = new HashSet<>();
@@ -61,6 +56,7 @@ final class Nemesis {
     this.record = record;
     this.random = random;
     kinds = List.copyOf(context.scenario().faults());
+    losses = new NodeLosses(context);
   }
 
   void begin() {
@@ -113,7 +109,7 @@ final class Nemesis {
 
   /** Whether no node was lost for good. */
   boolean hasLostNoNode() {
-    return lost.isEmpty();
+    return losses.isEmpty();
   }
 
   private void injectRandomFault() {
@@ -200,7 +196,7 @@ final class Nemesis {
       case DAMAGE -> damage(victim);
       case WALL_JUMP -> {
         long most =
-            Duration.ofHours(context.scenario().hasLeaderlessOnly() ? 365 * 24 : 10).toMillis();
+            Duration.ofHours(context.scenario().isMostlyLeaderless() ? 365 * 24 : 10).toMillis();
         victim.clock().jump(random.nextLong(-most, most));
         yield true;
       }
@@ -241,80 +237,7 @@ final class Nemesis {
 
   /** With relaxed sync a node that loses power can't take part any more. */
   private boolean mayLosePower(SimNode victim) {
-    return !relaxed() || mayBeLost(victim);
-  }
-
-  /**
-   * A lost node may be lost again once other replicas replace its own. Otherwise the group has four
-   * voters, two of them gone for good, and the other two are no majority.
-   */
-  private boolean mayBeLost(SimNode victim) {
-    if (isNeeded(victim) || awaitsKeyspace() || replacesReplica()) {
-      return false;
-    }
-    return lost.contains(victim)
-        ? isReplaced(victim)
-        : lost.size() < context.scenario().lostMax() && lost.add(victim);
-  }
-
-  /** A replacement takes a voter from its shard, maybe only after the node is lost. */
-  private boolean replacesReplica() {
-    return context.history().newestMap().stream()
-        .flatMap(ClusterState::moves)
-        .anyMatch(Operation.Move::isReplacement);
-  }
-
-  /**
-   * Whether the only keyspace that clients use is yet to be made. That needs a live node for each
-   * replica, and without it the run proves nothing.
-   */
-  private boolean awaitsKeyspace() {
-    return context.scenario().hasLeaderlessOnly()
-        && context
-            .history()
-            .newestMap()
-            .filter(map -> map.keyspace(LeaderlessClients.NAME).isPresent())
-            .filter(map -> !map.isFounding(LeaderlessClients.NAME))
-            .isEmpty();
-  }
-
-  private boolean isNeeded(SimNode victim) {
-    List<Long> sound =
-        nodes.stream().filter(node -> !lost.contains(node)).map(SimNode::id).toList();
-    return context.history().newestMap().stream()
-        .flatMap(map -> map.shards().stream())
-        .anyMatch(
-            shard -> isNeeded(shard, victim.id()) || isNeededOfFour(shard, victim.id(), sound));
-  }
-
-  /**
-   * Whether a shard is down to two voters, as while a dead one is replaced, and a node has a voter.
-   * The map shows a new voter before the shard has committed its vote.
-   */
-  static boolean isNeeded(ShardDescriptor shard, long node) {
-    int promised = shard.change() instanceof ShardChange.Promote ? 1 : 0;
-    return shard.voters().size() - promised <= 2 && shard.votingNodes().contains(node);
-  }
-
-  /** Four voters, as while one of five is replaced, can't spare a node beside one that is lost. */
-  private static boolean isNeededOfFour(ShardDescriptor shard, long node, List<Long> sound) {
-    List<Long> voting = shard.votingNodes();
-    int promised = shard.change() instanceof ShardChange.Promote ? 1 : 0;
-    return voting.size() - promised == 4
-        && voting.contains(node)
-        && voting.stream().anyMatch(other -> other != node && !sound.contains(other));
-  }
-
-  private boolean isReplaced(SimNode victim) {
-    return context
-        .history()
-        .newestMap()
-        .filter(
-            map ->
-                map.nodes().stream()
-                    .filter(node -> node.ordinal() == victim.ordinal() && node.id() != victim.id())
-                    .allMatch(former -> map.isEmpty(former.id())))
-        .isPresent();
+    return !relaxed() || losses.tryLose(victim);
   }
 
   private boolean relaxed() {
@@ -330,9 +253,6 @@ final class Nemesis {
   }
 
   private boolean blackout() {
-    if (relaxed()) {
-      return false; // no node would come back
-    }
     nodes.forEach(node -> kill(node, node.disk()::crash));
     return true;
   }
@@ -453,11 +373,11 @@ final class Nemesis {
   }
 
   private boolean wipe(SimNode victim) {
-    if (lost.contains(victim) || !mayBeLost(victim)) {
+    if (losses.contains(victim) || !losses.tryLose(victim)) {
       return false;
     }
     victim.wipe();
-    if (context.scenario().hasAdministrator()) {
+    if (context.scenario().has(Feature.ADMINISTRATOR)) {
       joining.add(victim);
     }
     restartLater(victim);

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.sim;
 
+import static dev.kvorum.kvnode.meta.IntendedRole.LEARNER;
+import static dev.kvorum.kvnode.meta.IntendedRole.LEAVING;
+import static dev.kvorum.kvnode.meta.IntendedRole.VOTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +17,10 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The faults leave a cluster of which Kvorum promises something. */
@@ -21,9 +28,33 @@ class NemesisTest {
 
   @Test
   void bothOtherVotersAreNeededUntilAThirdOneHasItsVote() {
-    assertFalse(Nemesis.isNeeded(threeVoters(ShardChange.NONE), 10));
-    assertTrue(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 10));
-    assertFalse(Nemesis.isNeeded(threeVoters(new ShardChange.Promote(3)), 40));
+    assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER), 1));
+    assertFalse(outlives(shard(new ShardChange.Promote(3), VOTER, VOTER, VOTER), 1));
+    assertTrue(outlives(shard(new ShardChange.Promote(3), VOTER, VOTER, VOTER), 3));
+    assertTrue(outlives(shard(new ShardChange.Promote(3), VOTER, VOTER, VOTER), 4));
+  }
+
+  @Test
+  void fourVotersSpareOneNodeAndFiveSpareTwo() {
+    assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, VOTER), 1));
+    assertFalse(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, VOTER), 1, 2));
+    assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, VOTER, VOTER), 1, 2));
+  }
+
+  @Test
+  void aLostReplicaCountsAsAVoterBeforeItIsPromotedAndUntilItHasLeft() {
+    assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, LEARNER), 1));
+    assertFalse(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, LEARNER), 1, 4));
+    assertFalse(
+        outlives(shard(new ShardChange.Leave(4, VOTER), VOTER, VOTER, VOTER, LEAVING), 1, 4));
+    assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, LEAVING), 1, 4));
+  }
+
+  @Test
+  void aVoterThatIsBeingReplacedMakesNoMajority() {
+    ShardDescriptor shard = shard(ShardChange.NONE, VOTER, VOTER, VOTER);
+    assertFalse(NodeLosses.keepsMajority(shard, Set.of(3L), node -> node == 1));
+    assertTrue(NodeLosses.keepsMajority(shard, Set.of(3L), node -> node == 3));
   }
 
   /** Otherwise a node with an old map hides that a shard is down to two voters. */
@@ -43,24 +74,38 @@ class NemesisTest {
     }
   }
 
-  /** In this seed faults begin before the level is raised, and one of three nodes loses power. */
   @Test
   void noNodeIsLostBeforeTheOnlyKeyspaceOfTheClientsIsMade() {
-    Scenario scenario = Scenario.of(Scenario.Kind.LEADERLESS, 7_403_003_271L, 10);
-    RunTotals totals = Simulation.run(scenario, Trace.SILENT).totals();
-    assertTrue(totals.counted("leaderless writes") > 0);
+    assertFalse(mayLoseANodeAtOnce(Scenario.Kind.LEADERLESS));
+    assertTrue(mayLoseANodeAtOnce(Scenario.Kind.RESHAPED));
   }
 
-  private static ShardDescriptor threeVoters(ShardChange change) {
+  private static boolean mayLoseANodeAtOnce(Scenario.Kind kind) {
+    return LongStream.rangeClosed(1, 10)
+        .mapToObj(seed -> SimContext.of(Scenario.of(kind, seed, 10), Trace.SILENT))
+        .anyMatch(
+            context -> {
+              var random = new SplittableRandom(1);
+              var network = new SimNetwork(context, random, List.of());
+              return new NodeLosses(context).tryLose(new SimNode(context, network, 0, random));
+            });
+  }
+
+  private static boolean outlives(ShardDescriptor shard, long... lost) {
+    return NodeLosses.keepsMajority(
+        shard, Set.of(), node -> LongStream.of(lost).anyMatch(each -> each == node));
+  }
+
+  /** Replica n is on node n. */
+  private static ShardDescriptor shard(ShardChange change, IntendedRole... roles) {
     return new ShardDescriptor(
         5,
         "default",
         HashRange.ALL,
         1,
-        List.of(
-            new Placement(1, 10, IntendedRole.VOTER),
-            new Placement(2, 20, IntendedRole.VOTER),
-            new Placement(3, 30, IntendedRole.VOTER)),
+        IntStream.rangeClosed(1, roles.length)
+            .mapToObj(number -> new Placement(number, number, roles[number - 1]))
+            .toList(),
         change,
         ShardPhase.ACTIVE,
         ShardSettings.INITIAL,

@@ -45,7 +45,7 @@ final class RunChecker {
 
   void of(Recorder recorder) {
     readAll(recorder);
-    if (context.scenario().hasWriters()) {
+    if (context.scenario().has(Feature.WRITERS)) {
       readCounters();
     }
     History history = recorder.history();

@@ -152,7 +152,7 @@ final class SeedRunner {
 
   /** Runs one seed and writes a trace of all events. */
   static RunTotals replay(Scenario scenario) {
-    Path file = TRACES.resolve("seed-" + scenario.seed() + ".log");
+    Path file = TRACES.resolve("seed-" + scenario.streams().seed() + ".log");
     try {
       Files.createDirectories(TRACES);
       try (Writer text = Files.newBufferedWriter(file)) {
@@ -168,10 +168,10 @@ final class SeedRunner {
   private static String words(Scenario scenario, Throwable failure) {
     return "seed %d: %s%n  replay with a trace: mvn -pl kvnode/core -am test -Dtest=SimulationTest#keepsItsPromisesUnderFaults -Dsurefire.failIfNoSpecifiedTests=false -Dsim.kind=%s -Dsim.seed=%d -Dsim.seconds=%d"
         .formatted(
-            scenario.seed(),
+            scenario.streams().seed(),
             reason(failure),
-            scenario.kind(),
-            scenario.seed(),
+            scenario.streams().kind(),
+            scenario.streams().seed(),
             scenario.nanos() / EventQueue.SECOND);
   }
 

@@ -1,25 +1,32 @@
 package dev.kvorum.kvnode.sim;
 
 import java.util.List;
+import java.util.stream.Stream;
 
-/** One of some equal parts of the known seeds and mutants. {@code -Dsim.share=2/5} chooses it. */
-record Share(int number, int count) {
+/**
+ * Some of the equal parts of the known seeds and mutants: {@code -Dsim.share=2,4/5} chooses two.
+ */
+record Share(List<Integer> numbers, int count) {
 
   /** Everything, unless the property is set. */
   static final String CHOSEN = System.getProperty("sim.share", "1/1");
 
   Share {
-    if (number < 1 || number > count) {
-      throw new IllegalArgumentException("there is no share " + number + " of " + count);
+    if (numbers.stream().anyMatch(number -> number < 1 || number > count)) {
+      throw new IllegalArgumentException("there are no shares " + numbers + " of " + count);
     }
   }
 
   static Share parse(String text) {
     String[] parts = text.split("/");
-    return new Share(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+    return new Share(
+        Stream.of(parts[0].split(",")).map(Integer::valueOf).toList(), Integer.parseInt(parts[1]));
   }
 
   <T> List<T> of(List<T> all) {
-    return all.subList(all.size() * (number - 1) / count, all.size() * number / count);
+    return numbers.stream()
+        .map(number -> all.subList(all.size() * (number - 1) / count, all.size() * number / count))
+        .flatMap(List::stream)
+        .toList();
   }
 }

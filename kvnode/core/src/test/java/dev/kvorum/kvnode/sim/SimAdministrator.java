@@ -44,7 +44,7 @@ final class SimAdministrator {
         .events()
         .after(
             random.nextLong(
-                50 * MILLI, context.scenario().hasLeaderlessOnly() ? SECOND : 3 * SECOND),
+                50 * MILLI, context.scenario().isMostlyLeaderless() ? SECOND : 3 * SECOND),
             () -> {
               if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
@@ -86,17 +86,17 @@ final class SimAdministrator {
   }
 
   private String keyspace() {
-    return context.scenario().hasLeaderlessOnly()
+    return context.scenario().isMostlyLeaderless()
         ? LeaderlessClients.NAME
         : ClusterState.DEFAULT_KEYSPACE;
   }
 
   private Optional<MetaCommand> nextCommand(ClusterState map) {
     SimNode other = nodes.get(random.nextInt(nodes.size()));
-    if (context.scenario().hasLeaderlessOnly() && random.nextBoolean()) {
+    if (context.scenario().isMostlyLeaderless() && random.nextBoolean()) {
       return move(map, other);
     }
-    return switch (random.nextInt(context.scenario().hasLeaderlessOnly() ? 7 : 11)) {
+    return switch (random.nextInt(context.scenario().isMostlyLeaderless() ? 7 : 11)) {
       case 0 -> Optional.of(new NodeCommand.NodeDrained(other.id()));
       case 1, 2 -> Optional.of(new NodeCommand.NodeUndrained(other.id()));
       case 3 -> move(map, other);

@@ -73,7 +73,7 @@ final class SimClient {
     this.nodes = nodes;
     this.recorder = recorder;
     this.random = random;
-    idlePeriods = new IdlePeriods(context.scenario().seed(), context.scenario().nanos());
+    idlePeriods = new IdlePeriods(context.scenario());
   }
 
   void begin() {
@@ -105,7 +105,7 @@ final class SimClient {
       return;
     }
     int dice = onlyReads() ? random.nextInt(45, 100) : random.nextInt(100);
-    if (dice < 45 && context.scenario().hasLocks() && random.nextInt(4) == 0) {
+    if (dice < 45 && context.scenario().has(Feature.LOCKS) && random.nextInt(4) == 0) {
       ClientWrite.beginTogether(this, someWrites(), node.get());
     } else if (dice < 45) {
       write(key, node.get());

@@ -86,6 +86,7 @@ final class SimNetwork {
   private final SimContext context;
   private final SplittableRandom random;
   private final List<SimNode> nodes;
+  private final int distantNode;
   private final Map<Link, Integer> cuts = new HashMap<>();
   private final Map<Link, Long> lastArrival = new HashMap<>();
   private final Map<Integer, Long> lateness = new HashMap<>();
@@ -105,6 +106,7 @@ final class SimNetwork {
     this.context = context;
     this.random = random;
     this.nodes = nodes;
+    distantNode = context.scenario().random("distant node").nextInt(3);
   }
 
   Conditions conditions() {
@@ -286,11 +288,11 @@ final class SimNetwork {
         }
         var request = new SimRequest(from, handler);
         nodes.stream()
-            .filter(other -> other.id() == node)
+            .filter(other -> other != from && other.id() == node)
             .findFirst()
             .ifPresentOrElse(
                 to -> carryRequest(from, to, payload, request),
-                () -> refuseIfHealed(from, request));
+                () -> refuseWithoutLane(from, node, request));
         long sentAt = from.clock().nanos();
         return () -> {
           long waitedMillis = (from.clock().nanos() - sentAt) / MILLI;
@@ -304,11 +306,12 @@ final class SimNetwork {
   }
 
   /**
-   * Real nodes refuse a request at once if they have no connection for it. While faults go on, a
-   * request to a node that is lost for good vanishes, as if its connection had not timed out yet.
+   * Real nodes refuse a request at once if they have no connection for it, as for one to
+   * themselves. While faults go on, a request to a node that is lost for good vanishes, as if its
+   * connection had not timed out yet.
    */
-  private void refuseIfHealed(SimNode from, SimRequest request) {
-    if (!context.hasFaults()) {
+  private void refuseWithoutLane(SimNode from, long to, SimRequest request) {
+    if (to == from.id() || !context.hasFaults()) {
       from.after(0, () -> request.refused("no lane is open"));
     }
   }
@@ -434,7 +437,7 @@ final class SimNetwork {
 
   /** Forwarded writes are refused or lose their answers, often while shards split or merge. */
   private boolean disturbsWriters() {
-    return context.scenario().hasWriters() && context.hasFaults() && random.nextInt(5) == 0;
+    return context.scenario().has(Feature.WRITERS) && context.hasFaults() && random.nextInt(5) == 0;
   }
 
   private long heldBack() {
@@ -445,7 +448,7 @@ final class SimNetwork {
 
   /** Some leaders then hold for long before the last view is taken, and much happens meanwhile. */
   private long lateHold(byte[] request) {
-    if (!context.scenario().hasLateHolds()
+    if (!context.scenario().has(Feature.LATE_HOLDS)
         || (request[0] & 0xff) != CutRequest.HOLD
         || random.nextInt(4) > 0) {
       return 0;
@@ -478,7 +481,7 @@ final class SimNetwork {
     long at =
         context.now()
             + random.nextLong(20 * MICRO, conditions.delayNanosMax() + 21 * MICRO)
-            + context.scenario().distanceNanos(link.from())
+            + distanceNanos(link.from())
             + lateness.getOrDefault(link.to(), 0L);
     return switch (conditions.order()) {
       case ANY -> at;
@@ -488,6 +491,14 @@ final class SimNetwork {
         yield inOrder;
       }
     };
+  }
+
+  /** The delay of all that a node sends. */
+  private long distanceNanos(int ordinal) {
+    if (!context.scenario().has(Feature.DISTANCES)) {
+      return 0;
+    }
+    return ordinal == distantNode ? 12 * MILLI : 2 * MILLI;
   }
 
   private static String describe(Link link, Message message) {

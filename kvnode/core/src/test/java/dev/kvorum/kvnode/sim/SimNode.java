@@ -22,7 +22,6 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -76,7 +75,9 @@ final class SimNode {
     this.ordinal = ordinal;
     this.random = random;
     disk = new SimDisk(random.nextLong());
-    engines = new SimEngines(context.scenario().shape().engine(), new SlowReads());
+    engines =
+        new SimEngines(
+            context.scenario().shape().engine(), new SlowReads(this, context.scenario(), random));
     shardTimeChecker = new ShardTimeChecker(context::now);
     clock = new SimClock(context::now, random, 0, this::after);
     id = format();
@@ -574,27 +575,5 @@ final class SimNode {
   /** A random delay, mostly short. */
   long shortly() {
     return random.nextInt(20) == 0 ? random.nextLong(5 * MILLI) : random.nextLong(MILLI / 5);
-  }
-
-  /** Lets entries be applied while a request reads. */
-  private final class SlowReads implements SimEngine.ReadDelays {
-    @Override
-    public void beforeRead() {
-      if (isSlow()) {
-        clock.parkNanos(this, shortly());
-      }
-    }
-
-    /** The row of a lock may be renewed meanwhile, and its old deadline may pass. */
-    @Override
-    public void afterRead(byte[] key) {
-      if (isSlow() && LockClient.isLock(Arrays.copyOfRange(key, 1, key.length))) {
-        clock.parkNanos(this, random.nextLong(3_000 * MILLI));
-      }
-    }
-
-    private boolean isSlow() {
-      return context.scenario().hasSlowReads() && Thread.currentThread().isVirtual();
-    }
   }
 }

@@ -39,7 +39,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -266,40 +265,7 @@ final class SimProcess implements SimPlatform.Host {
 
   @Override
   public Termination termination() {
-    return new Termination() {
-      @Override
-      public void acknowledged() {}
-
-      @Override
-      public void outdated(String because) {
-        SimFailure.check(node.isOldCopy(), "only an old copy of a disk is given up", node.id());
-        markDiskAndDie(DiskMembership::markOutdated, "old disks given up");
-      }
-
-      @Override
-      public void removed(String because) {
-        SimFailure.check(
-            context.history().hasRemoved(node.id()),
-            "only a removed node stops as removed",
-            node.id());
-        markDiskAndDie(DiskMembership::markRemoved, "removed nodes that ended");
-      }
-
-      @Override
-      public OptionalLong boot() {
-        return membership.suspension().boot();
-      }
-
-      @Override
-      public void set(long boot) {
-        membership.suspension().set(boot);
-      }
-
-      @Override
-      public void clear() {
-        membership.suspension().clear();
-      }
-    };
+    return new SimTermination(context, node, membership, background);
   }
 
   /** Writes the suspension to the disk, and then asks the other nodes until it is decided. */
@@ -345,24 +311,6 @@ final class SimProcess implements SimPlatform.Host {
         node.becameMember();
       }
     }
-  }
-
-  private interface DiskUpdate {
-    void on(DiskMembership membership) throws IOException;
-  }
-
-  /** Notes on the disk why this node must not run any more, and ends the process. */
-  private void markDiskAndDie(DiskUpdate update, String counted) {
-    background.execute(
-        () -> {
-          try {
-            update.on(membership);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          context.totals().count(counted);
-          node.after(0, () -> node.die(node.disk()::kill));
-        });
   }
 
   void receive(long from, Message message) {

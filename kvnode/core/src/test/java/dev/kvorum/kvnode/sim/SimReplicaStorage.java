@@ -57,7 +57,7 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
   @Override
   public void registerLeaderless(RaftReplica replica) {
     local.addLeaderless(replica);
-    if (context.scenario().hasLeaderless()) { // a client that has waited for this start
+    if (context.scenario().has(Feature.LEADERLESS)) { // a client that has waited for this start
       context
           .history()
           .registers()

@@ -39,87 +39,105 @@ final class Simulation {
   private Optional<CutClient> cutClient = Optional.empty();
   private Optional<RestoreClient> restoreClient = Optional.empty();
   private Optional<RangeClient> rangeClient = Optional.empty();
-  private Optional<DamageDrill> damageDrill = Optional.empty();
-  private Optional<ZoneDrill> zoneDrill = Optional.empty();
+  private final SimNetwork network;
   private final Nemesis nemesis;
   private final Recorder recorder;
 
   private Simulation(Scenario scenario, Appendable text) {
     context = SimContext.of(scenario, text);
-    var random = new SplittableRandom(scenario.seed() ^ 0x5eed);
-    var network = new SimNetwork(context, random.split(), nodes);
+    SplittableRandom world = random("world");
+    network = new SimNetwork(context, world.split(), nodes);
     for (int i = 0; i < scenario.shape().nodes(); i++) {
-      nodes.add(new SimNode(context, network, i, random.split()));
+      nodes.add(new SimNode(context, network, i, world.split()));
     }
     BootstrapRecord record =
-        scenario.shape().formedBy(nodes, new UUID(random.nextLong(), random.nextLong()));
+        scenario.shape().formedBy(nodes, new UUID(world.nextLong(), world.nextLong()));
     formed = ClusterMap.initialState(record);
-    nemesis = new Nemesis(context, network, nodes, record, random.split());
-    if (scenario.hasAdministrator() && random.nextInt(3) == 0) {
-      var another = new SimNode(context, network, nodes.size(), random.split());
+    nemesis = new Nemesis(context, network, nodes, record, random("nemesis"));
+    if (has(Feature.JOINING_NODE)) {
+      var another = new SimNode(context, network, nodes.size(), world.split());
       nodes.add(another);
-      nemesis.letJoin(another, random.nextLong(scenario.nanos() / 2));
+      nemesis.letJoin(another, world.nextLong(scenario.nanos() / 2));
     }
     recorder = new Recorder(context::now);
-    for (int i = 0; i < scenario.clients(); i++) {
-      clients.add(new SimClient(i + 1, context, nodes, recorder, random.split()));
+    addClients();
+    addAdministrators();
+  }
+
+  private void addClients() {
+    for (int i = 1; i <= context.scenario().clients(); i++) {
+      clients.add(new SimClient(i, context, nodes, recorder, random("client " + i)));
     }
-    if (scenario.hasLocks() || scenario.hasWatches()) {
-      var locks = new LockClient.Locks();
-      for (int i = 0; i < LOCK_CLIENTS; i++) {
-        lockClients.add(new LockClient(context, sender("lock" + i, random), locks, random.split()));
-      }
-      if (scenario.hasSlowReads()) {
-        new LockReader(context, nodes, locks, random.split()).begin();
-      }
-      var counters = new BatchClient.Counters();
-      for (int i = 0; i < BATCH_CLIENTS; i++) {
-        batchClients.add(
-            new BatchClient(context, sender("batch" + i, random), counters, random.split()));
-      }
+    if (has(Feature.LOCKS) || has(Feature.WATCHES)) {
+      addLockAndBatchClients(random("locks"));
     }
-    if (scenario.hasLocks()) {
-      new RollingUpgrade(context, nodes, nemesis, random.split()).begin();
-    }
-    new MetaClient(context, nodes, formed, random.split()).begin();
-    if (scenario.hasAdministrator()) {
-      var administrator = new SimAdministrator(context, nodes, formed, random.split());
-      administrator.begin();
-      network.onLateHold(
-          scenario.hasReshardsDuringHolds() ? administrator::reshard : nemesis::disturbCut);
-    }
-    if (scenario.hasKeyspaces()) {
-      keyspaceClient = Optional.of(new KeyspaceClient(context, nodes, random.split()));
-    }
-    if (scenario.hasWatches()) {
+    if (has(Feature.WATCHES)) {
+      new HistoryClient(context, nodes, random("history")).begin();
       for (int i = 0; i < WATCHING_CLIENTS; i++) {
-        watchingClients.add(new WatchingClient(context, nodes, random.split()));
+        watchingClients.add(new WatchingClient(context, nodes, random("watch " + i)));
       }
     }
-    if (scenario.hasLeaderless()) {
-      leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random.split()));
+    if (has(Feature.LEADERLESS)) {
+      leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random("leaderless")));
     }
-    for (int i = 0; scenario.hasWriters() && i < WRITER_CLIENTS; i++) {
-      writerClients.add(new WriterClient(i, context, nodes, random.split()));
+    if (has(Feature.WRITERS)) {
+      for (int i = 0; i < WRITER_CLIENTS; i++) {
+        writerClients.add(new WriterClient(i, context, nodes, random("writer " + i)));
+      }
+      rangeClient = Optional.of(new RangeClient(context, nodes, random("ranges")));
     }
-    if (scenario.hasBackups()) {
-      cutClient = Optional.of(new CutClient(context, nodes, random.split()));
-      restoreClient = Optional.of(new RestoreClient(context, nodes, random.split()));
+  }
+
+  private void addLockAndBatchClients(SplittableRandom random) {
+    var locks = new LockClient.Locks();
+    for (int i = 0; i < LOCK_CLIENTS; i++) {
+      lockClients.add(new LockClient(context, sender("lock" + i, random), locks, random.split()));
     }
-    if (scenario.hasWriters()) {
-      rangeClient = Optional.of(new RangeClient(context, nodes, random.split()));
+    if (has(Feature.SLOW_READS)) {
+      new LockReader(context, nodes, locks, random("lock reader")).begin();
     }
-    if (scenario.hasComparisons()) {
-      new ComparisonClient(context, nodes, random.split(), nemesis::hasLostNoNode).begin();
-      damageDrill = Optional.of(new DamageDrill(context, nodes, network, random.split()));
+    var counters = new BatchClient.Counters();
+    for (int i = 0; i < BATCH_CLIENTS; i++) {
+      batchClients.add(
+          new BatchClient(context, sender("batch" + i, random), counters, random.split()));
     }
-    if (scenario.hasMachines()) {
-      new ZoneClient(context, nodes, random.split()).begin();
-      zoneDrill = Optional.of(new ZoneDrill(context, nodes, network, random.split()));
+  }
+
+  private void addAdministrators() {
+    if (has(Feature.UPGRADE)) {
+      new RollingUpgrade(context, nodes, nemesis, random("upgrade")).begin();
     }
-    if (scenario.hasFills()) {
-      FillClient.begin(context, nodes, random.split());
+    new MetaClient(context, nodes, formed, random("meta")).begin();
+    var administrator = new SimAdministrator(context, nodes, formed, random("administrator"));
+    if (has(Feature.ADMINISTRATOR)) {
+      administrator.begin();
     }
+    network.onLateHold(
+        has(Feature.RESHARDS_DURING_HOLDS) ? administrator::reshard : nemesis::disturbCut);
+    if (has(Feature.KEYSPACES)) {
+      keyspaceClient = Optional.of(new KeyspaceClient(context, nodes, random("keyspaces")));
+    }
+    if (has(Feature.BACKUPS)) {
+      cutClient = Optional.of(new CutClient(context, nodes, random("cuts")));
+      restoreClient = Optional.of(new RestoreClient(context, nodes, random("restores")));
+    }
+    if (has(Feature.FILLS)) {
+      FillClient.begin(context, nodes, random("fills"));
+    }
+    if (has(Feature.COMPARISONS)) {
+      new ComparisonClient(context, nodes, random("comparisons"), nemesis::hasLostNoNode).begin();
+    }
+    if (has(Feature.ZONES)) {
+      new ZoneClient(context, nodes, random("zones")).begin();
+    }
+  }
+
+  private boolean has(Feature feature) {
+    return context.scenario().has(feature);
+  }
+
+  private SplittableRandom random(String part) {
+    return context.scenario().random(part);
   }
 
   private WriteSender sender(String client, SplittableRandom random) {
@@ -157,8 +175,12 @@ final class Simulation {
       heal();
       new RunChecker(context, nodes).of(recorder);
       leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoNode()));
-      zoneDrill.ifPresent(ZoneDrill::run);
-      damageDrill.filter(_ -> nemesis.hasLostNoNode()).ifPresent(DamageDrill::run);
+      if (has(Feature.ZONES) && nemesis.hasLostNoNode()) {
+        new ZoneDrill(context, nodes, network, random("zone drill")).run();
+      }
+      if (has(Feature.COMPARISONS) && nemesis.hasLostNoNode()) {
+        new DamageDrill(context, nodes, network, random("damage drill")).run();
+      }
       context.totals().ran(context.now(), context.events().announced());
       return new Result(context.totals(), context.trace().digest());
     } catch (SimFailure | RuntimeException e) {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.JavaProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -33,6 +34,7 @@ class SimulationTest {
   private static final long FROM =
       Long.getLong("sim.from", RandomGenerator.getDefault().nextLong(1L << 20, 1L << 40));
 
+  /** Its seeds follow those of the gate, which runs this test too. */
   @Test
   @Tag("short")
   void keepsItsPromisesUnderFaults() {
@@ -42,7 +44,7 @@ class SimulationTest {
       if (seed != null) {
         SeedRunner.replay(Scenario.of(kind, seed, seconds));
       } else {
-        runs(kind, Long.getLong("sim.from", 1), Integer.getInteger("sim.seeds", 10), seconds);
+        runs(kind, seeds(Long.getLong("sim.from", KnownSeeds.COUNT + 1), 2), seconds);
       }
     }
   }
@@ -65,7 +67,7 @@ class SimulationTest {
   @EnumSource
   @Tag("slow")
   void keepsItsPromisesForManyNewSeeds(Scenario.Kind kind) {
-    runs(kind, FROM, Integer.getInteger("sim.seeds", 1_000), SECONDS);
+    runs(kind, seeds(FROM, 1_000), SECONDS);
   }
 
   /** {@code -Dsim.minutes=} sets the duration; {@code .ci/soak} runs it beside other work. */
@@ -77,10 +79,12 @@ class SimulationTest {
     SeedRunner.run(
         FROM,
         Duration.ofMinutes(Integer.getInteger("sim.minutes", 60)),
-        seed -> Scenario.of(kinds[(int) (seed % kinds.length)], seed, SECONDS));
+        seed ->
+            Scenario.of(kinds[new SplittableRandom(seed).nextInt(kinds.length)], seed, SECONDS));
   }
 
   @Test
+  @Tag("gate")
   void doesTheSameForTheSameSeed() {
     for (long seed = 1; seed <= 6; seed++) {
       Scenario scenario = Scenario.of(seed, 10);
@@ -120,8 +124,8 @@ class SimulationTest {
               scenario ->
                   "%s %d: %x"
                       .formatted(
-                          scenario.kind(),
-                          scenario.seed(),
+                          scenario.streams().kind(),
+                          scenario.streams().seed(),
                           Simulation.run(scenario, Trace.SILENT).digest()))
           .collect(Collectors.joining("\n"));
     }
@@ -132,9 +136,18 @@ class SimulationTest {
           Scenario.Kind.RESHAPED,
           List.of("shards made", "merge done", "move done", "permits to stop"),
           Scenario.Kind.LEADERLESS,
-          List.of(LeaderlessClient.GROUPED_READS, LeaderlessClient.GROUPED_WRITES),
+          List.of(
+              LeaderlessClient.GROUPED_READS,
+              LeaderlessClient.GROUPED_WRITES,
+              "leaderless backups checked",
+              JournalHistory.FETCHES,
+              JournalHistory.GAPS_CLOSED),
           Scenario.Kind.BACKED_UP,
-          List.of("cuts checked", "restores checked", "restores that replaced a keyspace"),
+          List.of(
+              "cuts checked",
+              "restores checked",
+              "restores that replaced a keyspace",
+              "fills checked: RAFT"),
           Scenario.Kind.COUNTED,
           List.of(
               "shards made", "merge done", "late copies superseded", "writes of writers: RESULT"),
@@ -148,10 +161,12 @@ class SimulationTest {
       Map.of(
           Scenario.Kind.STEADY,
           List.of(
-              "level 1 to 3",
-              "level 2 to 3",
+              "level 1 to 4",
+              "level 2 to 4",
+              "level 3 to 4",
               "back to level 1",
               "back to level 2",
+              "back to level 3",
               "snapshot chunks sent ahead"),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
@@ -163,18 +178,19 @@ class SimulationTest {
     return only.isEmpty() ? List.of(Scenario.Kind.values()) : List.of(Scenario.Kind.valueOf(only));
   }
 
-  static void runs(Scenario.Kind kind, long from, int seeds, int seconds) {
-    System.out.printf("%s: %d seeds from %d on%n", kind, seeds, from);
-    RunTotals runTotals = SeedRunner.run(from, seeds, seed -> Scenario.of(kind, seed, seconds));
-    if (seeds >= 10) {
+  private static List<Long> seeds(long from, int defaultCount) {
+    int count = Integer.getInteger("sim.seeds", defaultCount);
+    return LongStream.range(from, from + count).boxed().toList();
+  }
+
+  static void runs(Scenario.Kind kind, List<Long> seeds, int seconds) {
+    System.out.printf("%s: %d seeds from %d on%n", kind, seeds.size(), seeds.getFirst());
+    RunTotals runTotals =
+        SeedRunner.run(0, seeds.size(), i -> Scenario.of(kind, seeds.get((int) i), seconds));
+    if (seeds.size() >= 10) {
       assertHappened(CHANGES.getOrDefault(kind, List.of()), runTotals);
     }
-    if (seeds >= 10 && from > KnownSeeds.COUNT && kind == Scenario.Kind.LEADERLESS) {
-      assertHappened(
-          List.of("leaderless backups checked", JournalHistory.FETCHES, JournalHistory.GAPS_CLOSED),
-          runTotals);
-    }
-    if (seeds >= 200) {
+    if (seeds.size() >= 200) {
       assertHappened(RARE_CHANGES.getOrDefault(kind, List.of()), runTotals);
     }
   }

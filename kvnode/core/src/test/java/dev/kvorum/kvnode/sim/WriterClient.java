@@ -56,7 +56,7 @@ final class WriterClient {
       return;
     }
     var request = new WriterRequest(writer, ++sequence);
-    boolean isLeaderless = context.scenario().hasLeaderless() && random.nextInt(4) == 0;
+    boolean isLeaderless = context.scenario().has(Feature.LEADERLESS) && random.nextInt(4) == 0;
     String keyspace = isLeaderless ? LeaderlessClients.NAME : ClusterState.DEFAULT_KEYSPACE;
     List<Command> lines = isLeaderless ? List.of(put()) : adds();
     new WriterCall(context, nodes, random, keyspace, request, lines).begin(this::begin);

@@ -66,10 +66,15 @@ final class ZoneClient {
     MetaCommand command =
         random.nextInt(4) == 0
             ? new SetTopology(new Topology(ZONES, random.nextInt(4) > 0))
-            : new KeyspaceCommand.SetReplicationFactor(keyspace.id(), 1 + 2 * random.nextInt(3));
+            : new KeyspaceCommand.SetReplicationFactor(keyspace.id(), someFactor());
     context
         .trace()
         .note("operator", node.ordinal(), command.toString().hashCode(), () -> "wants " + command);
     MetaClient.propose(node, command);
+  }
+
+  /** A shard with one replica would be lost with its node. */
+  private int someFactor() {
+    return 1 + 2 * random.nextInt(context.scenario().losesNodes() ? 1 : 0, 3);
   }
 }

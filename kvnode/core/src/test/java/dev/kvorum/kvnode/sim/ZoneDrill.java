@@ -63,11 +63,15 @@ final class ZoneDrill {
         () -> new ConvergenceChecker(context, nodes).expired().isEmpty());
   }
 
-  /** The administrator may have removed nodes, and a leaderless keyspace keeps its first factor. */
+  /**
+   * The administrator may have removed nodes, and leaderless or loading keyspaces keep their
+   * factor.
+   */
   private boolean canSurviveZone() {
     return nodes.stream().allMatch(node -> map().node(node.id()).isPresent())
         && map().keyspaces().stream()
-            .noneMatch(each -> each.isLeaderless() && each.replicationFactor() == 1);
+            .filter(each -> !each.isDropped() && each.replicationFactor() == 1)
+            .allMatch(each -> KeyspaceValidation.replicationFactor(map(), each.id(), 3).isEmpty());
   }
 
   private void spread(int replicas) {

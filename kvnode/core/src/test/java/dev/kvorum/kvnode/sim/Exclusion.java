@@ -1,0 +1,40 @@
+package dev.kvorum.kvnode.sim;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A fault that no seed has together with a feature or another fault, because Kvorum doesn't promise
+ * to survive both.
+ *
+ * @param page below {@code docs}, where users read that
+ * @param reason the words of that page
+ */
+record Exclusion(Fault fault, Enum<?> beside, String page, String reason) {
+
+  static final List<Exclusion> ALL =
+      List.of(
+          new Exclusion(
+              Fault.BLACKOUT,
+              Feature.RELAXED_SYNC,
+              "operations.md",
+              "can't know which writes it has lost: it does not vote"),
+          new Exclusion(
+              Fault.WIPED_DISK,
+              Fault.IMPOSTOR,
+              "reshaping.md",
+              "The third node is permanently lost meanwhile, so no majority can admit them"));
+
+  /** Whether a fault may join these features and faults. */
+  static boolean allows(Fault fault, Set<Enum<?>> chosen) {
+    return chosen.stream().noneMatch(other -> excludes(fault, other));
+  }
+
+  static boolean excludes(Enum<?> one, Enum<?> other) {
+    return ALL.stream()
+        .anyMatch(
+            each ->
+                each.fault == one && each.beside == other
+                    || each.fault == other && each.beside == one);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.kvorum.kvnode.sim;
+
+import java.util.SplittableRandom;
+
+/**
+ * The random streams of a run, each by its name. What one part draws doesn't change what another
+ * gets, and the same seed gives unrelated runs in two kinds.
+ */
+record RandomStreams(Scenario.Kind kind, long seed) {
+
+  /** Returns the stream from its beginning. */
+  SplittableRandom of(String name) {
+    long ofKind = new SplittableRandom(seed).nextLong() + kind.name().hashCode();
+    return new SplittableRandom(new SplittableRandom(ofKind).nextLong() + name.hashCode()).split();
+  }
+}

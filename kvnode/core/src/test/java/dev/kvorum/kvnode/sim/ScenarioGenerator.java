@@ -1,0 +1,187 @@
+package dev.kvorum.kvnode.sim;
+
+import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.DiskSpaceLimits;
+import dev.kvorum.kvnode.log.SyncPolicy;
+import dev.kvorum.kvnode.log.WalOptions;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.sim.Scenario.Kind;
+import dev.kvorum.kvnode.sim.Scenario.Shape;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/** Draws the {@link Scenario} of a seed. It uses the seed only through its random streams. */
+final class ScenarioGenerator {
+
+  /** Half of the seeds have logs that hold only a second or two of writes. */
+  private static final long LOG_BYTES_MIN = 512;
+
+  /** So small that leaders change while a snapshot is sent. */
+  private static final int CHUNK_BYTES_MIN = 8;
+
+  /** Each chunk takes a round trip, and snapshots must arrive within a run. */
+  private static final int CHUNK_BYTES_MIN_WITH_DISTANCES = 128;
+
+  /** The keyspaces of restores make meta so large that smaller chunks take half a minute. */
+  private static final int CHUNK_BYTES_MIN_WITH_RESTORES = 32;
+
+  /** Meta's entries of comparisons go on in a healed cluster, and must leave room for writes. */
+  private static final long ENTRY_BYTES_MIN_WITH_COMPARISONS = 16 << 10;
+
+  private final Kind kind;
+  private final RandomStreams streams;
+  private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+
+  ScenarioGenerator(RandomStreams streams) {
+    this.streams = streams;
+    kind = streams.kind();
+    for (Feature feature : Feature.values()) {
+      boolean isPossible = feature.parent().map(features::contains).orElse(true);
+      if (kind.features().contains(feature) || isPossible && feature.isDrawn(streams)) {
+        features.add(feature);
+      }
+    }
+  }
+
+  Scenario generate(long seconds) {
+    Shape shape = shape();
+    WalOptions wal = wal();
+    SplittableRandom load = streams.of("load");
+    return new Scenario(
+        streams,
+        features,
+        shape,
+        seconds * SECOND,
+        kind == Kind.LEADERLESS ? 0 : load.nextInt(3, 11),
+        kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9),
+        limits(wal),
+        wal,
+        faults(shape),
+        streams.of("fault rate").nextLong(100 * MILLI, SECOND),
+        SimFaults.Honesty.HONEST);
+  }
+
+  private Shape shape() {
+    SplittableRandom random = streams.of("shape");
+    int shards = random.nextInt(1, 4);
+    int replicas =
+        switch (random.nextInt(10)) {
+          case 0 -> 1;
+          case 1 -> 5;
+          default -> 3;
+        };
+    if (kind == Kind.LEADERLESS) {
+      shards = 1;
+      replicas = 3;
+    }
+    return new Shape(nodes(replicas, random), shards, replicas, engine());
+  }
+
+  private int nodes(int replicas, SplittableRandom random) {
+    if (features.contains(Feature.ZONES)) {
+      return 5;
+    }
+    if (replicas != 3) {
+      return replicas;
+    }
+    if (kind == Kind.LEADERLESS) {
+      return random.nextInt(4) == 0 ? 3 : 4; // most with a node to which replicas can move
+    }
+    // With nodes to spare a keyspace can be founded while one is cut off.
+    return features.contains(Feature.KEYSPACES) || random.nextInt(8) == 0 ? 5 : 3;
+  }
+
+  /** Mostly memory: files make a run slower. */
+  private EngineKind engine() {
+    return switch (streams.of("engine").nextInt(32)) {
+      case 0, 1 -> EngineKind.ROCKSDB;
+      case 2 -> EngineKind.LMDB;
+      case 3 -> EngineKind.LEVELDB;
+      default -> EngineKind.MEMORY;
+    };
+  }
+
+  /** So small that logs are compacted and followers get snapshots all the time. */
+  private ReplicaContext.Limits limits(WalOptions wal) {
+    SplittableRandom random = streams.of("limits");
+    long soft = LOG_BYTES_MIN << random.nextInt(6);
+    return new ReplicaContext.Limits(
+        64,
+        soft,
+        64 * soft,
+        random.nextInt(100, 4000),
+        Math.max(chunkBytesMin(), CHUNK_BYTES_MIN << random.nextInt(8)),
+        DiskSpaceLimits.of(wal).clearBytes(),
+        Math.max(
+            features.contains(Feature.COMPARISONS) ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0,
+            8 * soft));
+  }
+
+  private int chunkBytesMin() {
+    if (features.contains(Feature.DISTANCES)) {
+      return CHUNK_BYTES_MIN_WITH_DISTANCES;
+    }
+    return features.contains(Feature.BACKUPS) || features.contains(Feature.FILLS)
+        ? CHUNK_BYTES_MIN_WITH_RESTORES
+        : CHUNK_BYTES_MIN;
+  }
+
+  private WalOptions wal() {
+    SplittableRandom random = streams.of("log");
+    return new WalOptions(
+        random.nextInt(4 << 10, 64 << 10), 16 << 10, 2 << 10, random.nextInt(3), sync(random));
+  }
+
+  private SyncPolicy sync(SplittableRandom random) {
+    if (!features.contains(Feature.RELAXED_SYNC)) {
+      return SyncPolicy.ALWAYS;
+    }
+    return random.nextBoolean()
+        ? SyncPolicy.NEVER
+        : SyncPolicy.every(Duration.ofMillis(random.nextLong(10, 2_000)));
+  }
+
+  /** The faults that the scenario needs, and a few of all: those that draw the lowest numbers. */
+  private Set<Fault> faults(Shape shape) {
+    Stream<Fault> drawn =
+        Stream.of(Fault.values())
+            .sorted(Comparator.comparingLong(fault -> streams.of("has " + fault).nextLong()))
+            .limit(streams.of("fault count").nextInt(2, 7));
+    Set<Enum<?>> chosen = new HashSet<>(features);
+    Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    for (Fault fault :
+        Stream.of(faultsOfKind(), needed(shape), drawn).flatMap(some -> some).toList()) {
+      if (Exclusion.allows(fault, chosen)) {
+        chosen.add(fault);
+        faults.add(fault);
+      }
+    }
+    return faults;
+  }
+
+  private Stream<Fault> needed(Shape shape) {
+    if (features.contains(Feature.RELAXED_SYNC)) {
+      return Stream.of(Fault.KILL); // most others are allowed for a few nodes only
+    }
+    // Most others need a second node.
+    return shape.nodes() == 1 ? Stream.of(Fault.POWER_LOSS) : Stream.empty();
+  }
+
+  private Stream<Fault> faultsOfKind() {
+    boolean heads = streams.of("fault of the kind").nextBoolean();
+    return switch (kind) {
+      case DECEIVED -> Stream.of(Fault.IMPOSTOR);
+      case LEADERLESS -> heads ? Stream.of(Fault.HELD_BACK) : Stream.empty();
+      case COUNTED -> Stream.of(heads ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
+      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED -> Stream.empty();
+    };
+  }
+}

@@ -40,7 +40,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeContext;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.PeerAddress;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;

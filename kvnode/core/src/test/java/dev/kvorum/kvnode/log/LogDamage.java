@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.log;
 
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -15,7 +15,7 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

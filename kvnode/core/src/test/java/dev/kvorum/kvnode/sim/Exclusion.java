@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import dev.kvorum.kvnode.sim.faults.Fault;
 import java.util.List;
 import java.util.Set;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
  * What a run may have besides its faults. Each feature is drawn from a random stream of its own, so
  * any two meet in some seeds, and a new one leaves the others as they were.
  */
-enum Feature {
+public enum Feature {
   /** An administrator reshards, drains nodes and moves replicas. Only the kind turns this on. */
   ADMINISTRATOR(0),
   /** Another node joins. */

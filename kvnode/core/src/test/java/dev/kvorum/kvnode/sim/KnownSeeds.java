@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /** Seeds that are known to pass: if one fails, the change under test is the cause. */
-final class KnownSeeds {
+public final class KnownSeeds {
 
   /** The seeds of each kind: from 1 to this. */
-  static final int COUNT = 200;
+  public static final int COUNT = 200;
 
   /** The simulated time of each seed. */
-  static final int SECONDS = 10;
+  public static final int SECONDS = 10;
 
   private KnownSeeds() {}
 

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
  * The random streams of a run, each by its name. What one part draws doesn't change what another
  * gets, and the same seed gives unrelated runs in two kinds.
  */
-record RandomStreams(Scenario.Kind kind, long seed) {
+public record RandomStreams(Scenario.Kind kind, long seed) {
 
   /** Returns the stream from its beginning. */
   SplittableRandom of(String name) {

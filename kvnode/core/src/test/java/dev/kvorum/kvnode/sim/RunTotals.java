@@ -1,11 +1,12 @@
 package dev.kvorum.kvnode.sim;
 
+import dev.kvorum.kvnode.sim.faults.Fault;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Counts what happened in runs: one in which little happens proves little. */
-final class RunTotals {
+public final class RunTotals {
 
   private long seeds;
   private long simulatedNanos;
@@ -15,15 +16,15 @@ final class RunTotals {
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
   private final Map<String, Long> counts = new TreeMap<>();
 
-  void fault(Fault kind) {
+  public void fault(Fault kind) {
     faults.merge(kind, 1L, Long::sum);
   }
 
-  void count(String what) {
+  public void count(String what) {
     counts.merge(what, 1L, Long::sum);
   }
 
-  void add(String what, long more) {
+  public void add(String what, long more) {
     counts.merge(what, more, Long::sum);
   }
 
@@ -38,16 +39,16 @@ final class RunTotals {
    *
    * @param withoutOutcome how many of them may or may not have been applied
    */
-  void judged(long all, long withoutOutcome) {
+  public void judged(long all, long withoutOutcome) {
     operations += all;
     unknown += withoutOutcome;
   }
 
-  long faults() {
+  public long faults() {
     return faults.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  long counted(String what) {
+  public long counted(String what) {
     return counts.getOrDefault(what, 0L);
   }
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim;
 
-import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
-import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.engine.EngineKind;
@@ -12,6 +12,9 @@ import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.RaftVariants;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.sim.faults.Fault;
+import dev.kvorum.kvnode.sim.world.SimFaults;
+import dev.kvorum.kvnode.sim.world.SimNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +32,7 @@ import java.util.UUID;
  * @param faultEveryNanos the average time between faults
  * @param disks whether a force really makes data durable, once the cluster has begun
  */
-record Scenario(
+public record Scenario(
     RandomStreams streams,
     Set<Feature> features,
     Shape shape,
@@ -43,7 +46,7 @@ record Scenario(
     SimFaults.Honesty disks) {
 
   /** What all seeds of a kind have. Other features and faults join them at random. */
-  enum Kind {
+  public enum Kind {
     /** Nodes and shards stay as they are, unless nodes are lost. */
     STEADY,
     RESHAPED(Feature.ADMINISTRATOR),
@@ -67,10 +70,10 @@ record Scenario(
     }
   }
 
-  record Shape(int nodes, int shards, int replicationFactor, EngineKind engine) {
+  public record Shape(int nodes, int shards, int replicationFactor, EngineKind engine) {
 
     /** The record with which these nodes form a cluster of this shape. */
-    BootstrapRecord formedBy(List<SimNode> nodes, UUID cluster) {
+    public BootstrapRecord formedBy(List<SimNode> nodes, UUID cluster) {
       List<BootstrapRecord.Member> members =
           nodes.stream()
               .map(
@@ -84,7 +87,7 @@ record Scenario(
   }
 
   /** Nodes count as dead so soon that it happens within a run. */
-  static final BalancerLimits BALANCER_LIMITS = balancerLimits(5_000, 2_000);
+  public static final BalancerLimits BALANCER_LIMITS = balancerLimits(5_000, 2_000);
 
   /**
    * Production's timeouts, with such small appends and caches that followers often need entries
@@ -94,25 +97,25 @@ record Scenario(
       RaftVariants.of(RaftOptions.DEFAULT.slowDiskNanos(), 150 * MILLI, 1 << 10, 2 << 10);
 
   /** Longer than a directed test waits for anything, so that regular sweeps hide no missing one. */
-  static final Duration DIRECTED_SWEEP_INTERVAL = Duration.ofSeconds(90);
+  public static final Duration DIRECTED_SWEEP_INTERVAL = Duration.ofSeconds(90);
 
-  static Scenario of(long seed, long seconds) {
+  public static Scenario of(long seed, long seconds) {
     return of(Kind.STEADY, seed, seconds);
   }
 
-  static Scenario of(Kind kind, long seed, long seconds) {
+  public static Scenario of(Kind kind, long seed, long seconds) {
     return new ScenarioGenerator(new RandomStreams(kind, seed)).generate(seconds);
   }
 
   /** A cluster without faults that a test controls. */
-  static Scenario calm(Shape shape, ReplicaContext.Limits limits, WalOptions wal) {
+  public static Scenario calm(Shape shape, ReplicaContext.Limits limits, WalOptions wal) {
     var streams = new RandomStreams(Kind.STEADY, 1);
     return new Scenario(
         streams, Set.of(), shape, 0, 0, 0, limits, wal, Set.of(), 0, SimFaults.Honesty.HONEST);
   }
 
   /** The same scenario on other disks. */
-  Scenario onDisks(SimFaults.Honesty other) {
+  public Scenario onDisks(SimFaults.Honesty other) {
     return new Scenario(
         streams,
         features,
@@ -127,55 +130,55 @@ record Scenario(
         other);
   }
 
-  boolean has(Feature feature) {
+  public boolean has(Feature feature) {
     return features.contains(feature);
   }
 
   /** The random stream of one part of the run, from its beginning. */
-  SplittableRandom random(String part) {
+  public SplittableRandom random(String part) {
     return streams.of(part);
   }
 
   /** Whether a test controls the cluster, and nothing happens by itself. */
-  boolean isDirected() {
+  public boolean isDirected() {
     return nanos == 0;
   }
 
   /** Whether the leaderless keyspace gets the usual clients, and the administrator's moves. */
-  boolean isMostlyLeaderless() {
+  public boolean isMostlyLeaderless() {
     return streams.kind() == Kind.LEADERLESS;
   }
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */
-  boolean losesNodes() {
+  public boolean losesNodes() {
     return has(Feature.RELAXED_SYNC) || faults.contains(Fault.WIPED_DISK);
   }
 
   /** How long no fault happens: a lost node would keep the cluster from using a new mode. */
-  long calmNanos() {
+  public long calmNanos() {
     return isMostlyLeaderless() ? 3 * SECOND : SECOND;
   }
 
   /** Hardly a cut outlasts a split as well as the faults, so such cuts go on after the faults. */
-  long cutsUntilNanos() {
+  public long cutsUntilNanos() {
     return has(Feature.RESHARDS_DURING_HOLDS)
         ? nanos + Simulation.REQUESTS_AFTER_FAULTS_NANOS - SECOND
         : nanos;
   }
 
   /** A node's setting {@code zone}. A sixth node shares the machine of the first. */
-  String machine(int ordinal) {
+  public String machine(int ordinal) {
     return has(Feature.ZONES) ? "m" + ordinal % 5 : "";
   }
 
   /** The room for the journals of a node, if it is small. */
-  OptionalLong journalChunks() {
+  public OptionalLong journalChunks() {
     return has(Feature.SMALL_JOURNALS)
         ? OptionalLong.of(random("journals").nextLong(1, 4))
         : OptionalLong.empty();
   }
 
-  NodeComponents.Options nodeOptions() {
+  public NodeComponents.Options nodeOptions() {
     return new NodeComponents.Options(
         wal.sync(),
         RAFT,

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim;
 
-import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
-import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
@@ -10,6 +10,8 @@ import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.sim.Scenario.Kind;
 import dev.kvorum.kvnode.sim.Scenario.Shape;
+import dev.kvorum.kvnode.sim.faults.Fault;
+import dev.kvorum.kvnode.sim.world.SimFaults;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.sim.faults.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
-import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
+import dev.kvorum.kvnode.sim.world.EventQueue;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;

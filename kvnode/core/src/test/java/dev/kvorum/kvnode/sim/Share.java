@@ -6,24 +6,24 @@ import java.util.stream.Stream;
 /**
  * Some of the equal parts of the known seeds and mutants: {@code -Dsim.share=2,4/5} chooses two.
  */
-record Share(List<Integer> numbers, int count) {
+public record Share(List<Integer> numbers, int count) {
 
   /** Everything, unless the property is set. */
-  static final String CHOSEN = System.getProperty("sim.share", "1/1");
+  public static final String CHOSEN = System.getProperty("sim.share", "1/1");
 
-  Share {
+  public Share {
     if (numbers.stream().anyMatch(number -> number < 1 || number > count)) {
       throw new IllegalArgumentException("there are no shares " + numbers + " of " + count);
     }
   }
 
-  static Share parse(String text) {
+  public static Share parse(String text) {
     String[] parts = text.split("/");
     return new Share(
         Stream.of(parts[0].split(",")).map(Integer::valueOf).toList(), Integer.parseInt(parts[1]));
   }
 
-  <T> List<T> of(List<T> all) {
+  public <T> List<T> of(List<T> all) {
     return numbers.stream()
         .map(number -> all.subList(all.size() * (number - 1) / count, all.size() * number / count))
         .flatMap(List::stream)

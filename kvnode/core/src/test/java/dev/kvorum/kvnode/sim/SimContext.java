@@ -1,11 +1,15 @@
 package dev.kvorum.kvnode.sim;
 
 import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.sim.checkers.ClusterHistory;
+import dev.kvorum.kvnode.sim.world.EventQueue;
+import dev.kvorum.kvnode.sim.world.HeldRequests;
+import dev.kvorum.kvnode.sim.world.SimCarrier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** Shared by all parts of one run. */
-record SimContext(
+public record SimContext(
     Scenario scenario,
     EventQueue events,
     ClusterHistory history,
@@ -23,7 +27,7 @@ record SimContext(
     EVENTS.setLevel(Level.OFF);
   }
 
-  static SimContext of(Scenario scenario, Appendable text) {
+  public static SimContext of(Scenario scenario, Appendable text) {
     var events = new EventQueue();
     var runTotals = new RunTotals();
     return new SimContext(
@@ -36,17 +40,17 @@ record SimContext(
         new HeldRequests(events));
   }
 
-  long now() {
+  public long now() {
     return events.now();
   }
 
   /** Whether the time of faults lasts. */
-  boolean hasFaults() {
+  public boolean hasFaults() {
     return now() < scenario.nanos();
   }
 
   /** Whether the time lasts in which clients certainly send requests. */
-  boolean hasRequests() {
+  public boolean hasRequests() {
     return now() < scenario.nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS;
   }
 }

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.sim;
 import java.util.Arrays;
 
 /** An invariant was violated, or the run failed otherwise. */
-final class SimFailure extends AssertionError {
+public final class SimFailure extends AssertionError {
 
   private static final long serialVersionUID = 1;
 
@@ -12,11 +12,11 @@ final class SimFailure extends AssertionError {
 
   private final long atNanos;
 
-  SimFailure(String what) {
+  public SimFailure(String what) {
     this(what, null);
   }
 
-  SimFailure(String what, Throwable cause) {
+  public SimFailure(String what, Throwable cause) {
     super(what, cause);
     atNanos = 0;
   }
@@ -32,12 +32,12 @@ final class SimFailure extends AssertionError {
   }
 
   /** The simulated time of the failure; 0 if unknown. */
-  long atNanos() {
+  public long atNanos() {
     return atNanos;
   }
 
   /** The first lines of the failure and of its root cause. */
-  String summary() {
+  public String summary() {
     Throwable origin = this;
     while (origin.getCause() != null) {
       origin = origin.getCause();
@@ -51,7 +51,7 @@ final class SimFailure extends AssertionError {
     return words.length() <= LINE_MAX ? words : words.substring(0, LINE_MAX) + " …";
   }
 
-  static void check(boolean holds, String claim, Object... numbers) {
+  public static void check(boolean holds, String claim, Object... numbers) {
     if (!holds) {
       throw new SimFailure(claim + " " + Arrays.toString(numbers));
     }

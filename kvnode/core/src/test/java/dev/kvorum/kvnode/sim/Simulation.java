@@ -1,12 +1,38 @@
 package dev.kvorum.kvnode.sim;
 
-import static dev.kvorum.kvnode.sim.EventQueue.MILLI;
-import static dev.kvorum.kvnode.sim.EventQueue.SECOND;
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
+import dev.kvorum.kvnode.sim.checkers.RunChecker;
+import dev.kvorum.kvnode.sim.clients.BatchClient;
+import dev.kvorum.kvnode.sim.clients.ComparisonClient;
+import dev.kvorum.kvnode.sim.clients.CutClient;
+import dev.kvorum.kvnode.sim.clients.FillClient;
+import dev.kvorum.kvnode.sim.clients.HistoryClient;
+import dev.kvorum.kvnode.sim.clients.KeyspaceClient;
+import dev.kvorum.kvnode.sim.clients.LeaderlessClients;
+import dev.kvorum.kvnode.sim.clients.LockClient;
+import dev.kvorum.kvnode.sim.clients.LockReader;
+import dev.kvorum.kvnode.sim.clients.MetaClient;
+import dev.kvorum.kvnode.sim.clients.RangeClient;
+import dev.kvorum.kvnode.sim.clients.RestoreClient;
+import dev.kvorum.kvnode.sim.clients.SimAdministrator;
+import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.clients.WatchingClient;
+import dev.kvorum.kvnode.sim.clients.WriteSender;
+import dev.kvorum.kvnode.sim.clients.WriterClient;
+import dev.kvorum.kvnode.sim.clients.ZoneClient;
+import dev.kvorum.kvnode.sim.faults.DamageDrill;
+import dev.kvorum.kvnode.sim.faults.Nemesis;
+import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
+import dev.kvorum.kvnode.sim.faults.ZoneDrill;
+import dev.kvorum.kvnode.sim.world.SimNetwork;
+import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +43,7 @@ import java.util.UUID;
  * One run of a whole cluster of production nodes on one thread, by one seed. Only threads, clock,
  * disk and network are simulated.
  */
-final class Simulation {
+public final class Simulation {
 
   static final long REQUESTS_AFTER_FAULTS_NANOS = 5 * SECOND;
   private static final long HEALING_NANOS_MAX = 60 * SECOND;
@@ -145,14 +171,14 @@ final class Simulation {
   }
 
   /** The totals of a run, and the digest of all its events. */
-  record Result(RunTotals totals, long digest) {}
+  public record Result(RunTotals totals, long digest) {}
 
   /**
    * Runs a scenario to its end; throws if an invariant is violated.
    *
    * @param text gets a readable trace, or {@link Trace#SILENT}
    */
-  static Result run(Scenario scenario, Appendable text) {
+  public static Result run(Scenario scenario, Appendable text) {
     return new Simulation(scenario, text).run();
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.JavaProcess;
+import dev.kvorum.kvnode.sim.checkers.JournalHistory;
+import dev.kvorum.kvnode.sim.clients.LeaderlessClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
  * Records all events of a run as a digest, which is the same for each run of a seed, and on demand
  * as text.
  */
-final class Trace {
+public final class Trace {
 
   private static final long PRIME = 0x100000001b3L;
 
@@ -23,9 +23,9 @@ final class Trace {
     this.text = text;
   }
 
-  static final Appendable SILENT = new StringBuilder(0);
+  public static final Appendable SILENT = new StringBuilder(0);
 
-  void note(String kind, long a, long b, Supplier<String> words) {
+  public void note(String kind, long a, long b, Supplier<String> words) {
     mix(now.getAsLong());
     mix(kind.hashCode());
     mix(a);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.control.bootstrap.BootstrapSimulation.Fate;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapSimulation.Machine;
-import dev.kvorum.kvnode.sim.PowerCut;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.PowerCut;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.SnapshotDiskBudget;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.shard.replica.SnapshotReader;
 import dev.kvorum.kvnode.shard.replica.SnapshotWriter;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -24,7 +24,7 @@ import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.route.ResultWaiter;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

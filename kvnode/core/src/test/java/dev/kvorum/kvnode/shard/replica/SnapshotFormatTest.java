@@ -22,7 +22,7 @@ import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -25,7 +25,7 @@ import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.shard.machine.NoLineage;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;

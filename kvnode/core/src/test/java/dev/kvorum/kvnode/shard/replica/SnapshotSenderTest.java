@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
 import dev.kvorum.kvnode.raft.Message.SnapshotReply;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

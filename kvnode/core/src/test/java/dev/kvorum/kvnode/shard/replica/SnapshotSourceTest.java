@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -28,7 +28,7 @@ import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.route.LocalShard;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
-import dev.kvorum.kvnode.sim.SimDisk;
+import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

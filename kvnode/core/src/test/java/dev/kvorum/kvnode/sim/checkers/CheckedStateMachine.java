@@ -1,0 +1,249 @@
+package dev.kvorum.kvnode.sim.checkers;
+
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.RaiseLevel;
+import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.EntryKind;
+import dev.kvorum.kvnode.shard.machine.ChangeListener;
+import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.Footprint;
+import dev.kvorum.kvnode.shard.machine.ForwardId;
+import dev.kvorum.kvnode.shard.machine.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.MetaMachine;
+import dev.kvorum.kvnode.shard.machine.RegisterState;
+import dev.kvorum.kvnode.shard.machine.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reports what a state machine applies to the {@link ClusterHistory}. */
+public record CheckedStateMachine(
+    long shard, long replica, StateMachine machine, SimNode node, SimContext context)
+    implements StateMachine {
+
+  @Override
+  public void apply(List<Entry> entries, Applied applied) {
+    long next = machine.engine().appliedIndex() + 1;
+    SimFailure.check(
+        entries.getFirst().index() == next,
+        "a replica applies one after the other",
+        replica,
+        entries.getFirst(),
+        next);
+    entries.forEach(this::checkLevel);
+    Map<Long, WriteResult> ends = new HashMap<>();
+    machine.apply(entries, new Listening(ends, applied));
+    context.history().reached(shard, replica, entries, machine);
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
+    for (Entry entry : entries) {
+      WriteResult end = ends.get(entry.index());
+      node.durabilityChecker().applied(replica, entry.index());
+      context.history().applied(shard, replica, entry, end, applied.wantsOutcome(entry));
+      context
+          .trace()
+          .note(
+              "apply",
+              replica,
+              entry.index(),
+              () ->
+                  "s%d r%d %d/%d %s %s"
+                      .formatted(shard, replica, entry.index(), entry.term(), entry.kind(), end));
+      if (end != null) {
+        applied.applied(entry, end);
+      }
+    }
+  }
+
+  /**
+   * An older version would halt at a newer entry, and again after each restart. Any node may go
+   * back to one until the cluster's level has risen. Directed tests propose commands without
+   * raising it.
+   */
+  private void checkLevel(Entry entry) {
+    int used = context.scenario().isDirected() ? FeatureLevel.NEWEST : context.history().level();
+    if (Math.min(used, node.level()) == FeatureLevel.NEWEST) {
+      return;
+    }
+    int needed = levelOf(entry);
+    SimFailure.check(needed <= node.level(), "no node gets what it doesn't know", replica, entry);
+    SimFailure.check(needed <= used, "no entry is above the cluster's level", replica, entry);
+    if (machine instanceof MetaMachine
+        && entry.kind() == EntryKind.COMMAND
+        && MetaJson.decode(entry.data(), MetaCommand.class) instanceof RaiseLevel raise) {
+      context.history().levelRaised(raise.level());
+    }
+  }
+
+  private int levelOf(Entry entry) {
+    return switch (entry.kind()) {
+      case NOOP, MEMBERSHIP -> FeatureLevel.FIRST;
+      case SHARD -> levelOf(ShardCommandCodec.decode(entry.data()));
+      case COMMAND -> levelOf(entry.data());
+    };
+  }
+
+  /** A machine knows the levels of forwarded commands only, not of a leader's own. */
+  private int levelOf(byte[] command) {
+    if (machine instanceof KeyValueMachine && CommandCodec.isCleanUp(command)) {
+      return FeatureLevel.BUDGETS;
+    }
+    return CommandCodec.isExpire(command) ? FeatureLevel.TTL : machine.featureLevel(command);
+  }
+
+  private static int levelOf(ShardCommand command) {
+    return switch (command) {
+      case ShardCommand.Begin _,
+          ShardCommand.Split _,
+          ShardCommand.Freeze _,
+          ShardCommand.Unfreeze _,
+          ShardCommand.Absorb _ ->
+          FeatureLevel.FIRST;
+      case ShardCommand.Configure _ -> FeatureLevel.KEYSPACES;
+      case ShardCommand.Compare _ -> FeatureLevel.COMPARISONS;
+    };
+  }
+
+  private record Listening(Map<Long, WriteResult> ends, Applied replica) implements Applied {
+    @Override
+    public boolean wantsOutcome(Entry entry) {
+      return replica.wantsOutcome(entry);
+    }
+
+    @Override
+    public void applied(Entry entry, WriteResult end) {
+      ends.put(entry.index(), end);
+    }
+  }
+
+  @Override
+  public int ready(List<Entry> entries) {
+    return machine.ready(entries);
+  }
+
+  @Override
+  public Optional<byte[]> firstCommand() {
+    return machine.firstCommand();
+  }
+
+  @Override
+  public Optional<ShardState> shardState() {
+    return machine.shardState();
+  }
+
+  @Override
+  public boolean isNeeded() {
+    return machine.isNeeded();
+  }
+
+  @Override
+  public void settled(long index) {
+    machine.settled(index);
+  }
+
+  @Override
+  public boolean unload() {
+    return machine.unload();
+  }
+
+  @Override
+  public void reload() {
+    context.totals().count("snapshots installed");
+    machine.reload();
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
+  }
+
+  @Override
+  public Engine engine() {
+    return machine.engine();
+  }
+
+  @Override
+  public long stampMillis() {
+    return machine.stampMillis();
+  }
+
+  @Override
+  public long nextRemovalMillis() {
+    return machine.nextRemovalMillis();
+  }
+
+  @Override
+  public long nextCleanupMillis() {
+    return machine.nextCleanupMillis();
+  }
+
+  @Override
+  public Footprint footprint() {
+    return machine.footprint();
+  }
+
+  @Override
+  public boolean hasDeadlines() {
+    return machine.hasDeadlines();
+  }
+
+  @Override
+  public long nextExpiryMillis() {
+    return machine.nextExpiryMillis();
+  }
+
+  @Override
+  public long expiredKeys() {
+    return machine.expiredKeys();
+  }
+
+  @Override
+  public boolean wasWritten() {
+    return machine.wasWritten();
+  }
+
+  @Override
+  public RegisterState registerState() {
+    return machine.registerState();
+  }
+
+  @Override
+  public Optional<KeyJournal> journal() {
+    return machine.journal();
+  }
+
+  @Override
+  public int featureLevel(byte[] command) {
+    return machine.featureLevel(command);
+  }
+
+  @Override
+  public Optional<ForwardId> forwardId(byte[] command) {
+    return machine.forwardId(command);
+  }
+
+  @Override
+  public Optional<ShardChanges> changes(ChangesRequest request) {
+    return machine.changes(request);
+  }
+
+  @Override
+  public void tellChanges(ChangeListener listener) {
+    machine.tellChanges(listener);
+  }
+
+  @Override
+  public void stamp(byte[] command, long stamp) {
+    node.shardTimeChecker().stamped(replica, stamp);
+    machine.stamp(command, stamp);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.kvorum.kvnode.sim.clients;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.MemberCommand;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Asks for comparisons, and replaces sound replicas, while faults happen.
+ *
+ * @param hasLostNoNode a replacement needs the shard's other replicas, and the cluster may not know
+ *     yet that one is lost
+ */
+public record ComparisonClient(
+    SimContext context,
+    List<SimNode> nodes,
+    SplittableRandom random,
+    BooleanSupplier hasLostNoNode) {
+  public void begin() {
+    context
+        .events()
+        .after(
+            random.nextLong(20 * MILLI, SECOND),
+            () -> {
+              if (context.hasFaults()) {
+                SimNode node = MetaClient.someNode(nodes, random);
+                node.after(node.shortly(), () -> ask(node));
+                begin();
+              }
+            });
+  }
+
+  private void ask(SimNode node) {
+    node.map()
+        .filter(map -> map.level() >= FeatureLevel.COMPARISONS)
+        .ifPresent(map -> MetaClient.propose(node, nextCommand(map)));
+  }
+
+  private MetaCommand nextCommand(ClusterState map) {
+    if (random.nextInt(4) > 0 || !hasLostNoNode.getAsBoolean()) {
+      return new ComparisonCommand.Requested();
+    }
+    ShardDescriptor shard = map.shards().get(random.nextInt(map.shards().size()));
+    return replace(shard, shard.replicas().get(random.nextInt(shard.replicas().size())), context);
+  }
+
+  public static MetaCommand replace(ShardDescriptor shard, Placement old, SimContext context) {
+    return new MemberCommand.BeginReplace(
+        shard.id(), shard.epoch(), old.replica(), "asked", context.now() / MILLI);
+  }
+}

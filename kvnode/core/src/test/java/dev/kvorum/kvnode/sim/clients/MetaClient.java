@@ -1,0 +1,92 @@
+package dev.kvorum.kvnode.sim.clients;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.NodeCommand;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.LongFunction;
+
+/** Now and then sends meta the commands that nodes send when they start. */
+public final class MetaClient {
+
+  private final SimContext context;
+  private final List<SimNode> nodes;
+  private final ClusterState formed;
+  private final SplittableRandom random;
+
+  public MetaClient(
+      SimContext context, List<SimNode> nodes, ClusterState formed, SplittableRandom random) {
+    this.context = context;
+    this.nodes = nodes;
+    this.formed = formed;
+    this.random = random;
+  }
+
+  public void begin() {
+    context
+        .events()
+        .after(
+            random.nextLong(500 * MILLI),
+            () -> {
+              if (context.hasFaults()) {
+                SimNode node = nodes.get(random.nextInt(nodes.size()));
+                node.after(node.shortly(), () -> propose(node));
+                begin();
+              }
+            });
+  }
+
+  private void propose(SimNode node) {
+    SimNode booted = nodes.get(random.nextInt(nodes.size()));
+    MetaCommand command =
+        random.nextInt(5) == 0
+            ? new MetaCommand.Form(formed)
+            : new NodeCommand.NodeBooted(
+                booted.id(),
+                booted.bootsShown(),
+                "node-" + booted.ordinal() + ":7080",
+                context.scenario().machine(booted.ordinal()));
+    propose(node, command);
+  }
+
+  /** Mostly the node that leads meta: others can't accept a change here. */
+  public static SimNode someNode(List<SimNode> nodes, SplittableRandom random) {
+    List<SimNode> leading =
+        nodes.stream()
+            .filter(
+                node -> node.replica(ShardDescriptor.META).filter(RaftReplica::leads).isPresent())
+            .toList();
+    List<SimNode> asked = leading.isEmpty() || random.nextInt(4) == 0 ? nodes : leading;
+    return asked.get(random.nextInt(asked.size()));
+  }
+
+  /** Lets {@link #someNode} propose a command, if its map has a feature level. */
+  static void proposeSoon(
+      List<SimNode> nodes, SplittableRandom random, int level, LongFunction<MetaCommand> atMillis) {
+    SimNode node = someNode(nodes, random);
+    node.after(
+        node.shortly(),
+        () -> {
+          if (node.map().filter(map -> map.level() >= level).isPresent()) {
+            propose(node, atMillis.apply(node.clock().wallMillis()));
+          }
+        });
+  }
+
+  /** Offers a command to a node's replica of meta, without effect if that one doesn't lead. */
+  public static void propose(SimNode node, MetaCommand command) {
+    long deadline = node.clock().nanos() + SimClient.DEADLINE_NANOS;
+    var write =
+        new PendingWrite(MetaJson.encode(command), PendingWrite.DiskSpace.FREED, deadline, _ -> {});
+    node.replica(ShardDescriptor.META).ifPresent(replica -> replica.offer(write));
+  }
+}

@@ -1,0 +1,279 @@
+package dev.kvorum.kvnode.sim.clients;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
+
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.checkers.KeyChanges;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import dev.kvorum.kvnode.watch.ChangeStream;
+import dev.kvorum.kvnode.watch.WatchClient;
+import dev.kvorum.kvnode.watch.WatchContext;
+import dev.kvorum.kvnode.watch.WatchCursor;
+import dev.kvorum.kvnode.watch.Watches;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * Keeps a copy of all keys by a watch, which it loses again and again and continues at some other
+ * node. Checks that no key goes back in time, and that the copy ends like the store.
+ */
+public final class WatchingClient {
+  private static final long CONNECTED_NANOS_MAX = 2 * SECOND;
+
+  /** For connections that break while keys are listed, or within a group of changes. */
+  private static final long CONNECTED_BRIEFLY_NANOS_MAX = 50 * MILLI;
+
+  /** So few that many pages are cut off. */
+  private static final int ROWS_MAX = 5;
+
+  /** Between two messages, so that connections break within groups of them. */
+  private static final long LATENCY_NANOS_MAX = 10 * MILLI;
+
+  /** So few that the feed drops some watches. */
+  private static final int QUEUED_BYTES_MAX = 1000;
+
+  /** Those of each run of a node. */
+  private final IdentityHashMap<KeyValueStore, Watches> watches = new IdentityHashMap<>();
+
+  private final SimContext context;
+  private final List<SimNode> nodes;
+  private final SplittableRandom random;
+
+  /** The version of each key that the copy has. */
+  private final Map<String, Long> copy = new HashMap<>();
+
+  /** The highest version of each key that it was told of, by a put or a deletion. */
+  private final Map<String, Long> newest = new HashMap<>();
+
+  /** The keys that were listed since the copy was begun anew. */
+  private final Set<String> listed = new HashSet<>();
+
+  private Optional<WatchCursor> cursor = Optional.empty();
+  private long connection;
+
+  /** When the last message arrives: the next one never overtakes it. */
+  private long lastArrival;
+
+  private boolean faultsAreOver;
+
+  public WatchingClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
+    this.context = context;
+    this.nodes = nodes;
+    this.random = random;
+  }
+
+  public void begin() {
+    context.events().after(random.nextLong(200 * MILLI), this::connect);
+  }
+
+  /** From now on it stays connected. */
+  public void settle() {
+    faultsAreOver = true;
+  }
+
+  private void connect() {
+    long number = ++connection;
+    List<SimNode> running = SimNode.thoseUp(nodes);
+    if (running.isEmpty()) {
+      begin();
+      return;
+    }
+    SimNode node = running.get(random.nextInt(running.size()));
+    node.onDeath(() -> disconnected(number));
+    if (!faultsAreOver) {
+      long most = random.nextInt(2) == 0 ? CONNECTED_NANOS_MAX : CONNECTED_BRIEFLY_NANOS_MAX;
+      context.events().after(random.nextLong(most), () -> disconnected(number));
+    }
+    listed.clear();
+    lastArrival = context.now();
+    if (random.nextInt(20) == 0) {
+      cursor = Optional.empty();
+    }
+    note("connects to " + node.ordinal() + (cursor.isEmpty() ? " from the start" : ""));
+    node.serve(store -> watch(store, node, number));
+  }
+
+  private void disconnected(long number) {
+    if (number == connection) {
+      connection++;
+      begin();
+    }
+  }
+
+  /** Runs on a thread of the node. */
+  private void watch(KeyValueStore store, SimNode node, long number) {
+    try (ChangeStream stream =
+        watchesOf(node, store)
+            .open(ClusterState.DEFAULT_KEYSPACE, new byte[0], () -> number != connection)
+            .orElseThrow()) {
+      watch(stream, number);
+    }
+  }
+
+  /** A feed outlasts a connection, so the next one finds it ahead of its cursor or behind it. */
+  private Watches watchesOf(SimNode node, KeyValueStore store) {
+    return watches.computeIfAbsent(
+        store,
+        _ -> {
+          var limits =
+              new WatchContext.Limits(
+                  random.nextInt(1, ROWS_MAX), random.nextInt(QUEUED_BYTES_MAX));
+          return new Watches(
+              new WatchContext(
+                  store,
+                  node.requestThreads(),
+                  node.clock(),
+                  (change, out) -> out.write(change.key()),
+                  limits),
+              new HeapBudget(1L << 30).account(HeapShare.WATCHES));
+        });
+  }
+
+  private void watch(ChangeStream stream, long number) {
+    Optional<WatchCursor> from = cursor;
+    ChangesResult begun = from.map(stream::beginAfter).orElseGet(stream::beginNow);
+    if (begun instanceof ChangesResult.Page) {
+      run(stream, from.isEmpty(), number);
+    } else {
+      send(number, () -> refused(begun));
+    }
+    send(number, () -> disconnected(number));
+  }
+
+  private void run(ChangeStream stream, boolean lists, long number) {
+    var receiver = new Receiver(number);
+    try {
+      if (lists) {
+        stream.listAndRun(receiver);
+      } else {
+        stream.run(receiver);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void refused(ChangesResult why) {
+    note("is refused: " + why.getClass().getSimpleName());
+    if (why instanceof ChangesResult.Gone) {
+      cursor = Optional.empty();
+      context.totals().count("watches begun anew");
+    }
+  }
+
+  private void send(long number, Runnable message) {
+    lastArrival = Math.max(lastArrival, context.now()) + random.nextLong(LATENCY_NANOS_MAX);
+    context
+        .events()
+        .at(
+            lastArrival,
+            () -> {
+              if (number == connection) {
+                message.run();
+              }
+            });
+  }
+
+  private void changed(KeyChange change, Optional<WatchCursor> reached) {
+    String key = new String(change.key(), StandardCharsets.UTF_8);
+    note("is told " + change.type() + " " + key + " " + change.version());
+    SimFailure.check(
+        change.version() >= newest.getOrDefault(key, 0L),
+        "a watch never goes back",
+        key,
+        change.version(),
+        newest.get(key));
+    newest.put(key, change.version());
+    if (change.type() == KeyChange.Type.PUT) {
+      copy.put(key, change.version());
+      listed.add(key);
+    } else {
+      copy.remove(key);
+    }
+    reached.ifPresent(next -> cursor = Optional.of(next));
+    context.totals().count("changes watched: " + change.type());
+  }
+
+  /** Why the copy isn't that of the store; empty if it is. */
+  public Optional<String> missing() {
+    for (int i = 0; i < context.scenario().keys(); i++) {
+      String key = SimClient.key(i);
+      Optional<Long> stored =
+          context
+              .history()
+              .keys()
+              .latest(key)
+              .filter(KeyChanges.Change::present)
+              .map(KeyChanges.Change::version);
+      if (!stored.equals(Optional.ofNullable(copy.get(key)))) {
+        return Optional.of(
+            "a watching client has %s of %s, and the store %s"
+                .formatted(copy.get(key), key, stored));
+      }
+    }
+    return copy.keySet().stream()
+        .filter(key -> LockClient.isLock(SimClient.bytes(key)))
+        .findFirst()
+        .map(key -> "a watching client still has " + key);
+  }
+
+  private void note(String words) {
+    context.trace().note("watch", 0, words.hashCode(), () -> "watcher " + words);
+  }
+
+  /** The client's end of one connection, on the node's side. */
+  private final class Receiver implements WatchClient {
+    private final long number;
+
+    Receiver(long number) {
+      this.number = number;
+    }
+
+    @Override
+    public void change(KeyChange change, Optional<WatchCursor> reached) {
+      send(number, () -> changed(change, reached));
+    }
+
+    @Override
+    public void listed(WatchCursor reached) {
+      send(
+          number,
+          () -> {
+            note("has all keys");
+            copy.keySet().retainAll(listed);
+            cursor = Optional.of(reached);
+            context.totals().count("copies listed");
+          });
+    }
+
+    @Override
+    public void idle(Optional<WatchCursor> reached) {
+      reached.ifPresent(_ -> send(number, () -> cursor = reached));
+    }
+
+    @Override
+    public void gone(Gone why) {
+      send(number, () -> refused(new ChangesResult.Gone()));
+    }
+
+    @Override
+    public void flush() {}
+  }
+}

@@ -1,0 +1,116 @@
+package dev.kvorum.kvnode.sim.clients;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.machine.Transaction;
+import dev.kvorum.kvnode.shard.machine.WriterId;
+import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.sim.Feature;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.checkers.WriterHistory;
+import dev.kvorum.kvnode.sim.world.EventQueue;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * An application with the Java client: it adds to counters as one writer, by single calls, bulk
+ * batches and atomic batches. Where there is a leaderless keyspace, it puts keys there, too.
+ */
+public final class WriterClient {
+  /** The two of an atomic batch share a partition. */
+  public static final List<String> COUNTERS =
+      Stream.of("0", "1", "2", "3", "4", "5", "{a}0", "{a}1")
+          .map(name -> WriterHistory.PREFIX + name)
+          .toList();
+
+  /** A rate limit: it is made with a short life, which no add may prolong. */
+  private static final String WINDOW = WriterHistory.PREFIX + "-window";
+
+  private static final long WINDOW_MILLIS = 1_000;
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  private final SimContext context;
+  private final List<SimNode> nodes;
+  private final SplittableRandom random;
+  private final WriterId writer;
+  private long sequence;
+  private boolean stopped;
+
+  public WriterClient(
+      int number, SimContext context, List<SimNode> nodes, SplittableRandom random) {
+    this.context = context;
+    this.nodes = nodes;
+    this.random = random;
+    writer = new WriterId(random.nextLong(), number);
+  }
+
+  public void begin() {
+    context.events().after(random.nextLong(30 * EventQueue.MILLI), this::call);
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  private void call() {
+    if (stopped) {
+      return;
+    }
+    var request = new WriterRequest(writer, ++sequence);
+    boolean isLeaderless = context.scenario().has(Feature.LEADERLESS) && random.nextInt(4) == 0;
+    String keyspace = isLeaderless ? LeaderlessClients.NAME : ClusterState.DEFAULT_KEYSPACE;
+    List<Command> lines = isLeaderless ? List.of(put()) : adds();
+    new WriterCall(context, nodes, random, keyspace, request, lines).begin(this::begin);
+  }
+
+  private List<Command> adds() {
+    return switch (random.nextInt(8)) {
+      case 0 -> List.of(window());
+      case 1 ->
+          List.of(
+              new Transaction(
+                  List.of(add(COUNTERS.get(6)), add(COUNTERS.get(7))), Optional.empty()));
+      case 2, 3, 4 -> List.of(add(COUNTERS.get(random.nextInt(COUNTERS.size()))));
+      default -> COUNTERS.stream().<Command>map(this::add).toList();
+    };
+  }
+
+  private Command.Add add(String key) {
+    return add(key, OptionalLong.empty(), Condition.ALWAYS);
+  }
+
+  private Command.Add window() {
+    return random.nextBoolean()
+        ? add(WINDOW, OptionalLong.of(WINDOW_MILLIS), new Condition.Absent())
+        : add(WINDOW, OptionalLong.of(HOUR_MILLIS), new Condition.Present());
+  }
+
+  private Command.Add add(String key, OptionalLong ttlMillis, Condition condition) {
+    return new Command.Add(
+        SimClient.bytes(key),
+        random.nextInt(1, 10),
+        Long.MIN_VALUE,
+        Long.MAX_VALUE - callNumber(),
+        ttlMillis,
+        condition,
+        Optional.empty());
+  }
+
+  private Command.Put put() {
+    return new Command.Put(
+        SimClient.bytes(COUNTERS.getFirst()),
+        SimClient.bytes("call " + callNumber()),
+        Condition.ALWAYS,
+        Optional.empty());
+  }
+
+  /** Unique among all clients. */
+  private long callNumber() {
+    return sequence * 100 + writer.low();
+  }
+}

@@ -1,0 +1,463 @@
+package dev.kvorum.kvnode.sim.faults;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
+
+import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.peer.PeerRefusal;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.sim.Feature;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.world.SimFaults;
+import dev.kvorum.kvnode.sim.world.SimNetwork;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** Injects faults at random times, and repairs them after a while. */
+public final class Nemesis {
+
+  private static final int FULL_SEGMENTS_MAX = 6;
+
+  /** With more at a time no two nodes reach each other, and nothing happens that could go wrong. */
+  private static final int PARTITIONS_MAX = 3;
+
+  private static final PeerRefusal OLD_COPY =
+      new PeerRefusal(PeerRefusal.Reason.OLD_BOOT, "you are a copy");
+  private static final PeerRefusal REMOVED =
+      new PeerRefusal(PeerRefusal.Reason.REMOVED, "you have left");
+
+  private final SimContext context;
+  private final SimNetwork network;
+  private final List<SimNode> nodes;
+  private final BootstrapRecord record;
+  private final SplittableRandom random;
+  private final List<Fault> kinds;
+  private final List<Runnable> remedies = new ArrayList<>();
+
+  private final NodeLosses losses;
+
+  /** Nodes whose disks don't belong to the first members of the cluster: they have to join. */
+  private final Set<SimNode> joining = new HashSet<>();
+
+  private int partitions;
+  private long nextImpostor;
+  private boolean stopped;
+
+  public Nemesis(
+      SimContext context,
+      SimNetwork network,
+      List<SimNode> nodes,
+      BootstrapRecord record,
+      SplittableRandom random) {
+    this.context = context;
+    this.network = network;
+    this.nodes = nodes;
+    this.record = record;
+    this.random = random;
+    kinds = List.copyOf(context.scenario().faults());
+    losses = new NodeLosses(context);
+  }
+
+  public void begin() {
+    nodes.stream().filter(node -> !joining.contains(node)).forEach(node -> node.boot(record));
+    context.events().after(context.scenario().calmNanos(), this::injectRandomFault);
+    keepRunning();
+  }
+
+  /** Starts a node with an empty disk later. */
+  public void letJoin(SimNode node, long nanos) {
+    joining.add(node);
+    context.events().after(nanos, () -> start(node));
+  }
+
+  void start(SimNode node) {
+    if (node.wasRemoved()) {
+      node.wipe(); // as a node does that sets such data aside
+      joining.add(node);
+    }
+    if (joining.contains(node)) {
+      node.join(nodes.stream().filter(other -> other != node).map(SimNode::address).toList());
+    } else {
+      node.boot(record);
+    }
+  }
+
+  /** Restarts nodes that were stopped by a delayed fault, such as a full disk. */
+  private void keepRunning() {
+    context
+        .events()
+        .after(
+            300 * MILLI,
+            () -> {
+              nodes.stream()
+                  .filter(node -> node.state() == SimNode.State.DOWN && node.boots() > 0)
+                  .forEach(
+                      node ->
+                          context.events().after(random.nextLong(2 * SECOND), () -> start(node)));
+              keepRunning();
+            });
+  }
+
+  /** Injects no more faults, and repairs all that are left. */
+  public void stop() {
+    stopped = true;
+    List.copyOf(remedies).forEach(Runnable::run);
+    network.conditions(SimNetwork.Conditions.CALM);
+    nodes.forEach(node -> node.clock().set()); // a permit would last for up to an hour
+  }
+
+  /** Whether no node was lost for good. */
+  public boolean hasLostNoNode() {
+    return losses.isEmpty();
+  }
+
+  private void injectRandomFault() {
+    if (stopped) {
+      return;
+    }
+    Fault kind = kinds.get(random.nextInt(kinds.size()));
+    boolean done = injectAtRandomNode(kind);
+    long pause = done ? 2 * context.scenario().faultEveryNanos() : 50 * MILLI;
+    context.events().after(random.nextLong(pause), this::injectRandomFault);
+  }
+
+  /** Other faults seldom strike in the short time between a leader's view and its confirmation. */
+  public void disturbCut() {
+    if (random.nextBoolean()) {
+      context
+          .events()
+          .after(
+              random.nextLong(200 * MILLI),
+              () -> {
+                if (!stopped) {
+                  injectAtRandomNode(Fault.UNNOTICED_TRANSFER);
+                }
+              });
+    }
+  }
+
+  private boolean injectAtRandomNode(Fault kind) {
+    SimNode victim = nodes.get(random.nextInt(nodes.size()));
+    context
+        .trace()
+        .note("fault", kind.ordinal(), victim.ordinal(), () -> kind + " n" + victim.ordinal());
+    boolean done = inject(kind, victim);
+    if (done) {
+      context.totals().fault(kind);
+    }
+    return done;
+  }
+
+  /** Returns whether the fault was possible. */
+  private boolean inject(Fault kind, SimNode victim) {
+    return switch (kind) {
+      case POWER_LOSS -> mayLosePower(victim) && kill(victim, victim.disk()::crash);
+      case KILL -> kill(victim, victim.disk()::kill);
+      case REBOOT -> reboot(victim);
+      case BLACKOUT -> blackout();
+      case TORN_WRITE -> {
+        boolean may = mayLosePower(victim);
+        if (may) {
+          victim.disk().faults().cutPowerAfter(random.nextLong(40));
+        }
+        yield may;
+      }
+      case FAILED_FORCE -> {
+        boolean may = mayLosePower(victim);
+        if (may) {
+          victim.disk().faults().failForceAfter(random.nextLong(10));
+        }
+        yield may;
+      }
+      case PAUSE -> {
+        victim.pause(random.nextLong(100 * MILLI, 3 * SECOND));
+        yield true;
+      }
+      case PARTITION -> partition();
+      case ONE_WAY -> oneWay(victim);
+      case DISCONNECT -> disconnect(victim);
+      case LOSS -> setConditions(network.conditions().withLoss(random.nextDouble(0.5)));
+      case DUPLICATION ->
+          setConditions(network.conditions().withDuplication(random.nextDouble(0.5)));
+      case REORDERING ->
+          setConditions(network.conditions().withOrder(SimNetwork.Order.ANY).withDelay(20 * MILLI));
+      case DELAY ->
+          setConditions(network.conditions().withDelay(random.nextLong(MILLI, 400 * MILLI)));
+      case LATE_ARRIVALS -> lateArrivals(victim);
+      case MISDELIVERY -> setConditions(network.conditions().withStrays(random.nextDouble(0.5)));
+      case SLOW_DISK -> {
+        slowLog(victim);
+        yield slowBackground(victim);
+      }
+      case SLOW_LOG -> slowLog(victim);
+      case SLOW_BACKGROUND -> slowBackground(victim);
+      case FULL_DISK -> fullDisk(victim);
+      case DAMAGE -> damage(victim);
+      case WALL_JUMP -> {
+        long most =
+            Duration.ofHours(context.scenario().isMostlyLeaderless() ? 365 * 24 : 10).toMillis();
+        victim.clock().jump(random.nextLong(-most, most));
+        yield true;
+      }
+      case WIPED_DISK -> wipe(victim);
+      case TRANSFER -> transfer(victim);
+      case UNNOTICED_TRANSFER -> transfer(victim) && dropRaftMessages(victim);
+      case RETURNING_LEADER -> transferAndReturn(victim);
+      case DEAF_FOLLOWER -> deafen(victim);
+      case IMPOSTOR -> impersonate(victim);
+      case HELD_BACK -> setConditions(network.conditions().withHeldBack(random.nextDouble(0.3)));
+    };
+  }
+
+  private boolean kill(SimNode victim, Runnable fate) {
+    if (!victim.runs()) {
+      return false;
+    }
+    victim.die(fate);
+    restartLater(victim);
+    return true;
+  }
+
+  private boolean reboot(SimNode victim) {
+    if (!victim.runs() || victim.paused()) {
+      return false;
+    }
+    victim.shutDown();
+    restartLater(victim);
+    return true;
+  }
+
+  private void restartLater(SimNode victim) {
+    nodes.stream()
+        .filter(other -> other != victim)
+        .forEach(other -> network.disconnect(victim, other));
+    context.events().after(downNanos(), () -> start(victim));
+  }
+
+  /** With relaxed sync a node that loses power can't take part any more. */
+  private boolean mayLosePower(SimNode victim) {
+    return !relaxed() || losses.tryLose(victim);
+  }
+
+  private boolean relaxed() {
+    return context.scenario().wal().sync().relaxed();
+  }
+
+  private long downNanos() {
+    return switch (random.nextInt(3)) {
+      case 0 -> random.nextLong(10 * MILLI);
+      case 1 -> random.nextLong(500 * MILLI);
+      default -> random.nextLong(4 * SECOND);
+    };
+  }
+
+  private boolean blackout() {
+    nodes.forEach(node -> kill(node, node.disk()::crash));
+    return true;
+  }
+
+  private boolean partition() {
+    if (nodes.size() == 1 || partitions == PARTITIONS_MAX) {
+      return false;
+    }
+    partitions++;
+    List<SimNode> side = nodes.stream().filter(_ -> random.nextBoolean()).toList();
+    List<SimNode[]> links = new ArrayList<>();
+    for (SimNode one : side) {
+      nodes.stream()
+          .filter(other -> !side.contains(other))
+          .forEach(other -> links.add(new SimNode[] {one, other}));
+    }
+    links.forEach(
+        link -> {
+          network.cutBothWays(link[0], link[1]);
+          network.disconnect(link[0], link[1]);
+        });
+    later(
+        random.nextLong(100 * MILLI, 4 * SECOND),
+        () -> {
+          partitions--;
+          links.forEach(
+              link -> {
+                network.mendBothWays(link[0], link[1]);
+              });
+        });
+    return !links.isEmpty();
+  }
+
+  private boolean oneWay(SimNode victim) {
+    SimNode other = nodes.get(random.nextInt(nodes.size()));
+    if (other == victim) {
+      return false;
+    }
+    network.cut(victim, other);
+    later(random.nextLong(100 * MILLI, 4 * SECOND), () -> network.mend(victim, other));
+    return true;
+  }
+
+  private boolean disconnect(SimNode victim) {
+    nodes.stream()
+        .filter(other -> other != victim)
+        .forEach(other -> network.disconnect(victim, other));
+    return nodes.size() > 1;
+  }
+
+  private boolean setConditions(SimNetwork.Conditions next) {
+    network.conditions(next);
+    later(
+        random.nextLong(100 * MILLI, 4 * SECOND),
+        () -> network.conditions(SimNetwork.Conditions.CALM));
+    return true;
+  }
+
+  /**
+   * In half of the cases nothing leaves that node any more after a while: it still gets old
+   * messages when the others have already elected another leader.
+   */
+  private boolean lateArrivals(SimNode victim) {
+    network.arriveLate(victim, random.nextLong(100 * MILLI, 800 * MILLI));
+    if (random.nextBoolean()) {
+      context.events().after(random.nextLong(2 * SECOND), () -> fallSilent(victim));
+    }
+    later(random.nextLong(500 * MILLI, 5 * SECOND), () -> network.arriveLate(victim, 0));
+    return nodes.size() > 1;
+  }
+
+  private void fallSilent(SimNode victim) {
+    if (stopped) {
+      return;
+    }
+    List<SimNode> others = nodes.stream().filter(other -> other != victim).toList();
+    others.forEach(other -> network.cut(victim, other));
+    later(
+        random.nextLong(500 * MILLI, 4 * SECOND),
+        () -> others.forEach(other -> network.mend(victim, other)));
+  }
+
+  private boolean slowLog(SimNode victim) {
+    SimFaults faults = victim.disk().faults();
+    faults.slowLog(random.nextLong(10 * MILLI, 4 * SECOND));
+    later(random.nextLong(500 * MILLI, 5 * SECOND), () -> faults.slowLog(0));
+    return true;
+  }
+
+  /** In half of the cases so slow that nodes join and leave, and shards split, meanwhile. */
+  private boolean slowBackground(SimNode victim) {
+    SimFaults faults = victim.disk().faults();
+    long most = random.nextBoolean() ? SECOND : 10 * SECOND;
+    faults.slowBackground(random.nextLong(10 * MILLI, most));
+    later(random.nextLong(500 * MILLI, 10 * SECOND), () -> faults.slowBackground(0));
+    return true;
+  }
+
+  /**
+   * Leaves between no space at all and so much that only the log's space monitor refuses writes.
+   */
+  private boolean fullDisk(SimNode victim) {
+    SimFaults faults = victim.disk().faults();
+    long room = random.nextLong(FULL_SEGMENTS_MAX * (long) context.scenario().wal().segmentBytes());
+    faults.limitCapacity(victim.disk().usedBytes() + room);
+    later(random.nextLong(500 * MILLI, 5 * SECOND), () -> faults.limitCapacity(Long.MAX_VALUE));
+    return true;
+  }
+
+  /** The node must refuse to start until the damage is repaired. */
+  private boolean damage(SimNode victim) {
+    Runnable fate = relaxed() ? victim.disk()::kill : victim.disk()::crash;
+    if (victim.state() != SimNode.State.UP || !kill(victim, fate)) {
+      return false;
+    }
+    later(random.nextLong(SECOND, 6 * SECOND), victim::mend);
+    return victim.damage(random);
+  }
+
+  private boolean wipe(SimNode victim) {
+    if (losses.contains(victim) || !losses.tryLose(victim)) {
+      return false;
+    }
+    victim.wipe();
+    if (context.scenario().has(Feature.ADMINISTRATOR)) {
+      joining.add(victim);
+    }
+    restartLater(victim);
+    return true;
+  }
+
+  /**
+   * One impostor at a time, with pauses: while it answers, all nodes that connect there are
+   * suspended.
+   */
+  private boolean impersonate(SimNode victim) {
+    if (context.now() < nextImpostor || nodes.size() == 1) {
+      return false;
+    }
+    long nanos = random.nextLong(10 * MILLI, 2 * SECOND);
+    nextImpostor = context.now() + nanos + 3 * SECOND;
+    nodes.stream()
+        .filter(other -> other != victim)
+        .forEach(other -> other.receiveForgedHello(victim));
+    network.impersonate(victim, random.nextBoolean() ? OLD_COPY : REMOVED);
+    later(nanos, () -> network.unmask(victim));
+    return true;
+  }
+
+  private boolean transfer(SimNode victim) {
+    List<RaftReplica> leaders = victim.replicas().stream().filter(RaftReplica::leads).toList();
+    leaders.forEach(leader -> leader.transferLeadership(OptionalLong.empty()));
+    return !leaders.isEmpty();
+  }
+
+  private boolean transferAndReturn(SimNode victim) {
+    List<RaftReplica> leaders = victim.replicas().stream().filter(RaftReplica::leads).toList();
+    if (leaders.isEmpty()) {
+      return false;
+    }
+    network.holdRequestsTo(victim, context.now() + 500 * MILLI);
+    later(100 * MILLI, () -> transfer(victim));
+    for (RaftReplica former : leaders) {
+      later(
+          300 * MILLI,
+          () ->
+              nodes.stream()
+                  .flatMap(node -> node.replica(former.shard()).stream())
+                  .filter(RaftReplica::leads)
+                  .forEach(leader -> leader.transferLeadership(OptionalLong.of(former.id()))));
+    }
+    return true;
+  }
+
+  private boolean deafen(SimNode victim) {
+    List<SimNode> others = nodes.stream().filter(other -> other != victim).toList();
+    long nanos = random.nextLong(500 * MILLI, 1_200 * MILLI);
+    others.forEach(other -> network.cut(other, victim));
+    later(nanos - 100 * MILLI, () -> others.forEach(this::transfer));
+    later(nanos, () -> others.forEach(other -> network.mend(other, victim)));
+    return !others.isEmpty();
+  }
+
+  private boolean dropRaftMessages(SimNode victim) {
+    network.dropRaftMessagesTo(victim);
+    later(random.nextLong(100 * MILLI, 600 * MILLI), () -> network.deliverRaftMessagesTo(victim));
+    return true;
+  }
+
+  private void later(long nanos, Runnable remedy) {
+    Runnable once =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (remedies.remove(this)) {
+              remedy.run();
+            }
+          }
+        };
+    remedies.add(once);
+    context.events().after(nanos, once);
+  }
+}

@@ -1,0 +1,588 @@
+package dev.kvorum.kvnode.sim.mutants;
+
+import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_void;
+
+import dev.kvorum.kvnode.sim.Scenario;
+import dev.kvorum.kvnode.sim.world.SimFaults;
+import java.lang.classfile.CodeBuilder;
+import java.lang.constant.MethodTypeDesc;
+import java.util.List;
+
+/**
+ * Faults that are put into the production code on purpose, to prove that the simulation finds them.
+ * Most break a rule of {@code docs/internals/safety.md}.
+ */
+public enum Mutant {
+  /** The log is written and never forced (safety rule 8). */
+  SKIPS_THE_FORCE(Mutation.skips("log.Segment", "force", "log.DiskFile.force", _ -> {})),
+
+  /** A failed force is repeated, which succeeds without the lost data (safety rule 8). */
+  RETRIES_A_FAILED_FORCE(
+      Mutation.redirects("log.Segment", "force", "log.DiskFile.force", "forceAgain")),
+
+  /** Only the term of a vote reaches the disk. */
+  FORGETS_THE_VOTE(
+      Mutation.redirects(
+          "shard.replica.ReplicaDriver",
+          "persist",
+          "raft.Effects$Persist.hardState",
+          "withoutVote")),
+
+  /** A replica votes right after a message from its leader (safety rule 4). */
+  VOTES_INSIDE_THE_LEASE(Mutation.returns("raft.ReplicaState", "leaderMayHoldLease", false)),
+
+  /** A lease begins when the answers arrive, not when the round was sent (safety rule 5). */
+  COUNTS_THE_LEASE_FROM_REPLIES(
+      Mutation.replaces(
+          "raft.Leader",
+          "confirmRounds",
+          "raft.LeadershipRounds.confirm",
+          (code, call) -> {
+            BrokenCalls.leaderNow(code);
+            code.invokestatic(
+                Mutation.type("raft.LeaseFromReplies"),
+                "confirm",
+                MethodTypeDesc.of(
+                    call.typeSymbol().returnType(),
+                    Mutation.type("raft.LeadershipRounds"),
+                    CD_long,
+                    CD_long));
+          })),
+
+  /** A leader has a lease even if no follower answers (safety rule 5). */
+  LEASES_WITHOUT_CHECK_QUORUM(
+      Mutation.skips(
+          "raft.Leader",
+          "leaseUntil",
+          "raft.LeadershipRounds.confirmedSince",
+          BrokenCalls::leaderNow)),
+
+  /** A replica accepts messages for another replica id (safety rule 2). */
+  ANSWERS_FOR_ANOTHER_REPLICA(
+      Mutation.skips(
+          "raft.RaftCore",
+          "receive",
+          "raft.Message$Route.to",
+          code -> {
+            BrokenCalls.replica(code, "RaftCore");
+            Mutation.field(code, "raft.ReplicaState", "id", CD_long);
+          })),
+
+  /** Committed entries are applied before they are on the replica's own disk. */
+  APPLIES_BEFORE_PERSISTED(
+      Mutation.skips(
+          "raft.RaftCore",
+          "nextApply",
+          "raft.RaftLog.persisted",
+          code -> code.loadConstant(Long.MAX_VALUE))),
+
+  /** A replica that installs a snapshot ignores its idempotency keys (safety rule 25). */
+  DROPS_THE_DEDUPE_TABLE_AT_A_SNAPSHOT(
+      Mutation.skips(
+          "shard.machine.DedupeTable", "reload", "engine.Cursor.forEachRemaining", _ -> {})),
+
+  /** A chunk of one snapshot continues another one (safety rule 14). */
+  RESUMES_ANOTHER_SNAPSHOT(Mutation.returns("shard.replica.SnapshotReceiver", "isOf", true)),
+
+  /** Everything after the first invalid record counts as a torn tail (safety rule 9). */
+  TRUNCATES_AT_A_DAMAGED_MIDDLE(
+      Mutation.skips(
+          "log.WalRecovery",
+          "endOf",
+          "log.SyncMarkSearch.highestMark",
+          code -> code.loadConstant(0L))),
+
+  /** A finished write counts even for entries that were truncated since (safety rule 11). */
+  IGNORES_WHAT_PERSISTED_NAMES(
+      Mutation.skips("raft.RaftLog", "persistedTo", "raft.RaftLog.matches", CodeBuilder::iconst_1)),
+
+  /** A read is granted before its index is applied (safety rule 5). */
+  READS_BEFORE_APPLIED(
+      Mutation.skips(
+          "shard.replica.ReplicaDriver",
+          "carryOut",
+          "raft.RaftCore.applied",
+          code -> code.loadConstant(Long.MAX_VALUE))),
+
+  /** A leader grants reads without a round of heartbeats. */
+  READS_WITHOUT_ROUND(
+      Mutation.skips(
+          "raft.Leader", "read", "raft.LeadershipRounds.add", BrokenCalls::readReadyAtOnce)),
+
+  /** The lease is not checked again after the engine was read (safety rule 5). */
+  TRUSTS_A_LEASE_AFTER_ITS_END(Mutation.returns("shard.replica.RaftReplica", "isLeaseValid", true)),
+
+  /**
+   * The age of a stale read counts from the leader's answer, not from the request (safety rule 7).
+   */
+  AGES_FROM_ANSWERS(
+      Mutation.replaces(
+          "shard.replica.ReplicaDriver",
+          "lambda$carryOut$0",
+          "shard.replica.PendingReads.ready",
+          (code, _) -> {
+            code.aload(0);
+            code.invokestatic(
+                Mutation.type("shard.replica.AgesFromAnswers"),
+                "ready",
+                MethodTypeDesc.of(
+                    CD_void,
+                    Mutation.type("shard.replica.PendingReads"),
+                    CD_long,
+                    CD_long,
+                    Mutation.type("shard.replica.ReplicaDriver")));
+          })),
+
+  /** A segment is reused though its entries and votes are still needed (safety rule 10). */
+  RECLAIMS_LIVE_SEGMENTS(
+      Mutation.skips(
+          "log.Segments", "reclaim", "log.Segment.liveBytes", code -> code.loadConstant(0L))),
+
+  /**
+   * The log is compacted up to the applied index, though the engine's disk lacks some of it (safety
+   * rule 13).
+   */
+  COMPACTS_BEFORE_DURABLE(
+      Mutation.skips("shard.replica.Compactor", "flush", "engine.Engine.flush", _ -> {}),
+      Mutation.skips(
+          "shard.replica.Compactor",
+          "lambda$flush$0",
+          "engine.Engine.durableIndex",
+          code -> code.loadConstant(Long.MAX_VALUE))),
+
+  /** An entry's time stamp is the leader's wall clock (safety rule 24). */
+  STAMPS_WITH_THE_WALL_CLOCK(
+      Mutation.replaces(
+          "shard.replica.Proposals",
+          "stamp",
+          "shard.machine.StampClock.next",
+          (code, _) -> code.pop2().dup2_x1().pop2().pop())),
+
+  /** A group goes quiet though a follower lacks entries (safety rule 6). */
+  RESTS_THOUGH_A_FOLLOWER_LAGS(
+      Mutation.returns("raft.FollowerProgress", "hasAll", true),
+      Mutation.skips("raft.Follower", "quiesce", "raft.LogPosition.equals", CodeBuilder::iconst_1),
+      Mutation.skips(
+          "raft.Follower", "quiesce", "raft.RaftLog.persisted", BrokenCalls::restsAtIndex)),
+
+  /** The reply to one append counts for a later one that is in flight (safety rule 11). */
+  CREDITS_THE_WRONG_APPEND(InFlightMutations.wrongAppend()),
+
+  /** The answer to one request for a read index counts for a later one (safety rule 5). */
+  CREDITS_THE_WRONG_READ(InFlightMutations.wrongRead()),
+  /** A group of reads uses a read index of before its arrival (safety rule A22). */
+  READS_A_GROUP_BY_AN_OLDER_INDEX(InFlightMutations.olderIndex()),
+
+  /** With relaxed sync, not even terms and votes are forced (safety rule 12). */
+  RELAXES_RAFT_TOO(Mutation.returns("log.WalAppend", "mustBeForced", false)),
+
+  /** With relaxed sync, a node takes part again after a power failure (safety rule 12). */
+  COMES_BACK_WITHOUT_ITS_DATA(
+      Mutation.returns("identity.RelaxedSyncMarker", "mayHaveLostWrites", false)),
+
+  /** A page of a scan covers keys that some shards have not returned yet (safety rule 23). */
+  SCANS_PAST_THE_NEAREST_END(
+      Mutation.skips(
+          "shard.route.PageBuilder",
+          "merge",
+          "shard.route.PageBuilder.nearestEnd",
+          BrokenCalls::nothing)),
+
+  /** A write is applied though its key has moved away since it was proposed (safety rule 19). */
+  CHECKS_THE_RANGE_BEFORE_THE_LOG_ONLY(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.machine.KeyValueMachine",
+          "serves",
+          "shard.machine.ShardState.serves",
+          CodeBuilder::iconst_1)),
+
+  /** A replica answers reads of keys that have moved to another shard (safety rule 19). */
+  READS_WHAT_MOVED_AWAY(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.machine.EngineReader",
+          "find",
+          "shard.machine.ShardState.serves",
+          CodeBuilder::iconst_1)),
+
+  /** The donor of a merge serves its keys though it is frozen (safety rule 21). */
+  SERVES_THOUGH_FROZEN(
+      Scenario.Kind.RESHAPED,
+      Mutation.redirects(
+          "shard.machine.KeyValueMachine",
+          "serves",
+          "shard.machine.ShardState.serves",
+          "servesThoughFrozen"),
+      Mutation.redirects(
+          "shard.machine.EngineReader",
+          "find",
+          "shard.machine.ShardState.serves",
+          "servesThoughFrozen")),
+
+  /** A learner becomes a voter before it has caught up (safety rule 15). */
+  PROMOTES_BEFORE_CAUGHT_UP(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "meta.balance.MoveProgress",
+          "step",
+          "meta.balance.BalancerContext.isCaughtUp",
+          CodeBuilder::iconst_1),
+      Mutation.skips(
+          "raft.MembershipChange",
+          "lambda$refusal$0",
+          "raft.Leader.isCaughtUp",
+          CodeBuilder::iconst_1)),
+
+  /** A merge can be decided a second time, in the other way (safety rule 21). */
+  DECIDES_A_MERGE_TWICE(
+      Scenario.Kind.RESHAPED,
+      Mutation.redirects(
+          "meta.RangeCommand", "undecided", "meta.RangeCommand.merge", "mergeInAnyPhase")),
+
+  /** A child with writes of its own is made from its parent again at a restart (safety rule 20). */
+  RESETS_THE_CHILD_AT_A_REPLAY(
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.hosting.LocalLineage", "hasLived", false)),
+
+  /** The child of a split doesn't get the idempotency keys (safety rules 20 and 25). */
+  LEAVES_THE_DEDUPE_TABLE_WITH_THE_PARENT(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.machine.ChildOrigin", "copy", "engine.Cursor.forEachRemaining", _ -> {})),
+
+  /** The receiver of a merge doesn't get the donor's idempotency keys (safety rules 21 and 25). */
+  LEAVES_THE_DEDUPE_TABLE_WITH_THE_DONOR(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.machine.RequestTables", "absorb", "shard.machine.DedupeTable.absorb", _ -> {})),
+
+  /** The receiver of a merge ignores the donor's versions (safety rule 22). */
+  KEEPS_ITS_VERSIONS_AT_AN_ABSORB(
+      Scenario.Kind.RESHAPED,
+      Mutation.redirects(
+          "shard.machine.KeyValueMachine",
+          "takeOver",
+          "shard.machine.Counters.absorbing",
+          "withOwnVersion")),
+
+  /** The child of a split counts its versions from 0 (safety rule 22). */
+  RESTARTS_VERSIONS_IN_A_CHILD(
+      Scenario.Kind.RESHAPED,
+      Mutation.redirects(
+          "shard.machine.ChildOrigin",
+          "firstBatch",
+          "shard.machine.Counters.encode",
+          "withoutVersion")),
+
+  /** A shard carries out a step again though its epoch has passed (safety rule 16). */
+  TAKES_A_STEP_OF_AN_OLD_EPOCH(
+      Scenario.Kind.RESHAPED,
+      Mutation.returns("control.ShardReconciler", "hasDone", false),
+      Mutation.skips(
+          "shard.machine.ShardState",
+          "after",
+          "shard.machine.ShardCommand.epoch",
+          code -> code.loadConstant(Long.MAX_VALUE))),
+
+  /**
+   * A parent deletes the keys that it has split off while its child still copies them (safety rule
+   * 20).
+   */
+  CLEANS_A_SOURCE_TOO_EARLY(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.hosting.KeyTransferWork",
+          "mayBeSwept",
+          "shard.hosting.LocalLineage.isNeeded",
+          CodeBuilder::iconst_0)),
+
+  /**
+   * A donor's data is taken over before its replica on that node has all acknowledged writes
+   * (safety rule 21).
+   */
+  ABSORBS_BEFORE_THE_FREEZE(
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.machine.KeyValueMachine", "hasFrozen", true)),
+
+  /** A donor is removed before all replicas of the receiver have its data (safety rule 21). */
+  RETIRES_A_DONOR_TOO_EARLY(
+      Scenario.Kind.RESHAPED, Mutation.returns("meta.balance.MergeProgress", "hasTakenOver", true)),
+
+  /** A page of a scan may lack the keys of a shard that has just split (safety rule 23). */
+  SCANS_OVER_A_HOLE(
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.route.RangeCoverage", "isWhole", true)),
+
+  /** A node gives its disk up after a single refusal, without a majority (safety rule 3). */
+  BELIEVES_EVERY_REFUSAL(
+      Scenario.Kind.DECEIVED, Mutation.returns("peer.ClusterMembership", "provesEnd", true)),
+
+  /** A node ignores that another one refuses it (safety rule 3). */
+  VOTES_AFTER_A_REFUSAL(
+      Scenario.Kind.DECEIVED, Mutation.returns("peer.ClusterMembership", "isSuspended", false)),
+
+  /** A write without an idempotency key is sent again though it may have been applied. */
+  RETRIES_AN_UNKNOWN_WRITE(Mutation.returns("shard.route.WriteRequest", "isIdempotent", true)),
+
+  /** A node sends a shard's writes to the first leader that it was named, for ever. */
+  BELIEVES_THE_FIRST_LEADER_FOR_EVER(
+      BrokenCalls.keepingTheFirstLeader("learn"), BrokenCalls.keepingTheFirstLeader("forget")),
+
+  /** A node sends commands that others don't know before the feature level is raised. */
+  PROPOSES_ABOVE_THE_LEVEL(Mutation.returns("meta.ClusterMap", "allows", true)),
+
+  /** Each operation of an atomic batch is carried out if its own condition holds. */
+  JUDGES_CONDITIONS_ONE_BY_ONE(
+      Mutation.returns("shard.machine.TransactionProcessor", "isAllowed", true)),
+
+  /** A key expires when its first deadline is over, though its life was prolonged. */
+  EXPIRES_BY_THE_INDEX(
+      Mutation.replaces(
+          "shard.machine.ExpiryIndex",
+          "judge",
+          "shard.machine.StoredValue.isExpired",
+          (code, _) -> code.pop2().pop2().iconst_1())),
+
+  /** Followers store no deadline for keys with a TTL. */
+  INDEXES_ONLY_WHERE_IT_ASKS(
+      Mutation.replaces(
+          "shard.machine.CommandProcessor",
+          "apply",
+          "shard.machine.VersionedValues.apply",
+          (code, call) ->
+              code.invokestatic(
+                  Mutation.type("shard.machine.ForgottenTtl"),
+                  "apply",
+                  call.typeSymbol()
+                      .insertParameterTypes(0, Mutation.type("shard.machine.VersionedValues"))))),
+
+  /** A shard removes expired keys of another one, which still copies them from here. */
+  EXPIRES_FOREIGN_HASHES(
+      Scenario.Kind.RESHAPED,
+      Mutation.skips(
+          "shard.machine.ExpiryIndex", "expire", "meta.HashRange.contains", CodeBuilder::iconst_1)),
+
+  /** A replica that joins a group begins it anew (safety rule A3). */
+  FOUNDS_A_LATE_REPLICA(
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.hosting.LocalReplicas", "isFounding", true)),
+
+  /** The versions of a new keyspace begin at 0 (safety rule A5). */
+  BEGINS_VERSIONS_AT_ZERO(
+      Mutation.replaces(
+          "shard.machine.KeyValueMachine",
+          "applyShardCommand",
+          "shard.machine.Counters.atLeast",
+          (code, _) -> code.pop2())),
+
+  /** A name is free while the shards of its dropped keyspace still serve (safety rule A2). */
+  FREES_A_NAME_BEFORE_CLOSING(Mutation.returns("meta.KeyspaceStep$FreeName", "isClosed", true)),
+
+  /** A dropped keyspace ages by the date (safety rule A4). */
+  PURGES_BY_THE_WALL_CLOCK(
+      Mutation.replaces(
+          "control.OperationCoordinator",
+          "observe",
+          "control.DroppedKeyspaceTimer.over",
+          BrokenCalls::withWallClock)),
+
+  /** A reader judges the deadline of an old row by a new stamp (safety rule A6). */
+  READS_THE_STAMP_AFTER_THE_ENGINE(
+      Mutation.replaces(
+          "shard.machine.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp)),
+
+  /** A shard's time runs on while it has no leader (safety rule A9). */
+  COUNTS_LEADERLESS_TIME(
+      Mutation.skips(
+          "shard.replica.Proposals",
+          "openShard",
+          "raft.RaftCore.leaderlessNanos",
+          CodeBuilder::lconst_0)),
+
+  /** The holder of a lock counts its time from the answer (safety rule A15). */
+  COUNTS_A_LOCK_FROM_THE_ANSWER(
+      new Mutation(
+          "client.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow))),
+
+  /** A cursor counts though the history no longer has what follows it (safety rule A13). */
+  TRIMS_WITHOUT_WATERMARK(
+      Mutation.returns("shard.machine.ChangeReader$PageReader", "hasAll", true)),
+
+  /** A watch skips the changes that a page had no room for (safety rule A14). */
+  MOVES_THE_CURSOR_PAST_ITS_VIEW(
+      Mutation.replaces(
+          "shard.machine.ChangeReader$PageReader",
+          "read",
+          "shard.machine.ChangeReader$PageReader.cutOff",
+          (code, call) -> {
+            code.pop2().dup();
+            Mutation.field(code, "shard.machine.ChangeReader$PageReader", "applied", CD_long);
+            code.with(call);
+          })),
+
+  /** A write to a leaderless shard has a version of the node's own clock (rule L1). */
+  WRITES_WITHOUT_ASKING(Scenario.Kind.LEADERLESS, LeaderlessMutations.writesWithoutAsking()),
+
+  /** A leaderless replica refuses versions that are ahead of its date (rule L5). */
+  REFUSES_THE_FUTURE(Scenario.Kind.LEADERLESS, LeaderlessMutations.refusesTheFuture()),
+
+  /** Answers of two epochs count together (rule L6). */
+  COUNTS_OLD_EPOCHS(
+      Scenario.Kind.LEADERLESS, Mutation.returns("shard.machine.RegisterReader", "isIn", true)),
+
+  /** A leaderless replica is deleted though only it may have some writes (rule L8). */
+  DELETES_WHO_LEAVES_AT_ONCE(
+      Scenario.Kind.LEADERLESS, Mutation.returns("meta.balance.LeavingReplicas", "isLetGo", true)),
+
+  /** Deletions are forgotten though a replica lacks them (rule L9). */
+  PURGES_AFTER_A_MAJORITY(Scenario.Kind.LEADERLESS, LeaderlessMutations.purgesAfterAMajority()),
+
+  /** A write is taken though its deletion may be forgotten by now (rule L10). */
+  TAKES_LATE_WRITES(
+      Scenario.Kind.LEADERLESS, Mutation.returns("shard.machine.RegisterMachine", "isLate", false)),
+
+  /** A leaderless replica answers before it has applied its log again (rule L12). */
+  ANSWERS_BEFORE_REPLAY(
+      Scenario.Kind.LEADERLESS,
+      Mutation.returns("shard.leaderless.ReplicaService", "isReady", true)),
+
+  /** Two nodes may give the same version (rule L4). */
+  GIVES_VERSIONS_WITHOUT_THE_NODE(
+      Scenario.Kind.LEADERLESS, LeaderlessMutations.versionsWithoutTheNode()),
+
+  /** A leaderless shard changes its voters again before they were compared (rule L7). */
+  STEPS_WITHOUT_A_SWEEP(
+      Scenario.Kind.LEADERLESS,
+      new Mutation(
+          "control.ObservationBuilder",
+          "comparedEpoch",
+          new Mutation.Change.Body(code -> code.loadConstant(Long.MAX_VALUE).lreturn()))),
+
+  /** Each attempt of a write to a leaderless shard has a version of its own (rule L2). */
+  TRIES_AGAIN_WITH_A_NEW_VERSION(
+      Scenario.Kind.LEADERLESS, LeaderlessMutations.newVersionForEachAttempt()),
+
+  /** A read tells a value of a leaderless shard that only one replica has (rule L3). */
+  TELLS_BEFORE_WRITING_BACK(Scenario.Kind.LEADERLESS, LeaderlessMutations.withoutRepair()),
+
+  /** A group of leaderless reads compares the versions of its first key only (rule L3). */
+  COMPARES_THE_FIRST_KEY_ONLY(Scenario.Kind.LEADERLESS, LeaderlessMutations.comparesOneKey()),
+
+  /** A node's versions begin at its date after each start (rule L4). */
+  STARTS_AT_THE_WALL_CLOCK(
+      Scenario.Kind.LEADERLESS,
+      Mutation.skips(
+          "shard.leaderless.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing)),
+
+  /** A copy that was sent in one epoch is taken in a later one (rule L10). */
+  CARRIES_A_COPY_ACROSS_EPOCHS(
+      Scenario.Kind.LEADERLESS,
+      Mutation.replaces(
+          "shard.machine.RegisterMachine",
+          "apply",
+          "shard.machine.RegisterCommand.decode",
+          BrokenCalls::copyInAnyEpoch)),
+
+  /** A leader confirms a hold without asking a majority (rule B1). */
+  CONFIRMS_WITHOUT_A_ROUND(Scenario.Kind.BACKED_UP, BackupMutations.withoutRound()),
+
+  /** A shard splits or merges during its hold (rule B1). */
+  HOLDS_WRITES_BUT_NO_STEPS(Scenario.Kind.BACKED_UP, BackupMutations.stepsPass()),
+
+  /** A leader confirms a hold that has ended, by time or with its term (rule B2). */
+  CONFIRMS_A_BROKEN_HOLD(Scenario.Kind.BACKED_UP, BackupMutations.afterBreak()),
+
+  /** Keys expire before their keyspace is opened (rule B9). */
+  EXPIRES_WHILE_LOADING(Scenario.Kind.BACKED_UP, BackupMutations.servesWhileLoading()),
+
+  /** A backup reads a leaderless shard from one replica (rule L13). */
+  BACKS_UP_ONE_REPLICA(Scenario.Kind.LEADERLESS, BackupMutations.fromOneReplica()),
+
+  /** A leaderless replica goes on after a gap in a journal as if there were none (rule L14). */
+  IGNORES_A_GAP(Scenario.Kind.LEADERLESS, LeaderlessMutations.ignoresAGap()),
+
+  /** A fill takes the name as soon as the old shards are closed (rule B12). */
+  FILLS_WITHOUT_A_SECOND_CHECK(Scenario.Kind.BACKED_UP, BackupMutations.withoutSecondCheck()),
+
+  /** A new run of a recorded restore begins with all keyspaces (rule B13). */
+  FORGETS_RESTORED_KEYSPACES(Scenario.Kind.BACKED_UP, BackupMutations.forgetsRestored()),
+
+  /** The keys of a range are deleted whatever their versions are by then. */
+  DELETES_A_RANGE_WITHOUT_VERSIONS(Scenario.Kind.COUNTED, BrokenCalls.deletingWithoutVersions()),
+
+  /** The child of a split doesn't get the writers (safety rule A18). */
+  LEAVES_WRITERS_WITH_THE_PARENT(Scenario.Kind.COUNTED, WriterMutations.oneSideOfASplit()),
+  /** The receiver of a merge doesn't get the donor's writers (safety rule A18). */
+  LEAVES_WRITERS_WITH_THE_DONOR(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDonor()),
+  /** A copy of a writer's earlier request is applied (safety rule A18). */
+  APPLIES_A_LATE_COPY(Scenario.Kind.COUNTED, WriterMutations.lateCopy()),
+  /** A line that a split has moved is refused, though a lost attempt may have applied it. */
+  REFUSES_A_MOVED_LINE_IN_DOUBT(Scenario.Kind.COUNTED, WriterMutations.refusesMovedLines()),
+  /** A leader proposes a write that was forwarded for another term (safety rule A23). */
+  PROPOSES_IN_ANY_TERM(Scenario.Kind.COUNTED, WriterMutations.inAnyTerm()),
+
+  /** A follower repeats a write that its leader may still commit (safety rule A23). */
+  REPEATS_WITHIN_THE_TERM(WriterMutations.beforeTheTermIsOver()),
+
+  /** A follower repeats a write that came to it in a snapshot (safety rule A23). */
+  REPEATS_AFTER_A_SNAPSHOT(Scenario.Kind.COUNTED, WriterMutations.ignoresTheSnapshot()),
+
+  /** The client calls a write not done though one of its attempts was lost. */
+  CALLS_THE_UNKNOWN_NOT_DONE(Scenario.Kind.COUNTED, WriterMutations.forgetsTheDoubt()),
+  /** The client repeats a write without a writer, as in a leaderless keyspace. */
+  REPEATS_A_LEADERLESS_WRITE(Scenario.Kind.COUNTED, WriterMutations.repeatsWithoutAWriter()),
+  /** An add gives a living key a new deadline. */
+  RENEWS_THE_DEADLINE_AT_AN_ADD(Scenario.Kind.COUNTED, WriterMutations.renewsTheDeadline()),
+
+  /** A replica takes its view when it is first asked, not at the entry. */
+  TAKES_A_LATE_VIEW(Scenario.Kind.COMPARED, ComparisonMutations.lateView()),
+
+  /** Rows that the shard has split off are compared, too. */
+  COMPARES_FOREIGN_ROWS(Scenario.Kind.COMPARED, ComparisonMutations.foreignRows()),
+
+  /** A comparison without an answer counts as equal (safety rule C9). */
+  TAKES_SILENCE_AS_EQUAL(Scenario.Kind.COMPARED, ComparisonMutations.silenceAsEqual()),
+
+  /** Shards are compared before all nodes know the entry. */
+  COMPARES_BELOW_ITS_LEVEL(Scenario.Kind.COMPARED, ComparisonMutations.atAnyLevel()),
+  /** Disks report a force as done, but do nothing. */
+  DISKS_LIE(SimFaults.Honesty.LYING),
+
+  /**
+   * Disks make durable only what the previous force should have, so writes are acknowledged too
+   * early.
+   */
+  DISKS_FORCE_TOO_LATE(SimFaults.Honesty.LATE);
+
+  private final Scenario.Kind kind;
+  private final List<Mutation> mutations;
+  private final SimFaults.Honesty disks;
+
+  Mutant(Mutation... mutations) {
+    this(Scenario.Kind.STEADY, mutations);
+  }
+
+  Mutant(Scenario.Kind kind, Mutation... mutations) {
+    this.kind = kind;
+    this.mutations = List.of(mutations);
+    disks = SimFaults.Honesty.HONEST;
+  }
+
+  /** Breaks the disks, not the code. */
+  Mutant(SimFaults.Honesty disks) {
+    kind = Scenario.Kind.STEADY;
+    mutations = List.of();
+    this.disks = disks;
+  }
+
+  /** A scenario of the kind that uses the broken code. */
+  Scenario scenario(long seed, long seconds) {
+    return Scenario.of(kind, seed, seconds);
+  }
+
+  List<Mutation> mutations() {
+    return mutations;
+  }
+
+  SimFaults.Honesty disks() {
+    return disks;
+  }
+}

@@ -1,0 +1,176 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.RequestRefusal;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clusters are upgraded node by node, and back until the upgrade is finished. */
+class FeatureLevelTest {
+
+  private static final int WAIT_MILLIS = 11 * 60_000;
+
+  @Test
+  void aNewClusterUsesTheNewestLevelAtOnce() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> node.disk().faults().promptBackground());
+      cluster.registerFirstStarts();
+      cluster.pass(200);
+      assertEquals(FeatureLevel.NEWEST, lowest(cluster));
+    }
+  }
+
+  /** The nodes of an old version have run once, and are upgraded at the same time. */
+  @Test
+  void restartedNodesDoNotTakeTheirClusterForNewWhileTheMapHasTheirFirstBoots() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(cluster::kill);
+      cluster.nodes().forEach(cluster::boot);
+      cluster.registerFirstStarts();
+      cluster.pass(5_000);
+      assertTrue(cluster.map().nodes().stream().allMatch(node -> node.boot() == 1));
+      assertEquals(FeatureLevel.FIRST, cluster.map().level());
+    }
+  }
+
+  /** The others are in their first start, and the map has boot 1 for the old node, too. */
+  @Test
+  void aClusterThatHadAnOldNodeIsNotNew() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.propose(new MetaCommand.Form(cluster.formed()));
+      SimNode old = cluster.node(2);
+      cluster.kill(old);
+      old.install(FeatureLevel.FIRST);
+      cluster.boot(old);
+      cluster.pass(2_000);
+      cluster.registerFirstStarts();
+      cluster.kill(old);
+      old.install(FeatureLevel.NEWEST);
+      cluster.boot(old);
+      cluster.pass(5_000);
+      assertEquals(FeatureLevel.FIRST, cluster.map().level());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  @Tag("gate")
+  void anUpgradeCanBeUndoneUntilItIsFinished(int old) {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> install(cluster, node, old));
+      cluster.pass(WAIT_MILLIS);
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
+      cluster.pass(5_000);
+      assertEquals(old, lowest(cluster));
+
+      SimNode back = cluster.node(1);
+      install(cluster, back, old);
+      assertEquals(SimNode.State.UP, back.state());
+      cluster.pass(WAIT_MILLIS);
+      assertEquals(old, lowest(cluster), "one node runs the old version");
+
+      install(cluster, back, FeatureLevel.NEWEST);
+      cluster.pass(WAIT_MILLIS);
+      assertEquals(FeatureLevel.NEWEST, lowest(cluster));
+      install(cluster, back, old);
+      assertEquals(SimNode.State.REFUSED, back.state());
+    }
+  }
+
+  @Test
+  void aClusterOfTwoVersionsRisesToTheLevelOfTheOlderOneThoughTheNewerOneLeads() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      SimNode leader = cluster.leaderOf(ShardDescriptor.META);
+      SimNode older = cluster.node((leader.ordinal() + 1) % 3);
+      install(cluster, older, 2);
+      cluster.pass(5_000);
+      assertEquals(FeatureLevel.FIRST, lowest(cluster));
+      cluster.pass(WAIT_MILLIS);
+      assertEquals(leader, cluster.leaderOf(ShardDescriptor.META));
+      assertEquals(2, lowest(cluster));
+
+      install(cluster, older, FeatureLevel.NEWEST);
+      cluster.pass(5_000);
+      assertEquals(2, lowest(cluster), "the wait begins anew for the next level");
+    }
+  }
+
+  /** It died with the old version, so the upgrade doesn't wait for it. */
+  @Test
+  void anOldNodeThatWasDeadComesBackWithTheNewVersionOnly() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      SimNode away = cluster.node(2);
+      install(cluster, away, FeatureLevel.FIRST);
+      cluster.kill(away);
+      cluster.until("it counts as dead", () -> stateOf(cluster, away).isDead());
+      cluster.pass(WAIT_MILLIS);
+      assertEquals(FeatureLevel.NEWEST, cluster.map().level());
+
+      cluster.boot(away);
+      cluster.pass(5_000);
+      assertTrue(stateOf(cluster, away).isDead(), "the others refuse the old version");
+      assertEquals(FeatureLevel.FIRST, away.map().orElseThrow().level());
+      install(cluster, away, FeatureLevel.NEWEST);
+      cluster.until("it is back", () -> !stateOf(cluster, away).isDead());
+      cluster.until("it knows the level", () -> lowest(cluster) == FeatureLevel.NEWEST);
+      install(cluster, away, FeatureLevel.FIRST);
+      assertEquals(SimNode.State.REFUSED, away.state());
+    }
+  }
+
+  @Test
+  void aNodeWithoutRoomForTheLevelRefusesToFinishTheUpgradeUntilItHasSome() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
+      SimNode full = cluster.node(0);
+      for (int i = 0; i < 2; i++) { // the second time takes the reserve
+        full.disk().faults().limitCapacity(full.disk().usedBytes());
+        cluster.pass(1_500);
+      }
+      assertTrue(prepare(cluster, full).isPresent());
+
+      full.disk().faults().limitCapacity(Long.MAX_VALUE);
+      cluster.pass(1_500);
+      assertEquals(Optional.empty(), prepare(cluster, full));
+    }
+  }
+
+  private static Optional<RequestRefusal> prepare(DirectedCluster cluster, SimNode at) {
+    var refusal = new CompletableFuture<Optional<RequestRefusal>>();
+    at.serveAdmin(core -> refusal.complete(core.levels().prepare(at.map().orElseThrow())));
+    cluster.pass(6_000);
+    assertTrue(refusal.isDone(), "the request still waits");
+    return refusal.join();
+  }
+
+  private static void install(DirectedCluster cluster, SimNode node, int level) {
+    cluster.kill(node);
+    node.install(level);
+    cluster.boot(node);
+    if (node.state() == SimNode.State.UP) {
+      cluster.registerStart(node);
+    }
+  }
+
+  private static NodeState stateOf(DirectedCluster cluster, SimNode node) {
+    return cluster.map().node(node.id()).orElseThrow().state();
+  }
+
+  private static int lowest(DirectedCluster cluster) {
+    return cluster.nodes().stream()
+        .mapToInt(node -> node.map().orElseThrow().level())
+        .min()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,209 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.delete;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.OperationCommand;
+import dev.kvorum.kvnode.meta.OperationImpact;
+import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.sim.Scenario;
+import dev.kvorum.kvnode.sim.checkers.WriterHistory;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Leaders refuse what a node of the shard has no heap for, and take writes again by themselves. */
+class HeapRulesTest {
+  private static final long SMALL = 2 << 20;
+  private static final String VALUE = "v".repeat(10_000);
+  private DirectedCluster cluster;
+  private int written;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFullMemoryKeyspaceRefusesPutsUntilKeysAreDeleted(KeyspaceMode mode) {
+    start(EngineKind.MEMORY, 1);
+    cluster.createKeyspace("cache", 2, mode, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing("cache"));
+    cluster.nodes().forEach(node -> restartWith(node, SMALL));
+
+    assertEquals(new Outcome.MemoryFull(), fill("cache", i -> put("k" + i, VALUE)));
+    cluster.nodes().forEach(node -> assertNearlyFull(node, HeapShare.MEMORY_ENGINE));
+    assertInstanceOf(Outcome.Created.class, cluster.write(put("other", VALUE)));
+
+    cluster.nodes().forEach(node -> restartWith(node, SMALL));
+    for (SimNode node : cluster.nodes()) {
+      assertEquals(new Outcome.MemoryFull(), write(node, "cache", put("k" + written, VALUE)));
+    }
+    for (int i = 0; i < 10; i++) {
+      assertInstanceOf(Outcome.Deleted.class, write(cluster.node(0), "cache", delete("k" + i)));
+    }
+    cluster.pass(1_000);
+    assertTrue(isStored(write(cluster.node(0), "cache", put("k" + written, VALUE))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderRefusesForAFollowerWithASmallerHeap(boolean isDown) {
+    start(EngineKind.MEMORY, 1);
+    SimNode small = cluster.node(2);
+    restartWith(small, SMALL);
+    cluster.transferLeadership(cluster.node(0));
+    if (isDown) {
+      cluster.kill(small);
+    }
+    assertEquals(new Outcome.MemoryFull(), fill("default", i -> put("k" + i, VALUE)));
+    assertEquals(cluster.node(0), cluster.leader());
+    cluster.boot(small);
+    cluster.untilConverged();
+    assertNearlyFull(small, HeapShare.MEMORY_ENGINE);
+  }
+
+  @Test
+  void aLeaderlessWriteThatOnlyAMinorityHasRoomForIsUnknownAtOnce() {
+    start(EngineKind.MEMORY, 1);
+    cluster.createKeyspace("cache", 1, KeyspaceMode.LEADERLESS, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing("cache"));
+    cluster.others(cluster.node(0)).forEach(node -> restartWith(node, SMALL));
+    fill("cache", i -> put("k" + i, VALUE));
+    long before = cluster.now();
+    assertEquals(new Outcome.Unknown(), write(cluster.node(0), "cache", put("more", VALUE)));
+    assertTrue(cluster.now() - before < Duration.ofSeconds(1).toNanos());
+  }
+
+  @Test
+  void writesThatAreNotAppliedYetCount() {
+    start(EngineKind.MEMORY, 1);
+    cluster.nodes().forEach(node -> restartWith(node, SMALL));
+    for (int i = 0; i < 70; i++) {
+      cluster.write(put("k" + i, VALUE));
+    }
+    for (int i = 0; i < 40; i++) {
+      cluster.offer(cluster.leader(), cluster.shard(), put("burst" + i, VALUE));
+    }
+    cluster.pass(1_000);
+    assertNearlyFull(cluster.leader(), HeapShare.MEMORY_ENGINE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("gate")
+  void idempotencyRecordsOfAllShardsShareOneLimitAndExpireWhileIdle(EngineKind engine) {
+    start(engine, 2);
+    cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", HeapRulesTest::keyed));
+    cluster.nodes().forEach(node -> assertNearlyFull(node, HeapShare.IDEMPOTENCY));
+    assertInstanceOf(Outcome.Created.class, cluster.write(keyed(0)), "a repeat is answered");
+    assertInstanceOf(Outcome.Created.class, cluster.write(put("plain", "")));
+
+    cluster.pass(Duration.ofMinutes(12).toMillis());
+    cluster
+        .nodes()
+        .forEach(node -> assertEquals(0, node.heap.account(HeapShare.IDEMPOTENCY).usedBytes()));
+    assertTrue(isStored(cluster.write(keyed(written))));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void writersShareThatLimitAndASplitWaitsForRoomToCopyThem(EngineKind engine) {
+    start(engine, 1);
+    cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", i -> ofWriter(i, 1)));
+    assertInstanceOf(Outcome.Created.class, cluster.write(ofWriter(0, 1)), "a repeat is answered");
+    assertTrue(isStored(cluster.write(ofWriter(0, 2))), "a known writer goes on");
+
+    cluster.propose(
+        new OperationCommand.WantShards("default", 2, "asked", OperationImpact.NONE, 0));
+    cluster.pass(10_000);
+    cluster.nodes().forEach(node -> assertNearlyFull(node, HeapShare.IDEMPOTENCY));
+    assertEquals(
+        List.of(),
+        cluster.replica(cluster.leader()).machine().shardState().orElseThrow().children());
+
+    cluster.nodes().forEach(node -> restartWith(node, 2 * SMALL));
+    cluster.until(
+        "the split ends",
+        () -> cluster.shards().size() == 2 && cluster.map().operations().isEmpty());
+  }
+
+  @Test
+  void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
+    cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
+    restartWith(cluster.node(0), SMALL / 2);
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", HeapRulesTest::keyed));
+    cluster.pass(Duration.ofMinutes(12).toMillis());
+    assertNearlyFull(cluster.node(0), HeapShare.IDEMPOTENCY);
+    assertTrue(isStored(cluster.write(keyed(written))));
+  }
+
+  private void start(EngineKind engine, int shards) {
+    cluster =
+        DirectedCluster.of(
+            new Scenario.Shape(3, shards, 3, engine), DirectedCluster.ROOMY, DirectedCluster.WAL);
+    cluster.raiseLevel();
+  }
+
+  private void restartWith(SimNode node, long heapBytes) {
+    cluster.kill(node);
+    node.heap.resize(heapBytes);
+    cluster.boot(node);
+    cluster.pass(2_000);
+  }
+
+  /** Returns the first outcome that is no success. */
+  private Outcome fill(String keyspace, IntFunction<Command> commands) {
+    for (; written < 2_000; written++) {
+      Outcome outcome = write(cluster.node(0), keyspace, commands.apply(written));
+      if (!isStored(outcome)) {
+        return outcome;
+      }
+    }
+    throw new AssertionError("no write was refused");
+  }
+
+  private Outcome write(SimNode at, String keyspace, Command command) {
+    return cluster.ask(at, (store, deadline) -> store.write(keyspace, command, deadline));
+  }
+
+  private static Command keyed(int i) {
+    return named("n" + i, put("k" + i % 16, ""));
+  }
+
+  private static Command ofWriter(int writer, long sequence) {
+    return ScriptedLog.with(
+        ScriptedLog.writer(writer, sequence),
+        put(WriterHistory.PREFIX + writer % 16, writer + "." + sequence));
+  }
+
+  private static boolean isStored(Outcome outcome) {
+    return outcome instanceof Outcome.Created || outcome instanceof Outcome.Replaced;
+  }
+
+  private static void assertNearlyFull(SimNode node, HeapShare share) {
+    HeapAccount account = node.heap.account(share);
+    long percent = 100 * account.usedBytes() / account.limitBytes();
+    assertTrue(percent >= 50 && percent < 100, share + " is at " + percent + " %");
+  }
+}

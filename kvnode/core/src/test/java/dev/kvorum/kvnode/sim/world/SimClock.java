@@ -1,0 +1,91 @@
+package dev.kvorum.kvnode.sim.world;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.sim.SimFailure;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * A node's clock. It starts at a random value at each boot, runs a little too fast or too slow, and
+ * its date may jump.
+ */
+public final class SimClock implements Clock {
+
+  public static final long DATE_MILLIS = 1_800_000_000_000L;
+
+  /**
+   * Two clocks may drift apart by {@code clockDriftNanos} in an election timeout, a tenth; each
+   * gets less than half of that.
+   */
+  private static final double DRIFT_MAX = 0.045;
+
+  private final LongSupplier trueNanos;
+  private final long bootedAt;
+  private final long origin;
+  private final double rate;
+  private final BiConsumer<Long, Runnable> timer;
+  private long wallOffsetMillis;
+
+  /**
+   * @param timer runs a task after some true time
+   */
+  SimClock(
+      LongSupplier trueNanos,
+      SplittableRandom random,
+      long wallOffsetMillis,
+      BiConsumer<Long, Runnable> timer) {
+    this.trueNanos = trueNanos;
+    this.timer = timer;
+    this.wallOffsetMillis = wallOffsetMillis;
+    bootedAt = trueNanos.getAsLong();
+    origin = random.nextLong(Long.MAX_VALUE / 4) - Long.MAX_VALUE / 8;
+    rate = 1 + random.nextDouble(-DRIFT_MAX, DRIFT_MAX);
+  }
+
+  @Override
+  public long nanos() {
+    return origin + (long) ((trueNanos.getAsLong() - bootedAt) * rate);
+  }
+
+  @Override
+  public long wallMillis() {
+    return DATE_MILLIS + trueNanos.getAsLong() / MILLI + wallOffsetMillis;
+  }
+
+  @Override
+  public void parkNanos(Object blocker, long nanos) {
+    Thread waiting = Thread.currentThread();
+    SimFailure.check(waiting.isVirtual(), "the simulation's own thread waits for nothing", blocker);
+    if (nanos > 0) {
+      timer.accept(trueNanosAtMost(nanos), () -> LockSupport.unpark(waiting));
+      LockSupport.park(blocker);
+    }
+  }
+
+  long wallOffsetMillis() {
+    return wallOffsetMillis;
+  }
+
+  /** Corrects the date. */
+  public void set() {
+    wallOffsetMillis = 0;
+  }
+
+  public void jump(long millis) {
+    wallOffsetMillis += millis;
+  }
+
+  /** The most true time that can pass while this clock advances by {@code nanos}. */
+  public long trueNanosAtMost(long nanos) {
+    return (long) (nanos / rate) + 1;
+  }
+
+  /** How much true time can pass while any node's clock counts this much. */
+  public static long trueNanosAtMostAnywhere(long nanos) {
+    return (long) (nanos / (1 - DRIFT_MAX)) + 1;
+  }
+}

@@ -1,0 +1,240 @@
+package dev.kvorum.kvnode.sim.world;
+
+import dev.kvorum.kvnode.log.Disk;
+import dev.kvorum.kvnode.log.DiskFile;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A disk in memory that loses unforced data as a real one may. Whole writes, parts of writes and
+ * directory changes are lost or kept independently, as a seed decides.
+ *
+ * <p>One thread. A handle that was opened before a {@link #crash} or {@link #kill} fails from then
+ * on.
+ */
+public final class SimDisk implements Disk {
+
+  private final SplittableRandom random;
+  private final Set<SimFile.Content> dirty = new LinkedHashSet<>();
+  private final List<NameChange> unforcedNames = new ArrayList<>();
+  private TreeMap<String, SimFile.Content> names = new TreeMap<>();
+  private final TreeMap<String, SimFile.Content> forcedNames = new TreeMap<>();
+  private final SimFaults faults = new SimFaults();
+  private long life;
+  private long forces;
+  private long powerLosses;
+
+  /**
+   * A change of the directory: {@code from} goes, {@code to} becomes the content; either may be
+   * absent ("" ).
+   */
+  private record NameChange(String from, String to, SimFile.Content content) {
+    boolean in(String directory) {
+      return directory.equals(parent(from.isEmpty() ? to : from));
+    }
+
+    void applyTo(TreeMap<String, SimFile.Content> names) {
+      names.remove(from);
+      if (!to.isEmpty()) {
+        names.put(to, content);
+      }
+    }
+  }
+
+  public SimDisk(long seed) {
+    random = new SplittableRandom(seed);
+  }
+
+  /** The power fails. Forced data stays; the rest is kept, lost or torn. */
+  public void crash() {
+    life++;
+    powerLosses++;
+    for (NameChange change : unforcedNames) {
+      if (random.nextBoolean()) {
+        change.applyTo(forcedNames);
+      }
+    }
+    unforcedNames.clear();
+    names = new TreeMap<>(forcedNames);
+    dirty.forEach(content -> content.crash(random));
+    dirty.clear();
+  }
+
+  /**
+   * The process dies and the machine runs on: all written data stays, though not all of it is
+   * durable.
+   */
+  public void kill() {
+    life++;
+  }
+
+  /** The id of the machine's current boot: a new one after each power failure. */
+  public Optional<String> machineBoot() {
+    return Optional.of("run " + powerLosses);
+  }
+
+  /** The disk is replaced by an empty one. */
+  public void wipe() {
+    life++;
+    names.clear();
+    forcedNames.clear();
+    unforcedNames.clear();
+    dirty.clear();
+  }
+
+  /** Replaces the content with an earlier copy of a volume. */
+  public void restore(SimDisk copied) {
+    wipe();
+    copied.names.forEach((path, content) -> names.put(path, content.copy()));
+    forcedNames.putAll(names);
+  }
+
+  /** The faults that are injected into this disk. */
+  public SimFaults faults() {
+    return faults;
+  }
+
+  /** Flips one bit of a file, as damage of the disk does. */
+  public void flipBit(String path, long bit) {
+    names.get(path).flipBit(bit);
+  }
+
+  /** Truncates a file, as damage of the disk does. */
+  public void truncate(String path, long size) {
+    names.get(path).cut((int) size);
+  }
+
+  /** A copy of a file's content. */
+  public byte[] bytes(String path) {
+    return names.get(path).bytes();
+  }
+
+  /** An independent disk with the same files, all of them durable. */
+  public SimDisk copy(long seed) {
+    var copy = new SimDisk(seed);
+    names.forEach((path, content) -> copy.names.put(path, content.copy()));
+    copy.forcedNames.putAll(copy.names);
+    return copy;
+  }
+
+  public long forces() {
+    return forces;
+  }
+
+  @Override
+  public List<String> list(String directory) {
+    String prefix = directory.isEmpty() ? "" : directory + "/";
+    var children = new TreeSet<String>();
+    for (String path : names.tailMap(prefix).keySet()) {
+      if (!path.startsWith(prefix)) {
+        break;
+      }
+      int slash = path.indexOf('/', prefix.length());
+      children.add(path.substring(prefix.length(), slash < 0 ? path.length() : slash));
+    }
+    return List.copyOf(children);
+  }
+
+  @Override
+  public boolean exists(String path) {
+    return names.containsKey(path) || !list(path).isEmpty();
+  }
+
+  @Override
+  public DiskFile create(String path) throws IOException {
+    faults.beforeWrite();
+    var content = new SimFile.Content();
+    change(new NameChange("", path, content));
+    return new SimFile(this, content, life);
+  }
+
+  @Override
+  public DiskFile open(String path) throws IOException {
+    return new SimFile(this, find(path), life);
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    change(new NameChange(from, to, find(from)));
+  }
+
+  @Override
+  public void delete(String path) {
+    if (names.containsKey(path)) {
+      change(new NameChange(path, "", names.get(path)));
+    }
+  }
+
+  @Override
+  public void forceDirectory(String directory) throws IOException {
+    faults.beforeForce();
+    if (faults.honesty() == SimFaults.Honesty.LYING) {
+      return;
+    }
+    for (Iterator<NameChange> changes = unforcedNames.iterator(); changes.hasNext(); ) {
+      NameChange change = changes.next();
+      if (change.in(directory)) {
+        change.applyTo(forcedNames);
+        changes.remove();
+      }
+    }
+  }
+
+  @Override
+  public long usableBytes() {
+    long capacity = faults.capacityBytes();
+    return capacity == Long.MAX_VALUE ? capacity : Math.max(0, capacity - usedBytes());
+  }
+
+  @Override
+  public long sizeBytes() {
+    return faults.capacityBytes();
+  }
+
+  public long usedBytes() {
+    return names.values().stream().distinct().mapToLong(SimFile.Content::size).sum();
+  }
+
+  void touched(SimFile.Content content) {
+    dirty.add(content);
+  }
+
+  void forced(SimFile.Content content) {
+    forces++;
+    if (content.isClean()) {
+      dirty.remove(content);
+    }
+  }
+
+  boolean alive(long handleLife) {
+    return handleLife == life;
+  }
+
+  private void change(NameChange change) {
+    faults.beforeOperation();
+    change.applyTo(names);
+    unforcedNames.add(change);
+  }
+
+  private SimFile.Content find(String path) throws IOException {
+    SimFile.Content content = names.get(path);
+    if (content == null) {
+      throw new FileNotFoundException(path);
+    }
+    return content;
+  }
+
+  private static String parent(String path) {
+    int slash = path.lastIndexOf('/');
+    return slash < 0 ? "" : path.substring(0, slash);
+  }
+}

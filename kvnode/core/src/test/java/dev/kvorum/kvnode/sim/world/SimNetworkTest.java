@@ -1,0 +1,51 @@
+package dev.kvorum.kvnode.sim.world;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.sim.tests.DirectedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Where simulated connections must behave as real ones, or a healed cluster wouldn't recover. */
+class SimNetworkTest {
+
+  private static final long LOST_NODE = 42;
+
+  private final DirectedCluster cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void aRequestToANodeThatIsLostForGoodIsRefusedAtOnce() {
+    SimNode node = cluster.leader();
+    List<PeerResponse> responses = new ArrayList<>();
+
+    cluster.network().peersOf(node).request(LOST_NODE, new byte[] {0}, responses::add);
+    cluster.pass(1);
+
+    assertEquals(List.of(new PeerResponse.NotTaken("no lane is open")), responses);
+  }
+
+  @Test
+  void aBrokenConnectionOpensAgainWhenTheOtherNodeIsReachable() {
+    SimNode node = cluster.leader();
+    SimNode other = cluster.others(node).getFirst();
+    cluster.cut(node, other);
+    node.disconnected(other);
+    cluster.pass(100);
+    assertFalse(node.isConnectedWith(other));
+
+    cluster.mend(node, other);
+    cluster.pass(1_000);
+
+    assertTrue(node.isConnectedWith(other));
+  }
+}

@@ -1,0 +1,585 @@
+package dev.kvorum.kvnode.sim.world;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+
+import dev.kvorum.kvnode.identity.DiskMembership;
+import dev.kvorum.kvnode.log.DiskSpaceMonitor;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.log.NodeIdentityStore;
+import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.log.WalDamagedException;
+import dev.kvorum.kvnode.log.WalFailedException;
+import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.node.NodeComponents;
+import dev.kvorum.kvnode.peer.PeerAddress;
+import dev.kvorum.kvnode.peer.PeerRefusal;
+import dev.kvorum.kvnode.peer.Reply;
+import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.LocalShards;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.checkers.DurabilityChecker;
+import dev.kvorum.kvnode.sim.checkers.ShardTimeChecker;
+import dev.kvorum.kvnode.sim.checkers.SuspensionChecker;
+import dev.kvorum.kvnode.sim.faults.FlippedBit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * A machine: its disk, its clock, and a process, if one runs. All events of the process belong to
+ * one run of it (its life), and are dropped when it dies.
+ */
+public final class SimNode {
+
+  public enum State {
+    DOWN,
+    UP,
+    /**
+     * Running, but not as a member: its disk is unknown to the cluster, or another node refuses it.
+     */
+    OUTSIDE,
+    /** It refuses to start, correctly, until its disk is repaired. */
+    REFUSED
+  }
+
+  private final SimContext context;
+  private final SimNetwork network;
+  private final int ordinal;
+  private final SplittableRandom random;
+  private final SimDisk disk;
+  private final SimEngines engines;
+  public final SimHeap heap = new SimHeap();
+  private final DurabilityChecker durabilityChecker = new DurabilityChecker();
+  private long id;
+  private final List<Runnable> deathListeners = new ArrayList<>();
+  private SimClock clock;
+  private State state = State.DOWN;
+  private Optional<SimProcess> process = Optional.empty();
+  private long life;
+  private long pausedUntil;
+  private long startedAt;
+  private long boots;
+  private long bootsShown;
+  private SuspensionChecker suspensionChecker = new SuspensionChecker(0);
+  private ShardTimeChecker shardTimeChecker;
+  private boolean oldCopy;
+  private int level = FeatureLevel.NEWEST;
+  private Optional<FlippedBit> damage = Optional.empty();
+
+  public SimNode(SimContext context, SimNetwork network, int ordinal, SplittableRandom random) {
+    this.context = context;
+    this.network = network;
+    this.ordinal = ordinal;
+    this.random = random;
+    disk = new SimDisk(random.nextLong());
+    engines =
+        new SimEngines(
+            context.scenario().shape().engine(), new SlowReads(this, context.scenario(), random));
+    shardTimeChecker = new ShardTimeChecker(context::now);
+    clock = new SimClock(context::now, random, 0, this::after);
+    id = format();
+  }
+
+  public int ordinal() {
+    return ordinal;
+  }
+
+  /** The machine's address, whatever id its disk has. */
+  public PeerAddress address() {
+    return new PeerAddress("node-" + ordinal, 7080);
+  }
+
+  /** The id on the disk with which the node formed the cluster, or last asked to join. */
+  public long id() {
+    return id;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  /** The newest feature level that the node's version supports. */
+  public int level() {
+    return level;
+  }
+
+  public boolean mayGoBackTo(int old) {
+    return process.filter(running -> running.membership.level() <= old).isPresent();
+  }
+
+  /** The next start runs a version that supports this feature level. */
+  public void install(int newest) {
+    level = newest;
+  }
+
+  public boolean runs() {
+    return switch (state) {
+      case UP, OUTSIDE -> true;
+      case DOWN, REFUSED -> false;
+    };
+  }
+
+  public SimDisk disk() {
+    return disk;
+  }
+
+  public SimEngines engines() {
+    return engines;
+  }
+
+  public SimClock clock() {
+    return clock;
+  }
+
+  public DurabilityChecker durabilityChecker() {
+    return durabilityChecker;
+  }
+
+  public ShardTimeChecker shardTimeChecker() {
+    return shardTimeChecker;
+  }
+
+  public SimCarrier carrier() {
+    return context.carrier();
+  }
+
+  public SimNetwork network() {
+    return network;
+  }
+
+  public long boots() {
+    return boots;
+  }
+
+  /** Differs for each of its processes; boot numbers begin anew with a new disk. */
+  long life() {
+    return life;
+  }
+
+  /** When its last process began. */
+  public long startedAt() {
+    return startedAt;
+  }
+
+  /** The boot number that other nodes know: that of its last start as a member. */
+  public long bootsShown() {
+    return bootsShown;
+  }
+
+  /** Checks that this run of the node sends nothing while it is suspended. */
+  SuspensionChecker suspensionChecker() {
+    return suspensionChecker;
+  }
+
+  /** The node's replica of a shard, if it runs, has one and isn't suspended. */
+  public Optional<RaftReplica> replica(long shard) {
+    return process
+        .filter(running -> !running.isSuspended())
+        .flatMap(running -> running.replica(shard));
+  }
+
+  public Optional<LocalShards> local() {
+    return process.filter(running -> !running.isSuspended()).map(SimProcess::local);
+  }
+
+  /** The node's map of the cluster, if it runs and has one. */
+  public Optional<ClusterState> map() {
+    return process.flatMap(SimProcess::map);
+  }
+
+  public List<RaftReplica> replicas() {
+    return process.map(SimProcess::replicas).orElse(List.of());
+  }
+
+  public void runInBackground(Runnable task) {
+    process.orElseThrow().background().execute(task);
+  }
+
+  public boolean knowsAllLeaders() {
+    return process.orElseThrow().knowsAllLeaders();
+  }
+
+  /** Whether the node accepts more than deletions. */
+  public boolean hasRoom() {
+    return process.map(SimProcess::hasRoom).orElse(true);
+  }
+
+  /** Gives the node a map, as if it had asked another node for it. */
+  public void learn(ClusterState state) {
+    after(shortly(), () -> process.ifPresent(running -> running.learn(state)));
+  }
+
+  /** Whether a replica was removed from this node for good, with all its data. */
+  public boolean hasDeleted(long replica) {
+    return process.isPresent()
+        && process.get().hasTombstone(replica)
+        && !engines.replicas().contains(replica)
+        && disk.list("snapshots").stream().noneMatch(name -> name.startsWith("r" + replica + "-"));
+  }
+
+  public boolean paused() {
+    return context.now() < pausedUntil;
+  }
+
+  /** Runs a task when this run of the node ends. */
+  public void onDeath(Runnable listener) {
+    deathListeners.add(listener);
+  }
+
+  /** Starts a process, unless one runs. */
+  public void boot(BootstrapRecord record) {
+    boot(Optional.of(record), List.of());
+  }
+
+  /** Starts a process whose disk may be empty: it asks at these addresses to join. */
+  public void join(List<PeerAddress> joinAddresses) {
+    boot(Optional.empty(), joinAddresses);
+  }
+
+  private void boot(Optional<BootstrapRecord> record, List<PeerAddress> joinAddresses) {
+    if (state != State.DOWN) {
+      return;
+    }
+    clock = new SimClock(context::now, random, clock.wallOffsetMillis(), this::after);
+    disk.faults().repair();
+    state = State.OUTSIDE;
+    note("boot", "");
+    run(() -> open(record, joinAddresses));
+  }
+
+  /** The process dies at once; then something happens to the disk, such as a power failure. */
+  public void die(Runnable fate) {
+    if (!runs()) {
+      return;
+    }
+    note("die", "");
+    life++;
+    state = State.DOWN;
+    pausedUntil = 0;
+    process = Optional.empty();
+    engines.crash();
+    fate.run();
+    List<Runnable> listeners = List.copyOf(deathListeners);
+    deathListeners.clear();
+    listeners.forEach(Runnable::run);
+  }
+
+  /** Stops the process in order, and then the machine. */
+  public void shutDown() {
+    run(
+        () -> {
+          process.ifPresent(SimProcess::stop);
+          die(disk::crash);
+        });
+  }
+
+  /** The disk is replaced by an empty one. */
+  public void wipe() {
+    die(() -> {});
+    bootsShown = 0; // the next start has another id
+    disk.wipe();
+    engines.wipe();
+    durabilityChecker.forget();
+    damage = Optional.empty();
+  }
+
+  /** Whether the disk belongs to a node that the cluster has removed. */
+  public boolean wasRemoved() {
+    try {
+      return DiskMembership.wasRemoved(disk);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean isOldCopy() {
+    return oldCopy;
+  }
+
+  /** Whether this is the process that runs now. */
+  boolean isRunning(SimProcess asked) {
+    return process.filter(running -> running == asked).isPresent();
+  }
+
+  /** Whether the node runs and is suspended, as another refuses it. */
+  public boolean isSuspended() {
+    return process.filter(SimProcess::isSuspended).isPresent();
+  }
+
+  /** Flips a bit in the log of a stopped node; returns false if the log has no synced part. */
+  public boolean damage(SplittableRandom choice) {
+    if (damage.isEmpty()) {
+      damage = FlippedBit.choose(disk, choice);
+      damage.ifPresent(FlippedBit::flip);
+    }
+    return damage.isPresent();
+  }
+
+  /** Puts the bit back, and lets the node start again. */
+  public void mend() {
+    damage.ifPresent(FlippedBit::flip);
+    damage = Optional.empty();
+    state = state == State.REFUSED ? State.DOWN : state;
+  }
+
+  /** Replaces the disk by an earlier copy of itself, which lacks all later votes and writes. */
+  public void restore(SimDisk copy) {
+    die(() -> {});
+    disk.restore(copy);
+    oldCopy = true;
+    engines.wipe();
+    durabilityChecker.forget();
+  }
+
+  public void pause(long nanos) {
+    pausedUntil = Math.max(pausedUntil, context.now() + nanos);
+  }
+
+  /**
+   * Runs an action of the process after a delay, if the process still lives then. A paused one runs
+   * it when it continues.
+   */
+  public void after(long nanos, Runnable action) {
+    long ofLife = life;
+    context.events().after(nanos, () -> arrive(ofLife, action));
+  }
+
+  void receive(SimNode from, Message message) {
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.received(from, message);
+          process.ifPresent(running -> running.receive(from.id(), message));
+        });
+  }
+
+  /** A request of another node. Only this run of the node may answer it. */
+  void receive(SimNode from, byte[] request, Reply reply) {
+    arrive(life, () -> process.ifPresent(running -> running.receive(from.id(), request, reply)));
+  }
+
+  /** A client's request, on a thread of its own; it is lost if no process runs. */
+  public void serve(Consumer<KeyValueStore> request) {
+    arrive(life, () -> process.ifPresent(running -> running.serve(request)));
+  }
+
+  /** A request at the admin port, on a thread of its own. */
+  public void serveAdmin(Consumer<NodeComponents> request) {
+    serve(_ -> request.accept(process.orElseThrow().core()));
+  }
+
+  /** Runs each task on a thread of its own. Only for requests that this run of the node serves. */
+  public Executor requestThreads() {
+    return process.orElseThrow().requestThreads();
+  }
+
+  /** A request on a connection of its own, from a node that may belong to no cluster. */
+  void receiveJoinRequest(
+      SimNode from, long sender, byte[] payload, Consumer<String> refused, Reply reply) {
+    arrive(
+        life,
+        () ->
+            process.ifPresent(
+                running ->
+                    from.process.ifPresent(
+                        newcomer ->
+                            running.receiveJoinRequest(
+                                newcomer, sender, payload, refused, reply))));
+  }
+
+  void pulse(SimNode from) {
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.heard(from);
+          process.ifPresent(running -> running.pulsed(from.id()));
+        });
+  }
+
+  /** A message for another replica arrives here, as after nodes have swapped addresses. */
+  void receiveStray(Message message) {
+    arrive(
+        life,
+        () -> {
+          shardTimeChecker.receivedStray(message);
+          process.ifPresent(running -> running.receiveStray(message));
+        });
+  }
+
+  /** Whether this node's process and another accept each other; true if the other doesn't run. */
+  boolean connectsTo(SimNode other) {
+    return !isSuspended()
+        && (process.isEmpty()
+            || other.process.isEmpty()
+            || process.get().connectsTo(other.process.get()));
+  }
+
+  boolean isConnectedWith(SimNode other) {
+    return process.orElseThrow().connections().with(other.id()).isPresent();
+  }
+
+  void disconnected(SimNode other) {
+    arrive(life, () -> process.ifPresent(running -> running.disconnected(other.id())));
+  }
+
+  private long format() {
+    try {
+      return NodeIdentityStore.format(disk, random::nextLong);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void open(Optional<BootstrapRecord> record, List<PeerAddress> joinAddresses) {
+    try {
+      DiskSpaceMonitor.releaseIfFull(disk);
+      NodeIdentityStore home = NodeIdentityStore.open(disk, disk.machineBoot(), random::nextLong);
+      if (home.identity().level() > level) {
+        state = State.REFUSED; // as 0.1.0 refuses the format of the file
+        return;
+      }
+      DiskMembership diskMembership = DiskMembership.of(disk, home, record);
+      boots = home.identity().bootCounter();
+      startedAt = context.now();
+      boolean joins = diskMembership.mayJoin() && !joinAddresses.isEmpty();
+      if (diskMembership.cluster().isEmpty() && !joins) {
+        checkVotes();
+        return;
+      }
+      id = home.identity().nodeId();
+      suspensionChecker = new SuspensionChecker(id);
+      shardTimeChecker = new ShardTimeChecker(context::now);
+      var opened = new SimProcess(context, this, home.identity(), diskMembership, random.split());
+      opened.start(joinAddresses);
+      SimFailure.check(damage.isEmpty(), "a damaged log is refused", ordinal, damage);
+      process = Optional.of(opened);
+      if (!joins && !opened.isSuspended()) {
+        becameMember();
+      }
+      context.totals().count("boots");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static List<SimNode> thoseUp(List<SimNode> nodes) {
+    return nodes.stream().filter(node -> node.state == State.UP).toList();
+  }
+
+  /** The node is a member of the cluster from now on. */
+  void becameMember() {
+    state = State.UP;
+    bootsShown = boots;
+    network.connectToAll(this);
+  }
+
+  /** The node is suspended, as another refuses it. */
+  void becameSuspended() {
+    state = State.OUTSIDE;
+  }
+
+  /** An impostor at another node's address refuses this one. */
+  public void refusedAt(SimNode other, PeerRefusal peerRefusal) {
+    process
+        .filter(running -> !running.isSuspended())
+        .ifPresent(running -> running.admission().refusedAt(other.id(), peerRefusal));
+  }
+
+  /** An impostor connects in the name of another node. */
+  public void receiveForgedHello(SimNode as) {
+    process.ifPresent(
+        running ->
+            as.process.ifPresent(
+                other -> running.admission().receiveForgedHello(other.admission())));
+  }
+
+  /** Answers whether this node would admit another; no answer if one of them doesn't run. */
+  void checkAdmission(SimNode newcomer, Consumer<Optional<PeerRefusal>> answer) {
+    arrive(
+        life,
+        () ->
+            process.ifPresent(
+                running ->
+                    newcomer.process.ifPresent(
+                        asking -> answer.accept(running.admission().refusal(asking.admission())))));
+  }
+
+  /**
+   * A node that can't take part any more may have lost data, but its terms and votes are on its
+   * disk.
+   */
+  private void checkVotes() throws IOException {
+    if (Wal.exists(disk)) {
+      durabilityChecker.checkVotes(
+          Wal.open(disk.copy(ordinal), context.scenario().wal()).recovered());
+      context.totals().count("starts without a part in the cluster");
+    }
+  }
+
+  private void arrive(long ofLife, Runnable action) {
+    if (ofLife != life || !runs()) {
+      return;
+    }
+    if (paused()) {
+      context.events().at(pausedUntil, () -> arrive(ofLife, action));
+    } else {
+      run(action);
+    }
+  }
+
+  private void run(Runnable action) {
+    try {
+      action.run();
+    } catch (PowerCut e) {
+      die(disk::crash);
+    } catch (WalDamagedException e) {
+      refused(e);
+    } catch (UncheckedIOException | WalFailedException e) {
+      failed(e);
+    } catch (RuntimeException e) {
+      throw new SimFailure("node " + ordinal + " has failed by itself", e);
+    }
+  }
+
+  /** After a disk failure the machine goes down, too; a full disk ends only the process. */
+  private void failed(RuntimeException e) {
+    note("fail", e.getMessage());
+    if (disk.faults().failed()) {
+      die(disk::crash);
+    } else if (disk.faults().ranOut()) {
+      context.totals().count("processes ended by a full disk");
+      die(disk::kill);
+    } else {
+      throw new SimFailure("node " + ordinal + " has failed by itself", e);
+    }
+  }
+
+  private void refused(WalDamagedException e) {
+    boolean rightly = damage.isPresent() && damage.get().isNamedBy(e);
+    if (!rightly) {
+      throw new SimFailure("node " + ordinal + " has failed by itself", e);
+    }
+    note("refuse", e.getMessage());
+    context.totals().count("starts refused for damage");
+    die(() -> {});
+    state = State.REFUSED;
+  }
+
+  void note(String kind, String words) {
+    context.trace().note(kind, ordinal, life, () -> "n" + ordinal + " life " + life + " " + words);
+  }
+
+  /** A random delay, mostly short. */
+  public long shortly() {
+    return random.nextInt(20) == 0 ? random.nextLong(5 * MILLI) : random.nextLong(MILLI / 5);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.kvorum.kvnode.sim.world;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
+import dev.kvorum.kvnode.shard.route.LocalShards;
+import dev.kvorum.kvnode.sim.Feature;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.checkers.CheckedStateMachine;
+import dev.kvorum.kvnode.sim.clients.OwnReplicaRead;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** The engines and files of one process's replicas. */
+final class SimReplicaStorage implements LocalReplicas.Storage {
+
+  private final SimContext context;
+  private final SimNode node;
+  private final ReplicaContext replicaContext;
+  private final SplittableRandom random;
+  private final LocalShards local;
+
+  SimReplicaStorage(
+      SimContext context,
+      SimNode node,
+      ReplicaContext replicaContext,
+      SplittableRandom random,
+      LocalShards local) {
+    this.context = context;
+    this.node = node;
+    this.replicaContext = replicaContext;
+    this.random = random;
+    this.local = local;
+  }
+
+  @Override
+  public LocalReplicas.ReplicaEngine openEngine(
+      ClusterState map, ShardDescriptor shard, long replica) {
+    EngineKind kind = shard.isMeta() ? EngineKind.MEMORY : node.engines().kind();
+    return new LocalReplicas.ReplicaEngine(
+        node.engines().open(kind, replica), keeping(kind), random.nextLong());
+  }
+
+  @Override
+  public StateMachine wrap(ShardDescriptor shard, long replica, StateMachine machine) {
+    node.shardTimeChecker().applied(replica, machine.stampMillis());
+    return new CheckedStateMachine(shard.id(), replica, machine, node, context);
+  }
+
+  @Override
+  public StateMachine wrapLeaderless(long replica, StateMachine machine) {
+    context.history().addLeaderless(replica);
+    return new CheckedStateMachine(ShardDescriptor.META, replica, machine, node, context);
+  }
+
+  @Override
+  public void registerLeaderless(RaftReplica replica) {
+    local.addLeaderless(replica);
+    if (context.scenario().has(Feature.LEADERLESS)) { // a client that has waited for this start
+      context
+          .history()
+          .registers()
+          .lastKey(replica.id())
+          .map(key -> new OwnReplicaRead(context, node, key))
+          .ifPresent(read -> node.after(node.shortly(), () -> node.serve(read::run)));
+    }
+  }
+
+  @Override
+  public void register(ShardDescriptor shard, RaftReplica replica) {
+    SimFailure.check(
+        replica.status().commit() <= context.history().group(shard.id()).committed(),
+        "a replica starts with no more than was committed",
+        replica.status());
+    local.add(shard, replica);
+  }
+
+  @Override
+  public void unregister(RaftReplica replica) {
+    local.remove(replica);
+  }
+
+  @Override
+  public void deleteFiles(long replica) {
+    node.engines().drop(replica);
+    replicaContext.clearSnapshots(other -> other != replica);
+    context.totals().count("replicas gone");
+  }
+
+  @Override
+  public void deleteAllFilesExcept(Set<Long> replicas) {
+    node.engines().dropAllExcept(replicas);
+    replicaContext.clearSnapshots(replicas::contains);
+  }
+
+  private static Keeping keeping(EngineKind kind) {
+    return switch (kind) {
+      case MEMORY -> Keeping.IN_SNAPSHOTS;
+      case ROCKSDB, LMDB, LEVELDB -> Keeping.IN_ENGINE;
+    };
+  }
+}

@@ -1,4 +1,4 @@
-# One job for each part of .ci/run. This file was checked with actionlint, but has not run on GitHub.
+# One job for each part and share of .ci/run. This file was checked with actionlint, but has not run on GitHub.
 name: CI
 
 on:
@@ -14,17 +14,36 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            17
+            25
+      - id: list
+        shell: bash # with pipefail
+        run: .ci/run --list | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+
   part:
+    needs: list
     name: ${{ matrix.part }}
-    # Its image has Maven, Node.js, Chromium, helm and Docker. With Docker alone, the part kubernetes runs .ci/k3s.
+    # Its image has Maven, Node.js, Chromium, helm and Docker. With Docker alone, the part k3s replaces on-kubernetes and e2e.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        part: [checks, unit, simulation, processes, browser, kubernetes]
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # tests take charts and manifests from earlier releases
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -43,8 +62,5 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.part }}
-          path: |
-            target/ci
-            kvnode/target/console
-            **/target/*-reports
+          name: part-${{ strategy.job-index }}
+          path: target/ci

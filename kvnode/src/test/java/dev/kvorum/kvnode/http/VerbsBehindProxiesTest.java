@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code kv} recognises a node's answers after real proxies have changed their headers. */
 @Tag("process")
+@Tag("example")
 class VerbsBehindProxiesTest {
 
   @TempDir private Path directory;

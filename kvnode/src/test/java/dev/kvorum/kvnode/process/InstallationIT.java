@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 @Timeout(1800)
+@Tag("example")
 class InstallationIT {
 
   /** A runtime without a compiler. */

@@ -190,6 +190,7 @@ class JavaClientProcessTest {
   }
 
   @Test
+  @Tag("example")
   void theExamplesOfTheManualPrintWhatItSays() throws Exception {
     var program =
         PageProgram.of(

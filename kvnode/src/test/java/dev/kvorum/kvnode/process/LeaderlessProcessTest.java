@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leaderless keyspace on real nodes, of which a majority is killed. */
 @Tag("gate")
@@ -36,7 +36,7 @@ class LeaderlessProcessTest {
   private Path folder;
 
   @ParameterizedTest
-  @MethodSource("dev.kvorum.kvnode.process.ProcessFaultsTest#engines")
+  @ValueSource(strings = {"rocksdb", "memory", "lmdb", "leveldb"})
   void theLastNodeTakesWritesAndTheOthersGetThem(String engine) throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, engine, List.of())) {
       createCarts(cluster);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,7 @@ class ForeignAnswersTest {
           +tokens create ann                   | 3   3   4    4    4   3   3   3   4   4   4   4   4
           +tokens revoke 0123456789ab          | 3   3   4    4    4   3   3   3   4   4   4   4   4
           """)
+  @Tag("gate")
   void noVerbTakesAForeignAnswerForThatOfANode(String verb, String row) {
     String cells = row.replace(" ", "");
     assertAll(

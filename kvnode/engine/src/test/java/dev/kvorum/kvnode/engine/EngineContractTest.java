@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -149,6 +150,7 @@ class EngineContractTest {
   }
 
   @Test
+  @Tag("gate")
   void keepsKeysOfAnyLengthInOrder() {
     EngineModel engineModel = new EngineModel();
     Batch batch = new Batch(1);

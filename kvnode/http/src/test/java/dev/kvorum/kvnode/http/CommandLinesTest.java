@@ -55,6 +55,7 @@ class CommandLinesTest {
   }
 
   @Test
+  @Tag("example")
   void theDocumentedWayToWriteAKeyIsGoodForTheLongest() throws Exception {
     var command =
         Pattern.compile("key64=\\$\\(printf %s 'a/../b' (.*)\\)\"")

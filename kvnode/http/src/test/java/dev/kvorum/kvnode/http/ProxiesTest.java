@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the configurations in docs/proxies.md with real proxies. */
 @Tag("process")
+@Tag("example")
 class ProxiesTest {
 
   private static final String NOTHING = "(?!)";

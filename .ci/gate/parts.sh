@@ -1,0 +1,261 @@
+# The parts of the gate: what each uses, needs and runs. .ci/run sources this file.
+
+# In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
+parts=(verify simulation unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
+  live on-kubernetes e2e k3s)
+always=(verify)
+shared=(simulation long-processes live e2e)
+background=(simulation) # no busy machine can fail these
+outside_modules=(README.md docs helm manifests rbac)
+
+describe_parts() {
+  cat <<'PARTS'
+  verify            the README's test command where nothing was built: format, linters, golden files, docs and unit tests; the console's linters
+  simulation *      the known seeds of each kind, and the mutants. It runs beside the other parts
+  unit, operator    the unit tests that are tagged "gate"
+  java-17           the client's tests on Java 17
+  try-it            the README's "Try it" where nothing was built
+  backup-drill      the commands of docs/backup.md
+  watch-clients     JavaScript clients of watches
+  examples          tests that run examples of the docs, and the archive
+  processes         short tests with real nodes, and the data of all releases
+  long-processes *  long tests with real nodes, on RocksDB and the share's other engine
+  browser           the console in Chromium, which root gets installed by apt
+  live *            the operator against a real API server: that of .ci/kubernetes, or else k3s in Docker
+  on-kubernetes     the README's "On Kubernetes"
+  e2e *             a suite of .ci/e2e gate
+  k3s               with Docker alone, in the place of the last two
+PARTS
+}
+
+# --- what a part uses -----------------------------------------------------------------------------------------
+
+# Prints pathspecs of git; an exclusion holds for its line.
+inputs() {
+  local seeds=':!kvnode/core/src/test/resources/sim/mutants.txt' # only a cache
+  local program='LICENSE client kvnode :!*/src/test/*' node="LICENSE client chaos kvnode $seeds"
+  local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version'
+  echo pom.xml .mvn .ci/run .ci/gate .ci/reports .ci/second-tries
+  case $1 in
+    verify) echo . ;;
+    simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
+    unit | examples | long-processes) echo "$node" ;;
+    operator) echo "$operator" ;;
+    java-17) echo client kvnode/http/src/main/java kvnode/http/src/test/resources ;;
+    try-it) echo "$program" .ci/readme ;;
+    backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
+    watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/watch.md .ci/watch-clients' ;;
+    processes) echo "$node" .ci/s3 ;;
+    browser) echo "$node" .ci/browser ;;
+    live) echo "$operator $deployment" .ci/k3s ;;
+    on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
+    e2e | k3s) printf '%s\n' "$program" "$operator $deployment .ci/$1" ;;
+  esac
+}
+
+# Prints the pages, or sections, of which a part uses only the code blocks.
+examples() {
+  case $1 in
+    try-it) echo 'README.md#Try it' ;;
+    backup-drill) echo docs/backup.md ;;
+    examples) printf '%s\n' README.md docs/{http,java-client,locks,proxies,watch}.md ;;
+    on-kubernetes) echo 'README.md#On Kubernetes' ;;
+  esac
+}
+
+toolchain() { cat "$JAVA_HOME/release"; }
+
+# Parts that run at the same time can't share a tree. In that of users, kv builds itself.
+tree_of() {
+  case $1 in
+    simulation) echo simulation ;;
+    try-it | backup-drill | watch-clients) echo user ;;
+    *) echo maven ;;
+  esac
+}
+
+# --- what a part needs ----------------------------------------------------------------------------------------
+
+is_jdk_25() { [ -x "$1/bin/javac" ] && grep -qsE '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$1/release"; }
+
+set_up() {
+  local home
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/* ''; do
+    if is_jdk_25 "$home"; then break; fi
+  done
+  [ -n "$home" ] || fail 'a JDK 25 is needed: set JAVA_HOME or install one below /usr/lib/jvm'
+  export JAVA_HOME=$home # the formatter parses with the JVM that Maven runs on
+  java_17=$(grep -ls '^JAVA_VERSION="17' "${JAVA_HOME_17_X64:-/nowhere}/release" /usr/lib/jvm/*/release | sed -n '1s|release$|bin/java|p' || true)
+  if .ci/kubernetes there; then cluster=whole; elif .ci/k3s there; then cluster=k3s; else cluster=none; fi
+  [ $cluster = k3s ] || unset 'parts[-1]'
+}
+
+# Prints why this machine can't run a part.
+obstacle() {
+  case $1 in
+    java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
+    browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
+    live) [ $cluster != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    on-kubernetes | e2e) [ $cluster = whole ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
+  esac
+}
+
+# Whether a part that can't run is left out without --allow-skips.
+is_optional() { [ "$1" = java-17 ] || { [ $cluster = k3s ] && is_in "$1" on-kubernetes e2e; }; }
+
+# Runs a step unless an earlier part has.
+once() { [ -e "$scratch/$1.done" ] || { "$1"; touch "$scratch/$1.done"; }; }
+
+# From the checkout, beside which kcluster may lie.
+kubernetes_programs() { "$root/.ci/kubernetes" programs; }
+use_kubernetes_programs() { once kubernetes_programs; eval "$("$root/.ci/kubernetes" env)"; }
+
+start_kubernetes() {
+  kubectl get --raw /readyz --request-timeout=20s >/dev/null 2>&1 || touch "$scratch/started-kubernetes"
+  .ci/kubernetes up
+}
+
+use_kubernetes() { use_kubernetes_programs; once start_kubernetes; }
+
+clean_up() { [ ! -e "$scratch/started-kubernetes" ] || "$root/.ci/kubernetes" down; }
+
+build() { maven package -DskipTests -Dassembly.skipAssembly; }
+
+# The nodes here live for a minute or two: the second compiler would take half of their processor time.
+build_images() { once build; NODE_JAVA_OPTS=-XX:TieredStopAtLevel=1 .ci/kubernetes images; }
+
+use_minio() { local s3; if s3=$(.ci/s3); then PATH=$PATH:$s3; else incomplete 'an S3 server'; fi; }
+
+# --- what a part runs; its arguments are the numbers of its shares --------------------------------------------
+
+# Calls go at least to the phase "package": with the classes of other modules in place of their jars, Maven would compile again.
+maven() { mvn -B -ntp "$@"; }
+
+# Tests with processes get a second try, which .ci/second-tries allows only if they ran out of time.
+with_second_tries() {
+  "$@" -Dsurefire.rerunFailingTestsCount=1 -Dfailsafe.rerunFailingTestsCount=1
+  .ci/second-tries
+}
+
+# A selection by tags may be empty, and Maven passes then.
+expect_tests() {
+  local name
+  for name in "$@"; do
+    grep -rqsE --include='TEST-*.xml' "<testcase .*[\".]$name\"" . || fail "$name has not run"
+  done
+}
+
+# Keeps those lines of the input that belong to the shares.
+in_shares() { awk -v chosen=" $* " -v shares=$shares 'index(chosen, " " (NR - 1) % shares + 1 " ")'; }
+
+commas() { paste -sd,; }
+
+checks() {
+  maven spotless:check
+  .ci/console-lint
+  maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
+}
+
+part_verify() {
+  local command promtool
+  command=$(sed -n '/^## Test it/,/^## /p' README.md | sed -n '/^```sh/,/^```/p' | sed '1d;$d')
+  [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
+  if promtool=$(.ci/promtool); then PATH=$PATH:$promtool; else incomplete promtool; fi
+  [ $cluster != whole ] || PATH=$(use_kubernetes_programs >&2; echo "$PATH") # the chart's tests ask helm
+  local since=$SECONDS
+  $command
+  echo "$command took $((SECONDS - since)) s"
+  touch "$scratch/build.done"
+  .ci/console-lint
+}
+
+part_simulation() {
+  maven test -pl kvnode/core -am -Pgate -Dtest.groups=simulation -Dtest=SimulationTest,MutantTest -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares" -Dtest.process.seconds=10800
+  expect_tests keepsItsPromisesForKnownSeeds everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne
+}
+
+long_unit_tests='gate & !(process | browser | simulation | slow | soak | e2e)'
+
+part_unit() {
+  maven package -pl kvnode -am -Dassembly.skipAssembly -Dtest.groups="$long_unit_tests"
+  expect_tests EngineModelTest doesTheSameInAnotherProcess
+}
+
+part_operator() {
+  maven package -pl operator -am -Dtest='dev/kvorum/operator/**/*Test,!*/live/*,!*/e2e/*' -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dtest.groups="$long_unit_tests"
+  expect_tests StartupTrainingTest
+}
+
+part_java_17() { maven package -pl client -am -Djvm="$java_17"; }
+
+part_try_it() {
+  [ ! -e kvnode/target ] || fail 'something was built before kv local'
+  .ci/readme
+}
+
+part_backup_drill() { use_minio; .ci/backup-drill; }
+
+part_watch_clients() { .ci/watch-clients; }
+
+part_examples() {
+  with_second_tries maven verify -pl kvnode -am -Dlint.skip -Dspotless.check.skip -Dmaven.javadoc.skip -Dtest.groups=example
+  expect_tests InstallationIT theExamplesOfTheManualPrintWhatItSays
+}
+
+# These take minutes each. A line is a share.
+long_tests() {
+  printf '%s\n' BackupProcessTest,JoinProcessTest ReshardProcessTest,PowerLossProcessTest LockAndWatchTest,RestoreProcessTest \
+    LeaderlessProcessTest TlsProcessTest,LeaderlessBackupProcessTest
+}
+
+# Each share runs these with its engine, and with RocksDB.
+engine_tests=ProcessFaultsTest,ComparisonProcessTest
+other_engines() { printf '%s\n' memory lmdb leveldb memory lmdb; }
+
+process_tests() {
+  with_second_tries maven package -pl kvnode -am -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dtest.groups='process & !smoke & !example & (gate | !slow)' "$@"
+}
+
+part_processes() {
+  use_minio
+  process_tests -Dsurefire.excludes="$(echo "$engine_tests,$(long_tests | commas)" | sed -E 's|[A-Za-z]+|**/&.java|g')"
+  expect_tests ReleasedDataTest
+}
+
+part_long_processes() {
+  local tests
+  tests=$engine_tests,$(long_tests | in_shares "$@" | commas)
+  process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10
+  expect_tests ${tests//,/ }
+}
+
+part_browser() {
+  with_second_tries .ci/browser
+  expect_tests KeysPageTest
+}
+
+part_live() {
+  if [ $cluster = whole ]; then
+    use_kubernetes
+    export LIVE_KUBECONFIG=$KUBECONFIG
+  fi
+  .ci/k3s live "$(basename -s .java operator/src/test/java/dev/kvorum/operator/live/*LiveTest.java | LC_ALL=C sort | in_shares "$@" | commas)"
+}
+
+part_on_kubernetes() {
+  use_kubernetes
+  once build_images
+  INGRESS=$E2E_INGRESS .ci/readme kubernetes
+}
+
+part_e2e() {
+  use_kubernetes
+  once build_images
+  .ci/e2e gate $(.ci/e2e --gate-suites | in_shares "$@")
+}
+
+part_k3s() { once build; .ci/k3s cluster; }

@@ -427,7 +427,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests that .ci/run judges a change by: those of "mvn verify", and those with this tag, some of them in the place of short ones. -->
+      <!-- The tests of the gate in one run: those of "mvn verify", and those with this tag, some of them in the place of short ones. -->
       <id>gate</id>
       <properties>
         <test.groups>!(e2e | browser) &amp; (gate | !(slow | soak | short))</test.groups>

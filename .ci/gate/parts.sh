@@ -4,7 +4,7 @@
 parts=(verify simulation unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
   live on-kubernetes e2e k3s)
 always=(verify)
-shared=(simulation long-processes live e2e)
+with_shares=(simulation long-processes live e2e)
 background=(simulation) # no busy machine can fail these
 outside_modules=(README.md docs helm manifests rbac)
 
@@ -50,11 +50,12 @@ inputs() {
     live) echo "$operator $deployment" .ci/k3s ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
     e2e | k3s) printf '%s\n' "$program" "$operator $deployment .ci/$1" ;;
+    *) fail "the part $1 has no inputs in .ci/gate/parts.sh" ;;
   esac
 }
 
 # Prints the pages, or sections, of which a part uses only the code blocks.
-examples() {
+example_pages() {
   case $1 in
     try-it) echo 'README.md#Try it' ;;
     backup-drill) echo docs/backup.md ;;
@@ -63,7 +64,11 @@ examples() {
   esac
 }
 
-toolchain() { cat "$JAVA_HOME/release"; }
+# With the programs whose tests are skipped without them.
+toolchain() {
+  cat "$JAVA_HOME/release"
+  (PATH=$PATH:/usr/sbin; command -v gcc nginx haproxy apache2 squid varnishd python3 || true)
+}
 
 # Parts that run at the same time can't share a tree. In that of users, kv builds itself.
 tree_of() {
@@ -86,7 +91,7 @@ set_up() {
   [ -n "$home" ] || fail 'a JDK 25 is needed: set JAVA_HOME or install one below /usr/lib/jvm'
   export JAVA_HOME=$home # the formatter parses with the JVM that Maven runs on
   java_17=$(grep -ls '^JAVA_VERSION="17' "${JAVA_HOME_17_X64:-/nowhere}/release" /usr/lib/jvm/*/release | sed -n '1s|release$|bin/java|p' || true)
-  if .ci/kubernetes there; then cluster=whole; elif .ci/k3s there; then cluster=k3s; else cluster=none; fi
+  if .ci/kubernetes there; then cluster=kubernetes; elif .ci/k3s there; then cluster=k3s; else cluster=none; fi
   [ $cluster = k3s ] || unset 'parts[-1]'
 }
 
@@ -96,11 +101,11 @@ obstacle() {
     java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
     live) [ $cluster != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
-    on-kubernetes | e2e) [ $cluster = whole ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    on-kubernetes | e2e) [ $cluster = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
   esac
 }
 
-# Whether a part that can't run is left out without --allow-skips.
+# Whether a part that can't run, and was not named, is left out without --allow-skips.
 is_optional() { [ "$1" = java-17 ] || { [ $cluster = k3s ] && is_in "$1" on-kubernetes e2e; }; }
 
 # Runs a step unless an earlier part has.
@@ -108,7 +113,13 @@ once() { [ -e "$scratch/$1.done" ] || { "$1"; touch "$scratch/$1.done"; }; }
 
 # From the checkout, beside which kcluster may lie.
 kubernetes_programs() { "$root/.ci/kubernetes" programs; }
-use_kubernetes_programs() { once kubernetes_programs; eval "$("$root/.ci/kubernetes" env)"; }
+
+use_kubernetes_programs() {
+  local exports
+  once kubernetes_programs
+  exports=$("$root/.ci/kubernetes" env)
+  eval "$exports"
+}
 
 start_kubernetes() {
   kubectl get --raw /readyz --request-timeout=20s >/dev/null 2>&1 || touch "$scratch/started-kubernetes"
@@ -162,16 +173,16 @@ part_verify() {
   command=$(sed -n '/^## Test it/,/^## /p' README.md | sed -n '/^```sh/,/^```/p' | sed '1d;$d')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
   if promtool=$(.ci/promtool); then PATH=$PATH:$promtool; else incomplete promtool; fi
-  [ $cluster != whole ] || PATH=$(use_kubernetes_programs >&2; echo "$PATH") # the chart's tests ask helm
+  if [ $cluster = kubernetes ]; then PATH=$(use_kubernetes_programs >&2; echo "$PATH"); fi # the chart's tests ask helm
   local since=$SECONDS
-  $command
+  $command | sed -uE 's/\x1b\[[0-9;]*m//g; s/.*\r//' # without colours and progress bars
   echo "$command took $((SECONDS - since)) s"
   touch "$scratch/build.done"
   .ci/console-lint
 }
 
 part_simulation() {
-  maven test -pl kvnode/core -am -Pgate -Dtest.groups=simulation -Dtest=SimulationTest,MutantTest -Dsurefire.failIfNoSpecifiedTests=false \
+  maven test -pl kvnode/core -am -Dtest.groups=simulation -Dtest=SimulationTest,MutantTest -Dsurefire.failIfNoSpecifiedTests=false \
     -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares" -Dtest.process.seconds=10800
   expect_tests keepsItsPromisesForKnownSeeds everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne
 }
@@ -239,7 +250,7 @@ part_browser() {
 }
 
 part_live() {
-  if [ $cluster = whole ]; then
+  if [ $cluster = kubernetes ]; then
     use_kubernetes
     export LIVE_KUBECONFIG=$KUBECONFIG
   fi

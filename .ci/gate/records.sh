@@ -1,5 +1,6 @@
 # The inputs of the gate's parts, and the records of what has passed with which. .ci/run sources this file.
-# A record is the file PART/HASH or PART/SHARE/HASH. It has the reasons of the tests that were skipped.
+# A record is the file PART/HASH or PART/SHARE/HASH. It has the reasons of the tests that were skipped. A file with the ending
+# .failed says that the last run of the part or share has failed.
 
 records=${XDG_CACHE_HOME:-$HOME/.cache}/kvorum/gate
 records_kept=20
@@ -23,7 +24,7 @@ input_files() { # input_files PART [OPTION OF LS-FILES]
   inputs "$1" | while read -ra paths; do snapshot_git ls-files "${@:2}" -- "${paths[@]}"; done
 }
 
-input_examples() { local page; examples "$1" | while read -r page; do code_blocks "$page"; done; }
+input_examples() { local page; example_pages "$1" | while read -r page; do code_blocks "$page"; done; }
 
 # Prints the headings and code blocks of PAGE, or of PAGE#SECTION.
 code_blocks() {
@@ -47,7 +48,7 @@ enter_tree() {
   cd "$tree"
   rm -rf "${outside_modules[@]}"
   input_files "$1" | while read -r page; do [ -e "$page" ] || echo "$page"; done | snapshot_git checkout-index --force --prefix="$tree/" --stdin
-  examples "$1" | while read -r page; do
+  example_pages "$1" | while read -r page; do
     mkdir -p "$(dirname "${page%%#*}")"
     code_blocks "$page" >"${page%%#*}"
   done
@@ -55,13 +56,21 @@ enter_tree() {
 
 record_of() { echo "$records/$1/${hashes[${1%/*}]}"; }
 
-has_passed() { [ -f "$(record_of "$1")" ]; }
+has_passed() { [ -f "$(record_of "$1")" ] && ! has_failed "$1"; }
 
 record() { # record PART[/SHARE] FILE
   mkdir -p "$records/$1"
   cp "$2" "$(record_of "$1")"
+  rm -f "$records/$1.failed"
   (cd "$records/$1" && ls -t | sed "1,${records_kept}d" | xargs rm -f)
 }
+
+record_failure() {
+  mkdir -p "$records/$1"
+  touch "$records/$1.failed"
+}
+
+has_failed() { [ -f "$records/$1.failed" ]; }
 
 # The share whose last pass is oldest, whatever its inputs were. The commit says at which share the search begins.
 longest_waiting() {

@@ -23,9 +23,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            17
-            25
+          java-version: 25
       - id: list
         shell: bash # with pipefail
         run: .ci/run --list | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
@@ -33,7 +31,7 @@ jobs:
   part:
     needs: list
     name: ${{ matrix.part }}
-    # Its image has Maven, Node.js, Chromium, helm and Docker. With Docker alone, the part k3s replaces on-kubernetes and e2e.
+    # Its image has Maven, Node.js, Chromium, helm and Docker.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
@@ -57,6 +55,12 @@ jobs:
           init-shell: none
       - name: Update the lists of packages, from which .ci/promtool gets promtool
         run: sudo apt-get update
+      - name: Install k3s, which has an ingress controller and a StorageClass
+        if: startsWith(matrix.part, 'e2e') || matrix.part == 'on-kubernetes'
+        run: |
+          curl -sfL https://get.k3s.io | INSTALL_K3S_CHANNEL=v1.34 sh -s - --write-kubeconfig-mode 644
+          echo 'KUBECONFIG=/etc/rancher/k3s/k3s.yaml' >>"$GITHUB_ENV"
+          echo 'E2E_LOAD=sudo k3s ctr images import' >>"$GITHUB_ENV"
       - run: .ci/run ${{ matrix.part }}
       - name: Keep the logs and reports of a failure
         if: failure()

@@ -95,7 +95,22 @@ class PublicApiTest {
             .map(PublicApiTest::describe);
     // JDK 17 doesn't print whether a type is sealed.
     String declaration = type.toGenericString().replaceAll("(non-)?sealed ", "");
-    return Stream.of(Stream.of(declaration), supertypes, members).flatMap(lines -> lines);
+    return Stream.of(Stream.of(declaration), supertypes, members, obligations(type))
+        .flatMap(lines -> lines);
+  }
+
+  /** Programs implement interfaces, so one line has all abstract methods: a new one changes it. */
+  private static Stream<String> obligations(Class<?> type) {
+    if (!type.isInterface() || type.isSealed()) {
+      return Stream.empty();
+    }
+    return Stream.of(
+        "implemented by "
+            + Stream.of(type.getMethods())
+                .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                .map(Method::getName)
+                .sorted()
+                .toList());
   }
 
   private static String describe(Member member) {

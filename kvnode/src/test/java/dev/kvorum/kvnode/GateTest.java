@@ -22,17 +22,17 @@ class GateTest {
 
   private static final String PARTS =
       """
-      parts=(verify seeds unit guide) always=(verify) shared=(seeds) background=(seeds)
+      parts=(verify seeds unit guide) always=(verify) with_shares=(seeds) background=(seeds)
       outside_modules=(docs)
       inputs() { case $1 in verify) echo . ;; seeds | unit) echo $1.txt ;; esac; }
-      examples() { [ $1 != guide ] || echo 'docs/guide.md#Try it'; }
+      example_pages() { [ $1 != guide ] || echo 'docs/guide.md#Try it'; }
       obstacle() { [ $1 != "${IMPOSSIBLE:-}" ] || echo 'needs a wand'; }
       is_optional() { false; }
       tree_of() { echo $1; }
       toolchain() { :; }; set_up() { :; }; clean_up() { :; }
       ran() { echo "$*" >>"$root/../ran"; }
       part_verify() { ran verify; [ ! -e target ]; }
-      part_seeds() { ran seeds "$@"; ! grep -q broken seeds.txt; }
+      part_seeds() { ran seeds "$@"; [ -z "${FLAKY:-}" ] && ! grep -q broken seeds.txt; }
       part_unit() { ran unit; . ./unit.txt; }
       part_guide() { ran guide; grep -q 'kv local' docs/guide.md; }
       """;
@@ -102,7 +102,7 @@ class GateTest {
   void theRunNamesWhatIsLeftAndOneCommandRunsJustThat() throws Exception {
     run(0, ".ci/run verify seeds/2 seeds/5 guide");
     assertSays("To repeat this run: .ci/run --no-cache verify seeds/2 seeds/5 guide\n");
-    assertSays("Not passed with today's inputs: seeds/1 seeds/3 seeds/4 unit\n");
+    assertSays("Not passed with the current inputs: seeds/1 seeds/3 seeds/4 unit\n");
     assertEquals(List.of(), run(0, ".ci/run --list"));
     assertEquals("seeds/1\nseeds/3\nseeds/4\nunit\n", output);
 
@@ -116,6 +116,22 @@ class GateTest {
     List<String> failed = run(1, ".ci/run seeds");
     write("seeds.txt", "mended");
     assertEquals(failed, run(0, ".ci/run seeds"));
+  }
+
+  @Test
+  void aFailureOutweighsEarlierPassesWithTheSameInputs() throws Exception {
+    run(0, ".ci/run seeds/1 seeds/4");
+    run(1, "FLAKY=yes .ci/run --no-cache seeds/4");
+    assertSays("seeds/3 seeds/4 seeds/5");
+    assertEquals(List.of("seeds 4"), run(0, ".ci/run seeds"));
+    assertEquals(List.of(), run(0, ".ci/run seeds"));
+  }
+
+  @Test
+  void anEditDuringTheRunIsNotCalledTested() throws Exception {
+    write("unit.txt", "echo true >\"$root/unit.txt\"");
+    run(0, ".ci/run unit");
+    assertSays("seeds/5 unit guide\n");
   }
 
   @Test
@@ -142,7 +158,9 @@ class GateTest {
 
   @Test
   void wrongWordsRunNothing() throws Exception {
-    for (String words : List.of("seed", "seeds/6", "unit/1", "--pending unit", "'unit guide'")) {
+    for (String words :
+        List.of(
+            "seed", "seeds/6", "unit/1", "--pending unit", "--list --pending", "'unit guide'")) {
       assertEquals(List.of(), run(2, ".ci/run " + words));
     }
     assertEquals(List.of(), run(2, "SHARE=6 .ci/run"));

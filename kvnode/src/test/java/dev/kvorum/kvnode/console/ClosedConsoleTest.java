@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.process.ProcessCluster;
 import dev.kvorum.kvnode.process.TlsProcessTest;
 import dev.kvorum.kvnode.tls.KeyFiles;
@@ -56,7 +57,8 @@ class ClosedConsoleTest {
     cluster = new ProcessCluster(folder, 1, "rocksdb", flags);
     cluster.awaitReady();
     ProcessCluster.await(
-        "the upgrade is finished", () -> kv("upgrade --json").out().contains("\"level\":3,\"new"));
+        "the upgrade is finished",
+        () -> kv("upgrade --json").out().contains("\"level\":" + FeatureLevel.NEWEST + ",\"new"));
     succeeded(kv("keyspaces create carts --mode leaderless --shards 1"));
     succeeded(kv("put --endpoints " + ADMIN + " orders/17 paid"));
     succeeded(kv("put --endpoints " + ADMIN + " salaries/ada secret"));

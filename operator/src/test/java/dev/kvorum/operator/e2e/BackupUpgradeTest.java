@@ -64,12 +64,11 @@ class BackupUpgradeTest {
           Release.CHART,
           settings.operatorImage(),
           values(released("kvnode"), settings.backupImage()));
+      Optional<String> ofTheRelease = lastVerifiedId();
       String id =
           Await.found(
               "a Job of the operator's CronJob has reported its backup",
-              () ->
-                  Optional.ofNullable(cluster.now().getStatus().backup())
-                      .map(BackupStatus::lastVerifiedId));
+              () -> lastVerifiedId().filter(last -> !ofTheRelease.equals(Optional.of(last))));
       assertEquals(nodes, cluster.identities());
       cluster.figure("the new operator has restarted no node, and made backup %s", id);
 
@@ -83,6 +82,11 @@ class BackupUpgradeTest {
     assertEquals(1, cronJobs().size());
     assertTrue(cronJobs().getFirst().hasOwnerReferenceFor(cluster.now()));
     assertEquals(token, new TestUser(cluster, "backup").token());
+  }
+
+  private Optional<String> lastVerifiedId() {
+    return Optional.ofNullable(cluster.now().getStatus().backup())
+        .map(BackupStatus::lastVerifiedId);
   }
 
   private void awaitBackupAfter(Instant time) {

@@ -57,6 +57,9 @@ class ModelTest {
     assertEquals("c66cd0dc9b73", name(released("plain", "0.2.0")), "or all pods roll");
     assertEquals("fbfe9d15c190", name(released("chown", "0.2.0")), "or all pods roll");
     assertEquals("e4b80fd4f24c", name(released("closed", "0.2.0")), "or all pods roll");
+    assertEquals("a28973ef36c9", name(released("plain", "0.3.0")), "or all pods roll");
+    assertEquals("f509cc6ff464", name(released("chown", "0.3.0")), "or all pods roll");
+    assertEquals("d058b637a0a0", name(released("closed", "0.3.0")), "or all pods roll");
   }
 
   /** A node refuses unknown settings, and a pod of an older image may be replaced at any time. */

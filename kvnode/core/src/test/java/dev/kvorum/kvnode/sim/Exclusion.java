@@ -19,7 +19,7 @@ record Exclusion(Fault fault, Enum<?> beside, String page, String reason) {
               Fault.BLACKOUT,
               Feature.RELAXED_SYNC,
               "operations.md",
-              "can't know which writes it has lost: it does not vote"),
+              "a shard whose nodes all lose power at once stays down"),
           new Exclusion(
               Fault.WIPED_DISK,
               Fault.IMPOSTOR,

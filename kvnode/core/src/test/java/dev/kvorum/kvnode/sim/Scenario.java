@@ -150,7 +150,7 @@ public record Scenario(
   }
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */
-  public boolean losesNodes() {
+  public boolean mayLoseNodes() {
     return has(Feature.RELAXED_SYNC) || faults.contains(Fault.WIPED_DISK);
   }
 
@@ -199,7 +199,7 @@ public record Scenario(
     }
     // No shard outlives the loss of one voter while another one is replaced.
     return balancerLimits(
-        losesNodes() ? BALANCER_LIMITS.deadAfterMillis() : 1_500,
+        mayLoseNodes() ? BALANCER_LIMITS.deadAfterMillis() : 1_500,
         250L << random("deletions").nextInt(4));
   }
 

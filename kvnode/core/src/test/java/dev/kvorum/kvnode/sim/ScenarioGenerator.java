@@ -178,11 +178,11 @@ final class ScenarioGenerator {
   }
 
   private Stream<Fault> faultsOfKind() {
-    boolean heads = streams.of("fault of the kind").nextBoolean();
+    boolean coin = streams.of("fault of the kind").nextBoolean();
     return switch (kind) {
       case DECEIVED -> Stream.of(Fault.IMPOSTOR);
-      case LEADERLESS -> heads ? Stream.of(Fault.HELD_BACK) : Stream.empty();
-      case COUNTED -> Stream.of(heads ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
+      case LEADERLESS -> coin ? Stream.of(Fault.HELD_BACK) : Stream.empty();
+      case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED -> Stream.empty();
     };
   }

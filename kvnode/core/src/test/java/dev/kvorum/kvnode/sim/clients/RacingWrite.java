@@ -53,7 +53,7 @@ final class RacingWrite {
   private void send() {
     SimNode node = nodes.get(random.nextInt(nodes.size()));
     // A write to one replica is lost with that replica's disk.
-    boolean isToOne = random.nextBoolean() && !context.scenario().losesNodes();
+    boolean isToOne = random.nextBoolean() && !context.scenario().mayLoseNodes();
     boolean deletes = random.nextBoolean();
     byte[] key = SimClient.bytes(keyspace + "-racing");
     var put = new Command.Put(key, new byte[0], Condition.ALWAYS, Optional.empty());

@@ -77,6 +77,6 @@ public final class ZoneClient {
 
   /** A shard with one replica would be lost with its node. */
   private int someFactor() {
-    return 1 + 2 * random.nextInt(context.scenario().losesNodes() ? 1 : 0, 3);
+    return 1 + 2 * random.nextInt(context.scenario().mayLoseNodes() ? 1 : 0, 3);
   }
 }

@@ -232,7 +232,7 @@
             <proc>none</proc>
             <!-- The -J options count if Maven runs on an older JDK and starts javac as a process; .mvn/jvm.config has the same for Maven's own
                  JVM. Error Prone needs these packages of the compiler. The second JIT compiler and a collector with threads would double
-                 the processor time. -->
+                 the processor time; NeverActAsServerClassMachine chooses the serial collector unless MAVEN_OPTS names another. -->
             <compilerArgs>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

@@ -1,7 +1,7 @@
 # The parts of the gate: what each uses, needs and runs. .ci/run sources this file.
 
 # In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
-parts=(verify simulation unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
+parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
   live on-kubernetes e2e k3s)
 always=(verify)
 with_shares=(simulation long-processes live e2e)
@@ -12,7 +12,8 @@ describe_parts() {
   cat <<'PARTS'
   verify            the README's test command where nothing was built: format, linters, golden files, docs and unit tests; the console's linters
   simulation *      the known seeds of each kind, and the mutants. It runs beside the other parts
-  unit, operator    the unit tests that are tagged "gate"
+  engine, operator  the unit tests of these modules that are tagged "gate"
+  unit              those of the other modules
   java-17           the client's tests on Java 17
   try-it            the README's "Try it" where nothing was built
   backup-drill      the commands of docs/backup.md
@@ -40,7 +41,8 @@ inputs() {
     verify) echo . ;;
     simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
     unit | examples | long-processes) echo "$node" ;;
-    operator) echo "$operator" ;;
+    engine) echo kvnode/engine ;;
+    operator) echo "$operator" helm .ci/promtool ;;
     java-17) echo client kvnode/http/src/main/java kvnode/http/src/test/resources ;;
     try-it) echo "$program" .ci/readme ;;
     backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
@@ -135,6 +137,13 @@ build() { maven package -DskipTests -Dassembly.skipAssembly; }
 # The nodes here live for a minute or two: the second compiler would take half of their processor time.
 build_images() { once build; NODE_JAVA_OPTS=-XX:TieredStopAtLevel=1 .ci/kubernetes images; }
 
+# The tests of the chart ask promtool and helm.
+use_chart_tools() {
+  local promtool
+  if promtool=$(.ci/promtool); then PATH=$PATH:$promtool; else incomplete promtool; fi
+  if [ $cluster = kubernetes ]; then PATH=$(use_kubernetes_programs >&2; echo "$PATH"); fi
+}
+
 use_minio() { local s3; if s3=$(.ci/s3); then PATH=$PATH:$s3; else incomplete 'an S3 server'; fi; }
 
 # --- what a part runs; its arguments are the numbers of its shares --------------------------------------------
@@ -169,12 +178,11 @@ checks() {
 }
 
 part_verify() {
-  local command promtool
+  local command since
   command=$(sed -n '/^## Test it/,/^## /p' README.md | sed -n '/^```sh/,/^```/p' | sed '1d;$d')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
-  if promtool=$(.ci/promtool); then PATH=$PATH:$promtool; else incomplete promtool; fi
-  if [ $cluster = kubernetes ]; then PATH=$(use_kubernetes_programs >&2; echo "$PATH"); fi # the chart's tests ask helm
-  local since=$SECONDS
+  use_chart_tools
+  since=$SECONDS
   $command | sed -uE 's/\x1b\[[0-9;]*m//g; s/.*\r//' # without colours and progress bars
   echo "$command took $((SECONDS - since)) s"
   touch "$scratch/build.done"
@@ -184,17 +192,24 @@ part_verify() {
 part_simulation() {
   maven test -pl kvnode/core -am -Dtest.groups=simulation -Dtest=SimulationTest,MutantTest -Dsurefire.failIfNoSpecifiedTests=false \
     -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares" -Dtest.process.seconds=10800
-  expect_tests keepsItsPromisesForKnownSeeds everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne
+  expect_tests keepsItsPromisesForKnownSeeds doesTheSameInAnotherProcess everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne
 }
 
 long_unit_tests='gate & !(process | browser | simulation | slow | soak | e2e)'
 
+part_engine() {
+  maven package -pl kvnode/engine -am -Dtest.groups="$long_unit_tests"
+  expect_tests EngineModelTest
+}
+
+# With the second compiler, which pays off for the long tests of the balancer.
 part_unit() {
-  maven package -pl kvnode -am -Dassembly.skipAssembly -Dtest.groups="$long_unit_tests"
-  expect_tests EngineModelTest doesTheSameInAnotherProcess
+  maven package -pl kvnode -am -Dassembly.skipAssembly -Dtest.groups="$long_unit_tests" -Dsurefire.excludes='**/kvnode/engine/**' -Dtest.jit=
+  expect_tests BalancerPropertyTest GateTest
 }
 
 part_operator() {
+  use_chart_tools
   maven package -pl operator -am -Dtest='dev/kvorum/operator/**/*Test,!*/live/*,!*/e2e/*' -Dsurefire.failIfNoSpecifiedTests=false \
     -Dtest.groups="$long_unit_tests"
   expect_tests StartupTrainingTest

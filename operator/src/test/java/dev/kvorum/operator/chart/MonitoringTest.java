@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class MonitoringTest {
   }
 
   @Test
+  @Tag("gate")
   void alertsFireAndEndAsTheirScenariosSay() throws Exception {
     succeeds("when alerts fire", "test", "rules", "src/test/resources/chart/alerts-test.yaml");
   }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The operator trusts what the nodes trust, and a node that it can't verify is unknown. */
 @EnableKubernetesMockClient(https = false, crud = true)
+@Tag("gate")
 class AdminTlsTest {
 
   private static final String ANSWERS = "answers";

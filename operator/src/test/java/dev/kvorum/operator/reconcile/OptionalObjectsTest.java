@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Objects that pods can run without: a failure of one doesn't keep others from being applied. */
@@ -42,6 +43,7 @@ class OptionalObjectsTest {
   }
 
   @Test
+  @Tag("gate")
   void eachIsTriedAndEachFailureIsTold() throws IOException {
     answer(SERVICE, 200, "{\"apiVersion\":\"v1\",\"kind\":\"Service\"}");
     answer(POLICY, 422, status(422, "no such port"));

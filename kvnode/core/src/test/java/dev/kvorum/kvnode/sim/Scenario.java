@@ -233,6 +233,6 @@ public record Scenario(
         Optional.of(Duration.ofMillis(500L << random.nextInt(5)))
             .filter(_ -> has(Feature.COMPARISONS)),
         2 + random.nextInt(13) * 3,
-        random.nextInt(7) * 10 * MILLI);
+        random.nextInt(7) * 10L * MILLI);
   }
 }

@@ -87,6 +87,7 @@ class SimulationTest {
 
   @Test
   @Tag("gate")
+  @Tag("simulation")
   void doesTheSameForTheSameSeed() {
     for (long seed = 1; seed <= 6; seed++) {
       Scenario scenario = Scenario.of(seed, 10);
@@ -99,6 +100,7 @@ class SimulationTest {
   /** Sets and maps without a defined order have another one in each process. */
   @Test
   @Tag("gate")
+  @Tag("simulation")
   void doesTheSameInAnotherProcess() throws Exception {
     Process other =
         JavaProcess.of(List.of("-Xmx1g"), Digests.class.getName(), List.of())

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The contract of {@link Engine}, for all engines and their wrappers. */
 @ParameterizedClass
 @MethodSource("dev.kvorum.kvnode.engine.EngineSubjects#all")
+@Tag("gate")
 class EngineContractTest {
 
   private static final long REPLICA = 7;
@@ -150,7 +151,6 @@ class EngineContractTest {
   }
 
   @Test
-  @Tag("gate")
   void keepsKeysOfAnyLengthInOrder() {
     EngineModel engineModel = new EngineModel();
     Batch batch = new Batch(1);

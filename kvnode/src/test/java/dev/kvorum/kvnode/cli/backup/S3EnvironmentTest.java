@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Private CAs, proxies, identities and the habits of other stores, against mocks on loopback. */
 @Timeout(300)
+@Tag("gate")
 class S3EnvironmentTest {
 
   private static final TestCa CA = new TestCa("company");

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Followers that lag catch up: tests for rule 14 of {@code docs/internals/safety.md}. */
@@ -72,6 +73,7 @@ class CatchUpRulesTest {
 
   /** Otherwise the log may begin at a snapshot of which only half is on the disk. */
   @Test
+  @Tag("gate")
   void rule14_aSnapshotIsInstalledOrNotWhereverThePowerFails() {
     for (int operation = 0; operation < 60; operation += 2) {
       try (var cluster = DirectedCluster.ofThree(DirectedCluster.TIGHT)) {

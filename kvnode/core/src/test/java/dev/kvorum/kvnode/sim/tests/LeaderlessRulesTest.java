@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaderless keyspaces, one rule of {@code docs/internals/safety.md} after another. */
+@Tag("gate")
 class LeaderlessRulesTest {
   private static final String CARTS = "carts";
   private static final long HOUR_MILLIS = 3_600_000;

@@ -20,7 +20,7 @@ class MutantTest {
   /** The same as for {@link KnownSeeds}, which pass without a mutant. */
   private static final int SECONDS = Integer.getInteger("sim.seconds", KnownSeeds.SECONDS);
 
-  private static final int SEEDS_MAX = Integer.getInteger("sim.seeds", 1000);
+  private static final int SEEDS_MAX = Integer.getInteger("sim.seeds", 5000);
 
   private static final int EARLY_SEEDS = 1000;
 

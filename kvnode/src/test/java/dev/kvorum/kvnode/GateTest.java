@@ -23,9 +23,9 @@ class GateTest {
   private static final String PARTS =
       """
       parts=(verify seeds unit guide) always=(verify) with_shares=(seeds) background=(seeds)
-      outside_modules=(docs)
+      outside_modules=(pages)
       inputs() { case $1 in verify) echo . ;; seeds | unit) echo $1.txt ;; esac; }
-      example_pages() { [ $1 != guide ] || echo 'docs/guide.md#Try it'; }
+      example_pages() { [ $1 != guide ] || echo 'pages/guide.md#Try it'; }
       obstacle() { [ $1 != "${IMPOSSIBLE:-}" ] || echo 'needs a wand'; }
       is_optional() { false; }
       tree_of() { echo $1; }
@@ -34,7 +34,7 @@ class GateTest {
       part_verify() { ran verify; [ ! -e target ]; }
       part_seeds() { ran seeds "$@"; [ -z "${FLAKY:-}" ] && ! grep -q broken seeds.txt; }
       part_unit() { ran unit; . ./unit.txt; }
-      part_guide() { ran guide; grep -q 'kv local' docs/guide.md; }
+      part_guide() { ran guide; grep -q 'kv local' pages/guide.md; }
       """;
 
   private static final String GUIDE = "# Guide\n## Try it\nProse.\n```sh\nkv local\n```\n";
@@ -54,7 +54,7 @@ class GateTest {
     write(".gitignore", "target\n");
     write("seeds.txt", "");
     write("unit.txt", "");
-    write("docs/guide.md", GUIDE);
+    write("pages/guide.md", GUIDE);
     run(0, "git init -q && git add . && git -c user.name=a -c user.email=a@b commit -q -m first");
   }
 
@@ -74,15 +74,15 @@ class GateTest {
   @Test
   void ofAPageOnlyTheCodeBlocksOfTheSectionAreInputs() throws Exception {
     run(0, ".ci/run guide");
-    write("docs/guide.md", GUIDE.replace("Prose", "Verse") + "## More\n```sh\nkv get\n```\n");
+    write("pages/guide.md", GUIDE.replace("Prose", "Verse") + "## More\n```sh\nkv get\n```\n");
     assertEquals(List.of(), run(0, ".ci/run guide"));
-    write("docs/guide.md", GUIDE.replace("kv local", "kv lokal"));
+    write("pages/guide.md", GUIDE.replace("kv local", "kv lokal"));
     assertEquals(List.of("guide"), run(1, ".ci/run guide"));
   }
 
   @Test
   void aPartThatReadsAnUndeclaredPageFails() throws Exception {
-    write("unit.txt", "cat docs/guide.md");
+    write("unit.txt", "cat pages/guide.md");
     assertEquals(List.of("unit"), run(1, ".ci/run unit"));
     assertSays("what failed; target/ci/unit.log has all");
   }

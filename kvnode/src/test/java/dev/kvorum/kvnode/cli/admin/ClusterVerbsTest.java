@@ -65,7 +65,7 @@ class ClusterVerbsTest {
         kv-0  0        member  yes        2         1      -     127.0.0.1:7081  7
         #1    1        member  no         3         0      -     127.0.0.1:7082  17446744073709551615
         #2    2        member  no         3         0      -     127.0.0.1:7083  101
-        #3    4        member  no         2         0      -     127.0.0.1:7084  102
+        #3    3        member  no         2         0      -     127.0.0.1:7084  102
         """,
         run(0, "nodes", "list").out());
     assertTrue(run(0, "nodes", "list", "--json").out().startsWith("[{\"id\":\"7\""));

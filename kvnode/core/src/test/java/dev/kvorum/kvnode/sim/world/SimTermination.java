@@ -51,9 +51,10 @@ record SimTermination(
     membership.suspension().clear();
   }
 
-  /** A node that hasn't joined yet has no data, and believes one refusal. */
+  /** A node without replicas has no data, and one refusal may be final for it. */
   private boolean isDeceivedNewcomer() {
-    return membership.mayJoin() && context.scenario().faults().contains(Fault.IMPOSTOR);
+    return node.map().stream().allMatch(map -> map.isEmpty(node.id()))
+        && context.scenario().faults().contains(Fault.IMPOSTOR);
   }
 
   private interface DiskUpdate {

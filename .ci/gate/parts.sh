@@ -2,7 +2,7 @@
 
 # In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
 parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
-  live on-kubernetes e2e k3s)
+  live on-kubernetes e2e)
 always=(verify)
 with_shares=(simulation long-processes live e2e)
 background=(simulation) # no busy machine can fail these
@@ -36,7 +36,7 @@ inputs() {
   local seeds=':!kvnode/core/src/test/resources/sim/mutants.txt' # only a cache
   local program='LICENSE client kvnode :!*/src/test/*' node="LICENSE client chaos kvnode $seeds"
   local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version'
-  echo pom.xml .mvn .ci/run .ci/gate .ci/reports .ci/second-tries
+  echo pom.xml .mvn .ci/run .ci/gate .ci/commands .ci/reports .ci/second-tries
   case $1 in
     verify) echo . ;;
     simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
@@ -85,16 +85,20 @@ tree_of() {
 
 is_jdk_25() { [ -x "$1/bin/javac" ] && grep -qsE '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$1/release"; }
 
-set_up() {
+use_jdk_25() {
   local home
   for home in "${JAVA_HOME:-}" /usr/lib/jvm/* ''; do
     if is_jdk_25 "$home"; then break; fi
   done
   [ -n "$home" ] || fail 'a JDK 25 is needed: set JAVA_HOME or install one below /usr/lib/jvm'
   export JAVA_HOME=$home # the formatter parses with the JVM that Maven runs on
+}
+
+set_up() {
+  use_jdk_25
   java_17=$(grep -ls '^JAVA_VERSION="17' "${JAVA_HOME_17_X64:-/nowhere}/release" /usr/lib/jvm/*/release | sed -n '1s|release$|bin/java|p' || true)
   if .ci/kubernetes there; then cluster=kubernetes; elif .ci/k3s there; then cluster=k3s; else cluster=none; fi
-  [ $cluster = k3s ] || unset 'parts[-1]'
+  [ $cluster != k3s ] || parts+=(k3s)
 }
 
 # Prints why this machine can't run a part.
@@ -148,7 +152,7 @@ use_minio() { local s3; if s3=$(.ci/s3); then PATH=$PATH:$s3; else incomplete 'a
 
 # --- what a part runs; its arguments are the numbers of its shares --------------------------------------------
 
-# Calls go at least to the phase "package": with the classes of other modules in place of their jars, Maven would compile again.
+# Calls that share a tree go at least to the phase "package": with the classes of other modules in place of their jars, Maven would compile again.
 maven() { mvn -B -ntp "$@"; }
 
 # Tests with processes get a second try, which .ci/second-tries allows only if they ran out of time.
@@ -171,7 +175,6 @@ in_shares() { awk -v chosen=" $* " -v shares=$shares 'index(chosen, " " (NR - 1)
 commas() { paste -sd,; }
 
 checks() {
-  maven spotless:check
   .ci/console-lint
   maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
     -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
@@ -179,7 +182,7 @@ checks() {
 
 part_verify() {
   local command since
-  command=$(sed -n '/^## Test it/,/^## /p' README.md | sed -n '/^```sh/,/^```/p' | sed '1d;$d')
+  command=$(.ci/commands README.md 'Test it')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
   use_chart_tools
   since=$SECONDS

@@ -10,12 +10,13 @@ snapshot_git() { GIT_INDEX_FILE=$scratch/index git -C "$root" "$@"; }
 
 # Notes the checkout as it is now. Parts are hashed and run from this snapshot, so an edit during a run can't count as tested.
 take_snapshot() {
-  local part
+  local part tools
+  tools=$(toolchain)
   git rev-parse --quiet --verify HEAD >/dev/null || fail 'the gate needs a git checkout'
   snapshot_git read-tree HEAD
   snapshot_git add --all
   for part in "${parts[@]}"; do
-    hashes[$part]=$({ toolchain; input_files "$part" --stage; input_examples "$part"; } | git hash-object --stdin)
+    hashes[$part]=$({ echo "$tools"; input_files "$part" --stage; input_examples "$part"; } | git hash-object --stdin)
   done
 }
 

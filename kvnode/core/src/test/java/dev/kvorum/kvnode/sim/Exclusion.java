@@ -11,7 +11,7 @@ import java.util.Set;
  * @param page below {@code docs}, where users read that
  * @param reason the words of that page
  */
-record Exclusion(Fault fault, Enum<?> beside, String page, String reason) {
+public record Exclusion(Fault fault, Enum<?> beside, String page, String reason) {
 
   static final List<Exclusion> ALL =
       List.of(
@@ -25,6 +25,11 @@ record Exclusion(Fault fault, Enum<?> beside, String page, String reason) {
               Fault.IMPOSTOR,
               "reshaping.md",
               "The third node is permanently lost meanwhile, so no majority can admit them"));
+
+  /** Whether a node may lose its data for good beside these faults, in whatever way. */
+  public static boolean allowsLostNode(Set<Fault> faults) {
+    return allows(Fault.WIPED_DISK, Set.copyOf(faults));
+  }
 
   /** Whether a fault may join these features and faults. */
   static boolean allows(Fault fault, Set<Enum<?>> chosen) {

@@ -75,6 +75,6 @@ public enum Feature {
   }
 
   boolean isDrawn(RandomStreams streams) {
-    return oneIn > 0 && streams.of("has " + name()).nextInt(oneIn) == 0;
+    return oneIn > 0 && streams.deciding(this).nextInt(oneIn) == 0;
   }
 }

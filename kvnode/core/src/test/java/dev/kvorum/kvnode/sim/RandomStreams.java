@@ -13,4 +13,9 @@ public record RandomStreams(Scenario.Kind kind, long seed) {
     long ofKind = new SplittableRandom(seed).nextLong() + kind.name().hashCode();
     return new SplittableRandom(new SplittableRandom(ofKind).nextLong() + name.hashCode()).split();
   }
+
+  /** The stream that decides whether a run has a feature or a fault. */
+  SplittableRandom deciding(Enum<?> part) {
+    return of("has " + part.name());
+  }
 }

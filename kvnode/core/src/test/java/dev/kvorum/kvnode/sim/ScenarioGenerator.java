@@ -155,7 +155,7 @@ final class ScenarioGenerator {
   private Set<Fault> faults(Shape shape) {
     Stream<Fault> drawn =
         Stream.of(Fault.values())
-            .sorted(Comparator.comparingLong(fault -> streams.of("has " + fault).nextLong()))
+            .sorted(Comparator.comparingLong(fault -> streams.deciding(fault).nextLong()))
             .limit(streams.of("fault count").nextInt(2, 7));
     Set<Enum<?>> chosen = new HashSet<>(features);
     Set<Fault> faults = EnumSet.noneOf(Fault.class);

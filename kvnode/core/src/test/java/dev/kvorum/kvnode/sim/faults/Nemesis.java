@@ -4,8 +4,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.Feature;
@@ -103,36 +101,10 @@ public final class Nemesis {
                       node ->
                           context.events().after(random.nextLong(2 * SECOND), () -> start(node)));
               if (stopped) {
-                nodes.stream().filter(this::waitsForNewcomer).forEach(this::endSuspension);
+                new SuspensionRemedy(context, nodes).apply(this::start);
               }
               keepRunning();
             });
-  }
-
-  /** The only voter of meta needs the admission of a node whose join needs that voter. */
-  private boolean waitsForNewcomer(SimNode node) {
-    return node.isSuspended()
-        && node.map().stream().anyMatch(map -> isOnlyVoter(map, node) && hasNewcomer(map));
-  }
-
-  private static boolean isOnlyVoter(ClusterState map, SimNode node) {
-    return map.shard(ShardDescriptor.META).orElseThrow().votingNodes().equals(List.of(node.id()));
-  }
-
-  private boolean hasNewcomer(ClusterState map) {
-    return joining.stream()
-        .anyMatch(node -> node.runs() && node.map().isEmpty() && map.node(node.id()).isPresent());
-  }
-
-  /** As {@code docs/reshaping.md} tells the administrator. */
-  private void endSuspension(SimNode node) {
-    node.die(node.disk()::kill);
-    node.disk().faults().repair();
-    node.disk().list("").stream()
-        .filter(name -> name.startsWith("suspended-"))
-        .forEach(node.disk()::delete);
-    context.totals().count("suspensions ended by hand");
-    start(node);
   }
 
   /** Injects no more faults, and repairs all that are left. */

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.sim.Exclusion;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -56,8 +57,8 @@ final class NodeLosses {
   /** A minority of the replicas of any shard that the run may yet make. */
   private int machinesMax() {
     Scenario scenario = context.scenario();
-    if (scenario.faults().contains(Fault.IMPOSTOR)) {
-      return 0; // as for a wiped disk: see Exclusion
+    if (!Exclusion.allowsLostNode(scenario.faults())) {
+      return 0;
     }
     int replicas = scenario.shape().replicationFactor();
     return ((scenario.has(Feature.ZONES) ? Math.min(replicas, 3) : replicas) - 1) / 2;

@@ -21,7 +21,7 @@ record SimTermination(
   @Override
   public void outdated(String because) {
     SimFailure.check(
-        node.isOldCopy() || isDeceivedNewcomer(),
+        node.isOldCopy() || isEmptyAndDeceived(),
         "only an old copy of a disk is given up",
         node.id());
     markDiskAndDie(DiskMembership::markOutdated, "old disks given up");
@@ -30,7 +30,7 @@ record SimTermination(
   @Override
   public void removed(String because) {
     SimFailure.check(
-        context.history().hasRemoved(node.id()) || isDeceivedNewcomer(),
+        context.history().hasRemoved(node.id()) || isEmptyAndDeceived(),
         "only a removed node stops as removed",
         node.id());
     markDiskAndDie(DiskMembership::markRemoved, "removed nodes that ended");
@@ -52,7 +52,7 @@ record SimTermination(
   }
 
   /** A node without replicas has no data, and one refusal may be final for it. */
-  private boolean isDeceivedNewcomer() {
+  private boolean isEmptyAndDeceived() {
     return node.map().stream().allMatch(map -> map.isEmpty(node.id()))
         && context.scenario().faults().contains(Fault.IMPOSTOR);
   }

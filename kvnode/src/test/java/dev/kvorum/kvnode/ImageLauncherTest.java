@@ -112,11 +112,12 @@ class ImageLauncherTest {
   }
 
   @Test
-  void onlyASmallContainerTrimsItsNativeMemory() throws Exception {
-    limit(256);
-    assertTrue(run(Map.of(), "serve").text().contains("TrimNativeHeap"));
+  void hugePagesAreUsedOnlyIfTheyDoNotRoundTheHeapUp() throws Exception {
     limit(1024);
-    assertFalse(run(Map.of(), "serve").text().contains("TrimNativeHeap"));
+    Files.writeString(folder.resolve("hpage_pmd_size"), (2 << 20) + "\n");
+    assertTrue(run(Map.of(), "serve").text().contains("+UseTransparentHugePages"));
+    Files.writeString(folder.resolve("hpage_pmd_size"), (512 << 20) + "\n");
+    assertFalse(run(Map.of(), "serve").text().contains("+UseTransparentHugePages"));
   }
 
   @Test

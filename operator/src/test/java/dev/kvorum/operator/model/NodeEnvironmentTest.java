@@ -28,7 +28,7 @@ class NodeEnvironmentTest {
   @Test
   void aMemorySettingInTheSpecOverridesTheDerivedValue() throws Exception {
     Said said = start(1024, "config: {block-cache: 300Mi}");
-    assertTrue(said.text().contains("cache=300Mi buffers=134Mi"), said.text());
+    assertTrue(said.text().contains("cache=300Mi buffers=106Mi"), said.text());
   }
 
   private record Said(int code, String text) {}

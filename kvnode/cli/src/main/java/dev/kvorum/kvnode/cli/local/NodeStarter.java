@@ -44,6 +44,9 @@ final class NodeStarter {
    */
   private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
+  private static final Path HUGE_PAGE_SIZE =
+      Path.of("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size");
+
   private final LocalCluster cluster;
   private final ClusterFolder clusterFolder;
   private final LocalSettingsFile local;
@@ -157,11 +160,20 @@ final class NodeStarter {
         .collect(Collectors.joining(",", "--join=", ""));
   }
 
+  /** Only Linux has the file. The JVM rounds the heap up to the size, which may be 512 MiB. */
+  private static boolean hasSmallHugePages() {
+    try {
+      return Long.parseLong(Files.readString(HUGE_PAGE_SIZE).strip()) <= 2 << 20;
+    } catch (IOException | NumberFormatException e) {
+      return false;
+    }
+  }
+
   private List<String> javaOptions() {
     List<String> options = new ArrayList<>();
     options.add("-Xmx" + local.heap());
     options.add("-XX:MaxDirectMemorySize=" + local.heap());
-    if (System.getProperty("os.name").equals("Linux")) { // elsewhere a JVM doesn't know the option
+    if (hasSmallHugePages()) {
       options.add(HUGE_PAGES);
     }
     String more = environment.get("KVORUM_JAVA_OPTS", "");

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,6 +129,21 @@ class RetryTableTest {
     Consumer<Keyspace> put = shop -> shop.put("a", "x", Option.atLeastOnce());
     assertEquals("RESULT 4", outcome(put, "break", "400 needs-raft", "break"));
     assertEquals("UNKNOWN 3", outcome(put, "400 needs-raft", "break", "507 disk-full"));
+  }
+
+  @Test
+  void aLockIsTakenWithoutARecordWhileThereIsNoRoomForOne() throws IOException {
+    try (var node =
+        new ScriptedNode(
+            request ->
+                request.parameter("writer").isEmpty() && request.header("Idempotency-Key").isEmpty()
+                    ? OK
+                    : problem(503, "idempotency-table-full"))) {
+      node.keyspace().tryLock("job", Duration.ofMinutes(1), Duration.ZERO).orElseThrow().close();
+      assertEquals(
+          List.of("PUT", "PUT", "PUT", "DELETE", "DELETE"),
+          node.requests.stream().map(request -> request.line().split(" ")[0]).toList());
+    }
   }
 
   private static List<Boolean> haveWriters(ScriptedNode node) {

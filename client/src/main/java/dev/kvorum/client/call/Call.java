@@ -37,10 +37,7 @@ public final class Call implements AutoCloseable {
     Repetition first = transport.writers().usable(wanted, keyspace);
     var rules = new RetryRules(first);
     while (true) {
-      Request next =
-          wanted == Repetition.WRITER_OR_KEY && !rules.hasWriter()
-              ? request.with("Idempotency-Key", requestId())
-              : request;
+      Request next = rules.hasKey() ? request.with("Idempotency-Key", requestId()) : request;
       Attempt<T> attempt = attempt(next, rules.hasWriter(), rules.isRepeatable(), reader);
       if (isResult(attempt, rules)) {
         if (first.hasWriter() && !rules.hasWriter()) {

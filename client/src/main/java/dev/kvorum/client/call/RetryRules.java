@@ -22,7 +22,7 @@ public final class RetryRules {
     RESULT,
     /** Send the same request again, with the same {@code ID.N}, after a pause. */
     AGAIN,
-    /** Send it again at once, and from now on without a writer. */
+    /** Send it again at once, and from now on without a writer, or without its key. */
     AGAIN_WITHOUT_WRITER,
     /** The call fails, and no attempt was or will be carried out. */
     NOT_DONE,
@@ -42,7 +42,7 @@ public final class RetryRules {
       case LOST -> isRepeatable() ? Step.AGAIN : Step.UNKNOWN;
       case REJECTED, UNTRUSTED -> giveUp();
       case WRITER_REJECTED -> mayDropWriter() ? dropWriter() : giveUp();
-      case TABLE_FULL -> mayDropWriter() ? dropWriter() : Step.AGAIN;
+      case TABLE_FULL -> mayDropWriter() ? dropWriter() : withoutKey();
     };
   }
 
@@ -56,6 +56,11 @@ public final class RetryRules {
     return repetition.hasWriter();
   }
 
+  /** Whether the next attempt carries an {@code Idempotency-Key} of the transport. */
+  public boolean hasKey() {
+    return repetition == Repetition.KEY;
+  }
+
   /** Whether the next attempt is repeated if its answer is lost. */
   public boolean isRepeatable() {
     return repetition != Repetition.NEVER;
@@ -64,6 +69,14 @@ public final class RetryRules {
   /** Without its writer, a node would not recognize the repeat of an attempt in doubt. */
   private boolean mayDropWriter() {
     return hasWriter() && (!isInDoubt || repetition == Repetition.AT_LEAST_ONCE);
+  }
+
+  private Step withoutKey() {
+    if (!hasKey() || isInDoubt) {
+      return Step.AGAIN;
+    }
+    repetition = Repetition.NEVER;
+    return Step.AGAIN_WITHOUT_WRITER;
   }
 
   private Step dropWriter() {

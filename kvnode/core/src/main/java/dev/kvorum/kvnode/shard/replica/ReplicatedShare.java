@@ -28,6 +28,9 @@ final class ReplicatedShare {
   /** A replica leaves this part of its own size free, so that smaller replicas can still grow. */
   private static final int HEADROOM_PART = 8;
 
+  /** A keyspace leaves this part of its idempotency records' size free for the other keyspaces. */
+  private static final int KEYSPACE_HEADROOM_PART = 3;
+
   /** A report is outdated when this node has grown by this part of the reported room. */
   private static final int OUTDATED_PART = 8;
 
@@ -98,6 +101,10 @@ final class ReplicatedShare {
     return account.usedBytes() - room.usedHereBytes();
   }
 
+  private boolean hasSeveralKeyspaces() {
+    return map.state().filter(state -> state.keyspaces().size() > 1).isPresent();
+  }
+
   Part open(long shard) {
     var part = new Part(shard);
     parts.add(part);
@@ -133,7 +140,7 @@ final class ReplicatedShare {
 
     /** Checks the room on this node. */
     Verdict checkHere(long addedBytes) {
-      long needed = addedBytes + bytes / HEADROOM_PART;
+      long needed = addedBytes == 0 ? 0 : addedBytes + headroom(account.freeBytes() - addedBytes);
       if (addedBytes == 0 || needed <= account.freeBytes()) {
         return Verdict.FITS;
       }
@@ -152,11 +159,39 @@ final class ReplicatedShare {
         PeerRoom room = peers.get(place.node());
         if (room != null
             && place.standing() != IntendedRole.LEAVING
-            && addedBytes + bytes / HEADROOM_PART > room.freeBytes() - growthSince(room)) {
+            && !fits(addedBytes, room.freeBytes() - growthSince(room))) {
           return full("node %016x".formatted(place.node()), room.limitBytes());
         }
       }
       return here;
+    }
+
+    private boolean fits(long addedBytes, long freeBytes) {
+      return addedBytes + headroom(freeBytes - addedBytes) <= freeBytes;
+    }
+
+    /**
+     * @param freeBytes saves adding the keyspace up while there is plenty of room
+     */
+    private long headroom(long freeBytes) {
+      long ofReplica = bytes / HEADROOM_PART;
+      boolean isShort =
+          share == HeapShare.IDEMPOTENCY
+              && account.usedBytes() / KEYSPACE_HEADROOM_PART > freeBytes;
+      return isShort && hasSeveralKeyspaces()
+          ? Math.max(ofReplica, keyspaceBytes() / KEYSPACE_HEADROOM_PART)
+          : ofReplica;
+    }
+
+    private long keyspaceBytes() {
+      return parts.stream()
+          .filter(other -> other.keyspace().equals(keyspace()))
+          .mapToLong(other -> other.bytes)
+          .sum();
+    }
+
+    private String keyspace() {
+      return map.shard(shard).map(ShardDescriptor::keyspace).orElse("");
     }
 
     /** Reserves memory until the entry at this index is applied. */

@@ -149,6 +149,18 @@ class HeapRulesTest {
   }
 
   @Test
+  void oneKeyspaceLeavesAPartOfThatLimitToTheOthers() {
+    start(EngineKind.ROCKSDB, 4);
+    cluster.createKeyspace("other", 1, KeyspaceMode.RAFT, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing("other"));
+    cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", i -> ofWriter(i, 1)));
+    int first = written;
+    assertEquals(new Outcome.IdempotencyTableFull(), fill("other", HeapRulesTest::keyed));
+    assertTrue(written - first > first / 5, first + ", and then " + (written - first));
+  }
+
+  @Test
   void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
     cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
     restartWith(cluster.node(0), SMALL / 2);

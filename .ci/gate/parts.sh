@@ -237,11 +237,11 @@ part_examples() {
 # These take minutes each. A line is a share.
 long_tests() {
   printf '%s\n' BackupProcessTest,JoinProcessTest ReshardProcessTest,PowerLossProcessTest LockAndWatchTest,RestoreProcessTest \
-    LeaderlessProcessTest TlsProcessTest,LeaderlessBackupProcessTest
+    LeaderlessProcessTest,SickNodeProcessTest TlsProcessTest,LeaderlessBackupProcessTest
 }
 
 # Each share runs these with its engine, and with RocksDB.
-engine_tests=ProcessFaultsTest,ComparisonProcessTest
+engine_tests=ProcessFaultsTest,ComparisonProcessTest,DamageProcessTest
 other_engines() { printf '%s\n' memory lmdb leveldb memory lmdb; }
 
 process_tests() {

@@ -146,11 +146,56 @@ groups:
       description: '{{ humanizePercentage $value }} of it is used. At its end the node refuses work that needs more.'
       runbook: docs/operations.md#alerts
 
+  - alert: KvorumDataDamaged
+    expr: |
+      kvorum_damaged_replicas + kvorum_log_damaged > 0
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: Data on {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is damaged
+      description: '{{ or $labels.pod $labels.instance }} of {{ $labels.job }} has damaged files, and has not rebuilt them yet.'
+      runbook: docs/operations.md#alerts
+
+  - alert: KvorumDiskHung
+    expr: |
+      kvorum_disk_hung == 1
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} hangs
+      description: A write to the log of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} does not return.
+      runbook: docs/operations.md#alerts
+
+  - alert: KvorumLinkBroken
+    expr: |
+      kvorum_broken_links > 0
+    for: 2m
+    labels:
+      severity: warning
+    annotations:
+      summary: A link of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is broken
+      description: 'Running nodes that {{ or $labels.pod $labels.instance }} of {{ $labels.job }} cannot reach: {{ $value }}.'
+      runbook: docs/operations.md#alerts
+
+  - alert: KvorumNodeStarved
+    expr: |
+      kvorum_paused_ratio >= 0.4
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: The process of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} gets too little CPU
+      description: The process of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} gets no processor for {{ humanizePercentage $value }} of the time.
+      runbook: docs/operations.md#alerts
+
   - alert: KvorumDiskSlow
     expr: |
       histogram_quantile(0.99,
         sum by (cluster, namespace, job, pod, instance, le) (rate(kvorum_wal_fsync_duration_seconds_bucket[5m]))
       ) > 0.25
+      unless on (cluster, namespace, job, pod, instance) kvorum_paused_ratio >= 0.4
     for: 10m
     labels:
       severity: warning

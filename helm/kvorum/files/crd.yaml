@@ -1077,13 +1077,14 @@ spec:
             - message: "config may set sync, sync-interval, request-timeout, drain-timeout,\
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
                 \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay, tls-old-ca-trust,\
-                \ slow-request, tracing-endpoint, tracing-ratio, compare-interval\
-                \ and warm-up; the rest is the operator's"
+                \ slow-request, tracing-endpoint, tracing-ratio, compare-interval,\
+                \ warm-up and auto-repair; the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
                 \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request',\
-                \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up'])"
+                \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up',\
+                \ 'auto-repair'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -1098,6 +1099,10 @@ spec:
                 \ || !('slow-request' in self.config || 'tracing-endpoint' in self.config\
                 \ || 'tracing-ratio' in self.config || 'compare-interval' in self.config\
                 \ || 'warm-up' in self.config)"
+            - message: "config.auto-repair must be 'on' or 'off', in quotes, and needs\
+                \ an image from 0.4.0 on"
+              rule: "!has(self.config) || !('auto-repair' in self.config) || (self.config['auto-repair']\
+                \ in ['on', 'off'] && !self.image.matches(':0[.][123][.]0(@|$)'))"
             - message: "config.compare-interval must be off, or a duration from a\
                 \ minute to a year, with its unit, as 24h"
               rule: "!has(self.config) || !('compare-interval' in self.config) ||\

@@ -327,6 +327,40 @@ tests:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 35m
 
+- name: sick nodes; the disk of one without CPU is not blamed
+  interval: 1m
+  input_series:
+  - series: kvorum_damaged_replicas{job="orders", instance="a"}
+    values: 2x15 0x25
+  - series: kvorum_log_damaged{job="orders", instance="a"}
+    values: 0x40
+  - series: kvorum_disk_hung{job="orders", instance="b"}
+    values: 1x15 0x25
+  - series: kvorum_broken_links{job="orders", instance="b"}
+    values: 1x15 0x25
+  - series: kvorum_paused_ratio{job="orders", instance="c"}
+    values: 0.8x25 0.1x15
+  - series: kvorum_wal_fsync_duration_seconds_bucket{job="orders", instance="c", le="0.25"}
+    values: 0x20 0+600x20
+  - series: kvorum_wal_fsync_duration_seconds_bucket{job="orders", instance="c", le="0.5"}
+    values: 0+60x20 1200+600x20
+  - series: kvorum_wal_fsync_duration_seconds_bucket{job="orders", instance="c", le="+Inf"}
+    values: 0+60x20 1200+600x20
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 15m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumDataDamaged", alertstate="firing", job="orders", instance="a", severity="warning"}
+      value: 1
+    - labels: ALERTS{alertname="KvorumDiskHung", alertstate="firing", job="orders", instance="b", severity="warning"}
+      value: 1
+    - labels: ALERTS{alertname="KvorumLinkBroken", alertstate="firing", job="orders", instance="b", severity="warning"}
+      value: 1
+    - labels: ALERTS{alertname="KvorumNodeStarved", alertstate="firing", job="orders", instance="c", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 35m
+
 - name: a tenth of the requests fail; missing keys and probes are no failures
   interval: 1m
   input_series:

@@ -29,7 +29,8 @@
 /**
  * @typedef {{ id: string, ordinal: number, name: string, address: string, zone: string,
  *   membership: 'member' | 'draining' | 'dead' | 'dead-draining',
- *   state: 'ready' | 'starting' | 'warming-up' | 'stopping' | 'silent' | 'old', detail?: string,
+ *   state: 'ready' | 'starting' | 'warming-up' | 'unhealthy' | 'stopping' | 'silent' | 'old',
+ *   detail?: string,
  *   replicas: number, leaders: number, version?: string, level?: number, shouldNotLead?: string,
  *   silentMillis?: number, uptimeMillis?: number, roundTripMillis?: number, sync?: string,
  *   disk?: { sizeBytes: number, freeBytes: number, writable: boolean },

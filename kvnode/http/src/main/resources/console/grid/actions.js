@@ -98,9 +98,9 @@ function replace(/** @type {Shard} */ shard) {
   openDialog({
     title: `Replace a replica of ${shardName(shard.id)}`,
     body: () =>
-      html`<p>The node deletes its replica, and gets a new copy from the others.</p>
+      html`<p>The node gets a new copy from the leader, and then deletes its own.</p>
         ${on.view()}
-        ${notice("warning", "The shard has one voter less until the copy is done", "Stop no other node meanwhile.")}`,
+        ${notice("warning", "The shard has one copy less until that is done", "Stop no other node meanwhile.")}`,
     command: () => kvAdmin("shards", "replace", shard.id, "--node", nodeArgument(on.node)),
     confirm: "Replace",
     danger: true,

@@ -14,6 +14,7 @@ export function nodeState({ state, membership, silentMillis, replicas, disk }) {
   }
   if (state === "starting") return { word: "Starting", tone: "warning" };
   if (state === "warming-up") return { word: "Warming up", tone: "warning" };
+  if (state === "unhealthy") return { word: "Unhealthy", tone: "danger" };
   if (state === "stopping") return { word: "Stopping", tone: "warning" };
   if (disk?.writable === false) return { word: "Disk full", tone: "danger" };
   if (membership.endsWith("draining")) return { word: replicas ? "Draining" : "Drained" };

@@ -45,6 +45,7 @@ class TidyTest {
           "shard.leaderless",
           "shard.route",
           "shard.hosting",
+          "health",
           "shard.replica",
           "shard.machine",
           "meta",

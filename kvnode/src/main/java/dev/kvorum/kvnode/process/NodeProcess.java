@@ -117,18 +117,12 @@ public final class NodeProcess {
 
   /**
    * Whether a new node takes the place of a removed one. A node that was removed while it ran only
-   * ends. One that had been removed before this start is wanted again, and needs a new id.
+   * ends. One that had been removed before this start, or whose log is damaged, is wanted again,
+   * and needs a new id.
    */
   private static boolean needsReplacement(NodeConfig config, NodeServer node, String because) {
     LOG.log(System.Logger.Level.WARNING, "node {0} ends: {1}", config.name(), because);
-    if (node.wasMember()) {
-      return false;
-    }
-    if (!config.mayJoin()) {
-      throw new IllegalStateException(
-          because + ". Start it with --join to set its data aside and add it as a new node");
-    }
-    return true;
+    return !node.wasMember();
   }
 
   private static void stop(NodeServer node) {

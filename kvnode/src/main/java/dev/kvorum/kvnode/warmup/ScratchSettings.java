@@ -65,6 +65,7 @@ record ScratchSettings(NodeConfig real) {
         real.finishUpgradeAfter(),
         real.sweepInterval(),
         Optional.empty(),
+        false,
         new TracingConfig(real.tracing().slowRequest(), Optional.empty(), 0),
         Duration.ZERO,
         1,

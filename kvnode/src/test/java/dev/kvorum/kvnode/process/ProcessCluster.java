@@ -225,6 +225,10 @@ public final class ProcessCluster implements AutoCloseable {
     return processes[node].exitValue();
   }
 
+  long pid(int node) {
+    return processes[node].pid();
+  }
+
   boolean isRunning(int node) {
     return processes[node].isAlive();
   }

@@ -44,12 +44,12 @@ import java.util.Map;
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
             + " 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request', 'tracing-endpoint',"
-            + " 'tracing-ratio', 'compare-interval', 'warm-up'])",
+            + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
             + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
             + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio,"
-            + " compare-interval and warm-up; the"
+            + " compare-interval, warm-up and auto-repair; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -68,6 +68,12 @@ import java.util.Map;
     message =
         "config.slow-request, config.tracing-endpoint, config.tracing-ratio, config.compare-interval"
             + " and config.warm-up need an image from 0.3.0 on: an older node doesn't start with a setting that it doesn't know")
+@ValidationRule(
+    value =
+        "!has(self.config) || !('auto-repair' in self.config) || (self.config['auto-repair'] in ['on', 'off'] &&"
+            + " !self.image.matches(':0[.][123][.]0(@|$)'))",
+    message =
+        "config.auto-repair must be 'on' or 'off', in quotes, and needs an image from 0.4.0 on")
 @ValidationRule(
     value =
         "!has(self.config) || !('compare-interval' in self.config) ||"

@@ -26,6 +26,14 @@ class PodFaultsTest {
 
   private static final int KEYS = 20;
 
+  /** In the first block of the largest table. */
+  private static final String FLIP_BIT =
+      """
+      table=$(ls -S /data/kvorum/shards/rocksdb/*.sst | head -n 1)
+      byte=$(od -An -tu1 -j 50 -N 1 "$table")
+      printf "\\\\$(printf %o $((byte ^ 1)))" | dd of="$table" bs=1 seek=50 conv=notrunc
+      """;
+
   /** A hundred times the gap on a quiet machine. */
   private static final Duration GAP_MAX = Duration.ofSeconds(30);
 
@@ -105,6 +113,37 @@ class PodFaultsTest {
       clients.judge().linearizable("a volume deleted with its pod");
     }
     keys.areThere(KEYS);
+  }
+
+  @Test
+  void aFlippedBitHealsWithoutACommand(TestCluster cluster) {
+    cluster.apply("{}");
+    cluster.awaitSettled();
+    var keys = new Keys(cluster);
+    keys.write(KEYS);
+    String id = cluster.now().getStatus().nodes().get(1).id();
+    restart(cluster, 1); // RocksDB writes its tables
+    cluster.exec(1, "sh", "-ec", FLIP_BIT);
+    restart(cluster, 1); // and forgets its cache
+    keys.at(TestCluster.address(cluster.pods().get(1))).areThere(KEYS);
+    Duration took =
+        cluster.await(
+            "the replica is rebuilt",
+            _ ->
+                Optional.of(cluster.kubectl("logs", "kv-1", "--container=kvnode"))
+                    .filter(log -> !log.contains("replica rebuilt")));
+    cluster.awaitSettled();
+    assertEquals(id, cluster.now().getStatus().nodes().get(1).id());
+    assertEquals(
+        0, cluster.pods().get(1).getStatus().getContainerStatuses().getFirst().getRestartCount());
+    cluster.figure("a flipped bit healed %d s after the keys were read", took.toSeconds());
+  }
+
+  private static void restart(TestCluster cluster, int node) {
+    Pod pod = cluster.pods().get(node);
+    cluster.client().resource(pod).delete();
+    awaitOthers(cluster, Set.of(pod.getMetadata().getUid()));
+    cluster.awaitSettled();
   }
 
   @Test

@@ -41,6 +41,9 @@ record ScriptedCommand(Typed typed, Path folder, String in) {
       if (head.startsWith("GET /admin/cluster ")) {
         return response(200, cluster);
       }
+      if (head.startsWith("GET /admin/overview")) {
+        return response(404, "{}");
+      }
       return head.startsWith("GET /admin/status ") ? response(200, status) : others.apply(head);
     };
   }

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.compare.ComparisonRequest.Propose;
 import dev.kvorum.kvnode.compare.ComparisonRequest.ReadPage;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.Outcome;
@@ -99,8 +100,9 @@ public final class ComparisonHandler implements RequestHandler {
           System.Logger.Level.WARNING,
           "replica " + request.replica() + ": a comparison can't read it",
           e);
+      // From the level of repairs on, the node reports a damaged engine itself.
       return e instanceof EngineException failed
-              && failed.reason() != EngineException.Reason.DAMAGED
+              && (!failed.isDamage() || host.map().allows(FeatureLevel.REPAIRS))
           ? new ComparisonReply.Failed()
           : new ComparisonReply.Unreadable();
     }

@@ -161,6 +161,7 @@ public final class ConfigReader {
         finishUpgradeAfter(),
         duration("sweep-interval"),
         compareInterval(),
+        autoRepair(),
         TracingConfig.read(this),
         WarmUpSetting.read(this),
         replicaThreads(),
@@ -391,6 +392,14 @@ public final class ConfigReader {
           name, "off, or a duration with its unit, from a minute to a year, as 24h or 168h");
     }
     return interval;
+  }
+
+  private boolean autoRepair() {
+    return switch (text("auto-repair")) {
+      case "on" -> true;
+      case "off" -> false;
+      default -> throw wrong("auto-repair", "on or off");
+    };
   }
 
   private long bytes(String name) {

@@ -48,6 +48,7 @@ import java.util.OptionalInt;
  *     it lacks writes
  * @param compareInterval between two comparisons of a shard's replicas; empty if they are only made
  *     on request
+ * @param autoRepair whether the node rebuilds damaged data from the other nodes without a request
  * @param warmUp how long a restarted node may warm up before it reports ready; zero for not at all
  * @param blockCacheBytes RocksDB's block cache
  * @param writeBufferBytes memory of RocksDB, LMDB or LevelDB for unflushed writes, over all
@@ -77,6 +78,7 @@ public record NodeConfig(
     Duration finishUpgradeAfter,
     Duration sweepInterval,
     Optional<Duration> compareInterval,
+    boolean autoRepair,
     TracingConfig tracing,
     Duration warmUp,
     int replicaThreads,

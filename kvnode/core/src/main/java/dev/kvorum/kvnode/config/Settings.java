@@ -80,6 +80,7 @@ final class Settings {
     all.put("finish-upgrade-after", "24h");
     all.put("sweep-interval", "1h");
     all.put("compare-interval", "24h");
+    all.put("auto-repair", "on");
     all.put("slow-request", "500ms");
     all.put("tracing-endpoint", "");
     all.put("tracing-ratio", "0");

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.backup.BackupControl;
+import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
@@ -169,6 +170,10 @@ public final class ClusterControl {
   /** This node's counters. */
   public NodeReport.Traffic traffic() {
     return nodeReporter.traffic();
+  }
+
+  public KnownHealth health() {
+    return nodeReporter.health();
   }
 
   /** This node's round trips to the others, as far as they are measured. */

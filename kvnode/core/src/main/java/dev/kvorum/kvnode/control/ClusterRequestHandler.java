@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.peer.Reply;
@@ -52,7 +53,11 @@ public final class ClusterRequestHandler implements RequestHandler {
     }
     switch (request.get()) {
       case ClusterRequest.GetNodeReport(long backNanos) ->
-          reply.send(MetaJson.encode(nodeReporter.report(backNanos)));
+          // Without its log a node counts as silent, so that it gets no replicas.
+          reply.send(
+              local.health().own().isLogDamaged()
+                  ? NOTHING
+                  : MetaJson.encode(nodeReporter.report(backNanos)));
       case ClusterRequest.GetClusterView _ ->
           reply.send(nodeReporter.clusterView().map(MetaJson::encode).orElse(NOTHING));
       case ClusterRequest.TransferLeadership(long shard, long toReplica) -> {
@@ -61,7 +66,13 @@ public final class ClusterRequestHandler implements RequestHandler {
             .ifPresent(replica -> replica.transferLeadership(OptionalLong.of(toReplica)));
         reply.send(NOTHING);
       }
-      case ClusterRequest.Ping _ -> reply.send(pressure.report());
+      case ClusterRequest.Ping _ ->
+          reply.send(
+              new PingReply(
+                      pressure.report(),
+                      Optional.of(local.health().own())
+                          .filter(_ -> map.allows(FeatureLevel.HEALTH)))
+                  .encode());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->
           levels.prepare(level, () -> reply.send(NOTHING), () -> {});

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
+import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
@@ -123,13 +124,17 @@ public final class NodeReporter {
     return meter.capacity();
   }
 
+  KnownHealth health() {
+    return local.health();
+  }
+
   /** The node's counters. */
   Traffic traffic() {
     return meter.traffic(0);
   }
 
   /** The view of the cluster, if this node coordinates operations. */
-  Optional<ObservedCluster> clusterView() {
+  public Optional<ObservedCluster> clusterView() {
     return clusterView;
   }
 
@@ -220,7 +225,7 @@ public final class NodeReporter {
     long match = status.matchOf(member);
     return new MemberReport(
         status.isHeard(member),
-        match < status.base() ? 0 : match,
+        match < status.base() || status.withoutState().contains(member) ? 0 : match,
         Math.max(0, status.last() - match));
   }
 }

@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
@@ -12,6 +15,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -22,13 +26,15 @@ import java.util.stream.Collectors;
  * @param shards by id; those without a leader are missing
  * @param receipts of running operations, as counted so far
  * @param leaderEligibility nodes of feature level 1 don't know it
+ * @param behind the replicas that await a snapshot or are sick; from feature level 4 on
  */
 public record ObservedCluster(
     List<BlockedOperation> waiting,
     Map<Long, NodeSeen> nodes,
     Map<Long, ShardSummary> shards,
     Map<Long, OperationImpact> receipts,
-    @OmittedIfDefault List<LeaderEligibility> leaderEligibility) {
+    @OmittedIfDefault List<LeaderEligibility> leaderEligibility,
+    @OmittedIfDefault List<Long> behind) {
 
   /**
    * @param leader the node that it is on
@@ -64,19 +70,33 @@ public record ObservedCluster(
     shards = Map.copyOf(shards);
     receipts = Map.copyOf(receipts);
     leaderEligibility = List.copyOf(leaderEligibility);
+    behind = List.copyOf(behind);
+  }
+
+  /** Whether a replica could take the place of another one in a majority now. */
+  public boolean isCaughtUp(ShardDescriptor shard, Placement place) {
+    return !behind.contains(place.replica())
+        && Optional.ofNullable(shards.get(shard.id()))
+            .map(seen -> seen.replicas().get(place.replica()))
+            .filter(
+                replica ->
+                    replica.heard() && replica.lag() <= BalancerLimits.DEFAULT.caughtUpEntries())
+            .isPresent();
   }
 
   static ObservedCluster of(
       ClusterObservation seen,
       List<BlockedOperation> waiting,
-      List<LeaderEligibility> leaderEligibility) {
+      List<LeaderEligibility> leaderEligibility,
+      List<Long> behind) {
     return new ObservedCluster(
         waiting,
         seen.nodes(),
         seen.shards().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue()))),
         seen.receipts(),
-        leaderEligibility);
+        leaderEligibility,
+        behind);
   }
 
   private static ShardSummary summary(ShardSeen shard) {

@@ -117,7 +117,12 @@ final class OperationCoordinator {
     List<LeaderEligibility> eligibility =
         state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderEligibility() : List.of();
     nodeReporter.setClusterView(
-        Optional.of(ObservedCluster.of(seen, balancerPlan.waiting(), eligibility)));
+        Optional.of(
+            ObservedCluster.of(
+                seen,
+                balancerPlan.waiting(),
+                eligibility,
+                map.allows(FeatureLevel.HEALTH) ? seen.behind(state) : List.of())));
     clusterPoller.setFastPolling(
         balancerPlan.next().isPresent() || !seen.transferring().isEmpty() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));
@@ -150,7 +155,8 @@ final class OperationCoordinator {
         leadershipTransfers.underWay(shards, now),
         impactCounter.count(reports, state, wallMillis),
         droppedKeyspaceTimer.over(state.keyspaces(), now),
-        observationBuilder.roundTrips());
+        observationBuilder.roundTrips(),
+        local.health().byNode());
   }
 
   private void take(

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Measures the round trips to the other nodes by pings, one at a time to each. The answers also
- * have their {@link NodePressure}.
+ * have their {@link NodePressure} and their health.
  */
 public final class RoundTripProber {
 
@@ -32,13 +33,19 @@ public final class RoundTripProber {
   private final PeerNetwork peers;
   private final RoundTrips roundTrips;
   private final NodePressure pressure;
+  private final HealthMonitor health;
   private final Map<Long, SentPing> latest = new HashMap<>();
   private long nextCheck;
 
   private record SentPing(long atNanos, PendingRequest request, AtomicBoolean hasEnded) {}
 
   public RoundTripProber(
-      NodeContext context, PeerNetwork peers, RoundTrips roundTrips, NodePressure pressure) {
+      NodeContext context,
+      PeerNetwork peers,
+      RoundTrips roundTrips,
+      NodePressure pressure,
+      HealthMonitor health) {
+    this.health = health;
     this.pressure = pressure;
     this.context = context;
     this.peers = peers;
@@ -96,7 +103,9 @@ public final class RoundTripProber {
             response -> {
               if (response instanceof PeerResponse.Replied(byte[] answer)) {
                 roundTrips.record(node, context.clock().nanos() - sentAt);
-                pressure.reported(node, answer);
+                PingReply reply = PingReply.decode(answer);
+                pressure.reported(node, reply.pressure());
+                health.answered(node, reply.health());
               }
               hasEnded.set(true);
             });

@@ -21,6 +21,7 @@ public final class DiskMembership {
 
   private static final String OUTDATED = "outdated";
   private static final String REMOVED = "removed";
+  private static final String GIVEN_UP = "given-up";
 
   private final Disk disk;
   private final NodeIdentityStore home;
@@ -124,6 +125,16 @@ public final class DiskMembership {
   /** Whether another node has refused this one as an old copy, which is not proven yet. */
   public SuspensionStore suspension() {
     return new SuspensionFile(disk);
+  }
+
+  /** As {@link #markRemoved}, for a node with a damaged log: a new one is wanted in its place. */
+  public void markGivenUp() throws IOException {
+    mark(GIVEN_UP);
+    markRemoved();
+  }
+
+  static boolean wasGivenUp(Disk disk) throws IOException {
+    return disk.exists(GIVEN_UP);
   }
 
   /** Whether the disk belongs to a removed node, whose id must not be used again. */

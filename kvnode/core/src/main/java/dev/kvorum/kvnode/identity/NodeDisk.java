@@ -62,7 +62,9 @@ public final class NodeDisk implements AutoCloseable {
   private static DataDirectory withoutRemoved(DataDirectory directory, NodeConfig config)
       throws IOException {
     String removed = directory.home().identity().nodeName();
-    if (!config.mayJoin()) {
+    boolean rejoinsFounders =
+        config.clusterFile().isPresent() && DiskMembership.wasGivenUp(directory.disk());
+    if (!config.mayJoin() && !rejoinsFounders) {
       throw new IllegalStateException(
           "the cluster has removed node %s, whose data is in %s, for good. To add a new node here, start it with --join: it sets this data aside"
               .formatted(removed, config.data()));

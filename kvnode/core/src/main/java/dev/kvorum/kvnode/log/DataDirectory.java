@@ -27,6 +27,14 @@ public final class DataDirectory implements Closeable {
   private static final System.Logger LOG = System.getLogger(DataDirectory.class.getName());
   static final String LOCK = "lock";
 
+  /** The history of the disk's repairs, which a new node on it takes over. */
+  public static final String REPAIRS = "repairs.json";
+
+  /**
+   * What a new node takes over. The last two are those of {@code kv local}, for the same process.
+   */
+  private static final List<String> STAYING = List.of(LOCK, REPAIRS, "pid", "log");
+
   private static final Path MACHINE_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final FileChannel lock;
@@ -76,7 +84,7 @@ public final class DataDirectory implements Closeable {
       create(folder);
       try (FileChannel _ = lock(folder)) {
         var disk = new RealDisk(folder);
-        DataQuarantine.finish(disk, List.of(LOCK));
+        DataQuarantine.finish(disk, STAYING);
         return NodeIdentityStore.format(disk, DataDirectory::newNodeId);
       }
     } catch (IOException e) {
@@ -115,7 +123,7 @@ public final class DataDirectory implements Closeable {
 
   private static DataDirectory enter(FileChannel lock, Disk disk) throws IOException {
     try {
-      DataQuarantine.finish(disk, List.of(LOCK));
+      DataQuarantine.finish(disk, STAYING);
       NodeIdentityStore home =
           NodeIdentityStore.open(disk, machineBoot(), DataDirectory::newNodeId);
       return new DataDirectory(lock, disk, home);

@@ -93,6 +93,15 @@ public final class FeatureLevel {
   /** Several keys in one request to a leaderless replica, and in one entry of its log. */
   public static final int LEADERLESS_GROUPS = 3;
 
+  /** Damaged replicas are rebuilt in place, and a node with a damaged log joins again. */
+  public static final int REPAIRS = 4;
+
+  /** Nodes tell each other their health. */
+  public static final int HEALTH = 4;
+
+  /** The names of the nodes in the map. */
+  public static final int NODE_NAMES = 4;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 4;
 

@@ -77,6 +77,8 @@ final class RealFile implements DiskFile {
         }
         reopen(channel);
         into.position(start);
+      } catch (IOException e) {
+        throw new ReadFailedException(path.toString(), position, e);
       }
     }
   }

@@ -38,6 +38,10 @@ final class Segments {
     this.generation = generation;
   }
 
+  boolean isEmpty() {
+    return segments.isEmpty();
+  }
+
   Segment active() {
     return segments.getLast();
   }

@@ -1,12 +1,17 @@
 package dev.kvorum.kvnode.log;
 
 import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.EntryKind;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log of a node, shared by all its replicas. One force makes the appends of many
@@ -24,6 +29,7 @@ public final class Wal implements Closeable {
   static final String DIRECTORY = "wal";
   static final String SEGMENT_SUFFIX = ".seg";
   static final String SPARE_PREFIX = "spare-";
+  private static final int READ_BYTES = 1 << 20;
 
   private final Segments segments;
   private final ReplicaLogs replicaLogs;
@@ -32,6 +38,8 @@ public final class Wal implements Closeable {
   private final DiskSpaceMonitor space;
   private final WalQueue<WalRequest> walQueue = new WalQueue<>();
   private final WriterWakeup writerWakeup = new WriterWakeup();
+  private final AtomicReference<@Nullable Runnable> probe = new AtomicReference<>();
+  private final boolean hasFiles;
   private volatile Optional<Throwable> failure = Optional.empty();
 
   private Wal(
@@ -45,6 +53,7 @@ public final class Wal implements Closeable {
     this.members = members;
     this.cycle = cycle;
     this.space = space;
+    hasFiles = !segments.isEmpty();
   }
 
   /** As {@link #open(Disk, WalOptions, WalListener)} without a listener. */
@@ -63,10 +72,26 @@ public final class Wal implements Closeable {
     var space = DiskSpaceMonitor.start(disk, DiskSpaceLimits.of(options));
     var spareSegments = new SpareSegments(disk, options, space);
     var recovery = new WalRecovery(disk, spareSegments);
-    Segments segments = recovery.run(options);
+    Segments segments;
+    try {
+      segments = recovery.run(options);
+    } catch (ReadFailedException e) {
+      throw WalDamagedException.unreadable(e);
+    }
     ReplicaLogs replicaLogs = recovery.replicas();
     var cycle = new GroupCommit(segments, replicaLogs, options, listener);
     return new Wal(segments, replicaLogs, recovery.members(), cycle, space);
+  }
+
+  /**
+   * Stands in for a damaged log, whose files stay as they are. It has no replicas, and gets none.
+   */
+  public static Wal withoutFiles(Disk disk, WalOptions options) throws IOException {
+    var space = DiskSpaceMonitor.start(disk, DiskSpaceLimits.of(options));
+    var segments = new Segments(disk, options, new SpareSegments(disk, options, space), 0);
+    var none = new ReplicaLogs();
+    var cycle = new GroupCommit(segments, none, options, WalListener.NONE);
+    return new Wal(segments, none, new RecoveredMembers(), cycle, space);
   }
 
   /** Whether there is a log on the disk; spare segments alone are none. */
@@ -80,6 +105,45 @@ public final class Wal implements Closeable {
         .map(this::recovered)
         .sorted(Comparator.comparingLong(RecoveredReplica::replica))
         .toList();
+  }
+
+  /**
+   * The state of one replica's log as a start would recover it now, except for its membership
+   * entries: {@link #withMemberships} adds them. The replica must append nothing any more.
+   *
+   * @param done called on the writer's thread, when all earlier appends are written
+   */
+  public void recoverAgain(long replica, Consumer<RecoveredReplica> done) {
+    append(
+        new WalAppend(
+            replica,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            () -> done.accept(recovered(replicaLogs.find(replica).orElseThrow()))));
+  }
+
+  /** Reads the membership entries of a log from the disk. */
+  public RecoveredReplica withMemberships(RecoveredReplica log) {
+    List<Entry> found = new ArrayList<>();
+    for (long next = log.base().position().index() + 1; next <= log.lastIndex(); ) {
+      List<Entry> entries = read(log.replica(), next, READ_BYTES);
+      entries.stream().filter(entry -> entry.kind() == EntryKind.MEMBERSHIP).forEach(found::add);
+      next = entries.getLast().index() + 1;
+    }
+    return new RecoveredReplica(
+        log.replica(), log.base(), log.hardState(), log.terms(), found, log.lastIndex());
+  }
+
+  /**
+   * Has the writer finish a duty cycle with a force, so that the caller can time the disk. A
+   * relaxed {@link SyncPolicy} keeps its unforced writes. One probe at a time.
+   *
+   * @param done called as in {@link WalAppend}
+   */
+  public void probe(Runnable done) {
+    probe.set(done);
+    writerWakeup.wake();
   }
 
   /** Replicas that were deleted for good. Their ids are never used again on this node. */
@@ -133,8 +197,17 @@ public final class Wal implements Closeable {
    */
   public int doWork(long nowNanos) {
     checkAlive();
+    Runnable probed = probe.get() == null ? null : probe.getAndSet(null);
     try {
-      return cycle.run(walQueue, nowNanos);
+      long forces = cycle.forces();
+      int work = hasFiles ? cycle.run(walQueue, nowNanos) : 0;
+      if (probed != null) {
+        if (hasFiles && cycle.forces() == forces && !segments.active().dirty()) {
+          segments.active().force();
+        }
+        probed.run();
+      }
+      return work;
     } catch (IOException | RuntimeException e) {
       failure = Optional.of(e);
       throw failed(e);
@@ -146,7 +219,7 @@ public final class Wal implements Closeable {
    * for the writer.
    */
   public long nanosToForce(long nowNanos) {
-    return cycle.nanosToForce(nowNanos);
+    return hasFiles ? cycle.nanosToForce(nowNanos) : 0;
   }
 
   /** Size of the records with a replica's retained entries. */
@@ -189,7 +262,7 @@ public final class Wal implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    if (failure.isEmpty()) {
+    if (failure.isEmpty() && hasFiles) {
       cycle.seal();
       failure = Optional.of(new IllegalStateException("it is closed"));
     }
@@ -203,7 +276,7 @@ public final class Wal implements Closeable {
 
   /** Whether no new append waits for {@link #doWork}. Any thread. */
   public boolean idle() {
-    return walQueue.isEmpty();
+    return walQueue.isEmpty() && probe.get() == null;
   }
 
   WriterWakeup writerWakeup() {

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.log;
 
+import java.util.Optional;
+
 /**
  * The log on this disk has lost or changed synced content, so this node must not vote. The start is
  * refused.
@@ -8,24 +10,38 @@ public final class WalDamagedException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  private WalDamagedException(String message) {
-    super(message);
+  private final String damage;
+
+  private WalDamagedException(String damage, String advice) {
+    super(damage.isEmpty() ? advice : damage + ". " + advice);
+    this.damage = damage;
+  }
+
+  /** What is damaged or missing; empty if the log is whole, and only this version can't use it. */
+  public Optional<String> damage() {
+    return Optional.of(damage).filter(text -> !text.isEmpty());
   }
 
   /** Damage at a byte of a file. */
   static WalDamagedException at(String path, long offset, String found) {
     return new WalDamagedException(
-        "the log is damaged: " + path + " at offset " + offset + ": " + found + ". " + RESEED);
+        "the log is damaged: " + path + " at offset " + offset + ": " + found, RESEED);
+  }
+
+  /** The disk can't read a part of the log. */
+  static WalDamagedException unreadable(ReadFailedException cause) {
+    return new WalDamagedException("the log is damaged: " + cause.getMessage(), RESEED);
   }
 
   /** A part of the log is missing. */
   static WalDamagedException missing(String what) {
-    return new WalDamagedException("the log is incomplete: " + what + ". " + RESEED);
+    return new WalDamagedException("the log is incomplete: " + what, RESEED);
   }
 
   /** Valid content of a format that this version doesn't know. */
   static WalDamagedException unknownFormat(String path, long offset, String found) {
     return new WalDamagedException(
+        "",
         "the log can't be read: "
             + path
             + " at offset "
@@ -38,6 +54,7 @@ public final class WalDamagedException extends RuntimeException {
   /** A file that the log has not created. */
   static WalDamagedException unknownFile(String path) {
     return new WalDamagedException(
+        "",
         "the log's directory holds " + path + ", which is not part of the log. Move it elsewhere.");
   }
 

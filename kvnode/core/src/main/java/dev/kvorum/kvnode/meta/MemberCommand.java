@@ -75,13 +75,18 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
       return possible
           ? Optional.of(
               before
-                  .with(new Move(before.next().operation(), operationTimeline, shard, from, to, 0))
+                  .with(
+                      new Move(
+                          before.next().operation(), operationTimeline, shard, from, to, 0, false))
                   .with(before.next().afterOperation()))
           : Optional.empty();
     }
   }
 
-  /** Begins to rebuild a replica on its node, from the shard's leader. */
+  /**
+   * Begins to rebuild a replica on its node, from the shard's leader: in place from feature level 4
+   * on, and before by a new replica.
+   */
   record BeginReplace(long shard, long epoch, long replica, String because, long atMillis)
       implements MemberCommand {
     @Override
@@ -99,13 +104,49 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
     }
 
     private Move move(ClusterState before, Placement old) {
+      boolean inPlace = before.level() >= FeatureLevel.REPAIRS;
+      OperationPhase phase = inPlace ? OperationPhase.COPYING : OperationPhase.PLANNED;
       return new Move(
           before.next().operation(),
-          OperationTimeline.of(OperationCause.ASKED, because, OperationPhase.PLANNED, atMillis),
+          OperationTimeline.of(OperationCause.ASKED, because, phase, atMillis),
           shard,
           Operation.NOWHERE,
           old.node(),
-          replica);
+          replica,
+          inPlace);
+    }
+  }
+
+  /** Begins to replace a damaged replica of a leaderless shard by a new one on its node. */
+  record BeginRepair(long shard, long epoch, long replica, String because, long atMillis)
+      implements MemberCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.REPAIRS;
+    }
+
+    @Override
+    public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
+      var course =
+          OperationTimeline.of(OperationCause.REPAIR, because, OperationPhase.PLANNED, atMillis);
+      return found
+          .place(replica)
+          .filter(
+              _ ->
+                  before.isLeaderless(found)
+                      && found.hasOnlyVoters()
+                      && before.moveOf(shard).isEmpty())
+          .map(
+              old ->
+                  new Move(
+                      before.next().operation(),
+                      course,
+                      shard,
+                      Operation.NOWHERE,
+                      old.node(),
+                      replica,
+                      false))
+          .map(move -> before.with(move).with(before.next().afterOperation()));
     }
   }
 

@@ -41,6 +41,7 @@ public final class MetaJson {
                   .addValue(FIRST_LEVEL, FeatureLevel.FIRST)
                   .addValue(List.class, List.of())
                   .addValue(long.class, 0L)
+                  .addValue(String.class, "")
                   .addValue(boolean.class, false)
                   .addValue(ShardSettings.class, ShardSettings.INITIAL)
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
@@ -84,6 +85,7 @@ public final class MetaJson {
         Set.of(
             List.of(),
             0L,
+            "",
             false,
             ShardSettings.INITIAL,
             KeyspaceMode.RAFT,

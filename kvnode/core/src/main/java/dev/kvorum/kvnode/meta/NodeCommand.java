@@ -82,6 +82,24 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
     }
   }
 
+  /** A node tells its name, so that messages can use it while the node is away. */
+  record NodeNamed(
+      @JsonSerialize(using = NodeIdJson.Writer.class)
+          @JsonDeserialize(using = NodeIdJson.Reader.class)
+          long node,
+      String name)
+      implements NodeCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.NODE_NAMES;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return changed(before, known -> known.named(name));
+    }
+  }
+
   /**
    * Begins to empty a node, unless it is the last that takes replicas: its own would have nowhere
    * to go.
@@ -137,7 +155,38 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
       implements NodeCommand {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      return changed(before, known -> known.with(known.state().revived()));
+      return changed(
+          before, known -> known.givenUp() ? known : known.with(known.state().revived()));
+    }
+  }
+
+  /**
+   * A node whose log is damaged may set its data aside and join as a new one. It counts as dead
+   * from now on. The next one waits until its replicas are rebuilt (safety rule D3).
+   *
+   * @param boot in which it has reported the damage
+   */
+  record NodeGivenUp(
+      @JsonSerialize(using = NodeIdJson.Writer.class)
+          @JsonDeserialize(using = NodeIdJson.Reader.class)
+          long node,
+      long boot)
+      implements NodeCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.REPAIRS;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return isAnotherUnderWay(before)
+          ? before
+          : changed(before, known -> known.boot() == boot ? known.asGivenUp() : known);
+    }
+
+    public boolean isAnotherUnderWay(ClusterState state) {
+      return state.nodes().stream()
+          .anyMatch(other -> other.givenUp() && other.id() != node && !state.isEmpty(other.id()));
     }
   }
 

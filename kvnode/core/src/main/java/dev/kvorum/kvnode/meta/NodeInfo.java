@@ -12,6 +12,9 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
  * @param zone the zone, whose nodes fail together; empty if none is set
  * @param number in the versions that it gives to writes in leaderless keyspaces; 0 if there never
  *     was one
+ * @param givenUp whether the cluster has agreed, during this boot, that the node gives up its
+ *     identity and joins as a new one
+ * @param name its setting of that name; empty until it has told it, from feature level 4 on
  */
 public record NodeInfo(
     @JsonSerialize(using = NodeIdJson.Writer.class)
@@ -22,26 +25,36 @@ public record NodeInfo(
     long boot,
     String zone,
     NodeState state,
-    @OmittedIfDefault long number) {
+    @OmittedIfDefault long number,
+    @OmittedIfDefault boolean givenUp,
+    @OmittedIfDefault String name) {
 
   public NodeInfo(long id, int ordinal, String address, long boot, String zone, NodeState state) {
-    this(id, ordinal, address, boot, zone, state, 0);
+    this(id, ordinal, address, boot, zone, state, 0, false, "");
   }
 
   NodeInfo booted(long boot, String address, String zone) {
-    return new NodeInfo(id, ordinal, address, boot, zone, state, number);
+    return new NodeInfo(id, ordinal, address, boot, zone, state, number, false, name);
   }
 
   NodeInfo with(NodeState changed) {
-    return new NodeInfo(id, ordinal, address, boot, zone, changed, number);
+    return new NodeInfo(id, ordinal, address, boot, zone, changed, number, givenUp, name);
   }
 
   NodeInfo numbered(long given) {
-    return new NodeInfo(id, ordinal, address, boot, zone, state, given);
+    return new NodeInfo(id, ordinal, address, boot, zone, state, given, givenUp, name);
+  }
+
+  NodeInfo asGivenUp() {
+    return new NodeInfo(id, ordinal, address, boot, zone, state.died(), number, true, name);
+  }
+
+  NodeInfo named(String told) {
+    return new NodeInfo(id, ordinal, address, boot, zone, state, number, givenUp, told);
   }
 
   /** Its name in messages for people. */
   public String label() {
-    return "node " + ordinal;
+    return name.isEmpty() ? "node " + ordinal : name;
   }
 }

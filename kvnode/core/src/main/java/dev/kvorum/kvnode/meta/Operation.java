@@ -41,6 +41,7 @@ public sealed interface Operation {
    *
    * @param from or {@link #NOWHERE}
    * @param replaces the id of the old replica on {@code to}; 0 unless this is a replacement
+   * @param inPlace whether that replica stays, with its log and its vote, and only gets new state
    */
   record Move(
       long id,
@@ -52,11 +53,12 @@ public sealed interface Operation {
       @JsonSerialize(using = NodeIdJson.Writer.class)
           @JsonDeserialize(using = NodeIdJson.Reader.class)
           long to,
-      @OmittedIfDefault long replaces)
+      @OmittedIfDefault long replaces,
+      @OmittedIfDefault boolean inPlace)
       implements Operation {
     @Override
     public Move entered(OperationPhase phase, long atMillis) {
-      return new Move(id, course.entered(phase, atMillis), shard, from, to, replaces);
+      return new Move(id, course.entered(phase, atMillis), shard, from, to, replaces, inPlace);
     }
 
     public boolean isReplacement() {
@@ -76,7 +78,7 @@ public sealed interface Operation {
     /** Whether it can't be aborted any more. */
     public boolean isPastCommit() {
       return isReplacement()
-          ? phase() != OperationPhase.PLANNED
+          ? !inPlace && phase() != OperationPhase.PLANNED
           : phase() == OperationPhase.PROMOTING || phase() == OperationPhase.LEAVING;
     }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
@@ -77,6 +78,32 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
     private static ClusterState withCurrentShardCount(ClusterState before, String keyspace) {
       int shards = Math.min(before.shardsOf(keyspace).size(), ClusterState.SHARDS_MAX);
       return before.with(before.keyspace(keyspace).orElseThrow().wanting(shards));
+    }
+  }
+
+  /** Ends a replacement in place: the replica has new state, and is no suspect any more. */
+  record Rebuilt(long operation, OperationImpact receipt, long atMillis)
+      implements OperationCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.REPAIRS;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return before
+          .moves()
+          .filter(move -> move.id() == operation && move.inPlace())
+          .findFirst()
+          .map(move -> end(before, move))
+          .orElse(before);
+    }
+
+    private ClusterState end(ClusterState before, Move move) {
+      ShardDescriptor shard = before.shard(move.shard()).orElseThrow();
+      return before
+          .with(shard.with(shard.comparison().afterRepair(shard.without(move.replaces()))))
+          .withFinished(new FinishedOperation(move, End.DONE, "", receipt, atMillis));
     }
   }
 

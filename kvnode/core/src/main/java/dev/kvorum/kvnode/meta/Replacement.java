@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Says when a replica may be deleted and rebuilt on its node. The shard has a voter less meanwhile,
- * which is the exception to safety rule 15.
+ * Says when a replica may be rebuilt on its node. Below feature level 4 the shard has a voter less
+ * meanwhile, which is the exception to safety rule 15.
  */
 public final class Replacement {
   private Replacement() {}
@@ -27,7 +28,11 @@ public final class Replacement {
     if (!state.takesReplicas(old.node())) {
       return Optional.of(node + " is dead or to be emptied, and takes no replicas");
     }
-    if (!hasMajority(rest, other -> !state.node(other).orElseThrow().state().isDead())) {
+    Predicate<Long> isAlive = other -> !state.node(other).orElseThrow().state().isDead();
+    boolean keepsVote =
+        state.level() >= FeatureLevel.REPAIRS
+            && state.moveOf(shard.id()).filter(move -> !move.inPlace()).isEmpty();
+    if (keepsVote ? rest.stream().noneMatch(isAlive) : !hasMajority(rest, isAlive)) {
       return Optional.of(
           "without the replica on %s, too many replicas of shard %d are on dead nodes"
               .formatted(node, shard.id()));

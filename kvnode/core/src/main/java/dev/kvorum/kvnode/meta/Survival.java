@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -26,32 +27,53 @@ public record Survival(Failure failure, String limit) {
   }
 
   /**
-   * @param answers whether a node answers now: other voters don't count
+   * @param answers whether a node answers now
+   * @param isCaughtUp whether a voter could stand in for another one now; only such ones count
    * @param onKubernetes there a node's setting {@code zone} names its machine, also before the
    *     cluster has a topology
    */
-  public static Survival of(ClusterState state, LongPredicate answers, boolean onKubernetes) {
+  public static Survival of(
+      ClusterState state,
+      LongPredicate answers,
+      BiPredicate<ShardDescriptor, Placement> isCaughtUp,
+      boolean onKubernetes) {
     boolean hasMachines = onKubernetes || !state.topology().machines().isEmpty();
     return state.shards().stream()
         .filter(shard -> shard.phase().owns())
         .filter(shard -> state.keyspace(shard.keyspace()).filter(Keyspace::isDropped).isEmpty())
-        .map(
-            shard ->
-                new Voters(state, shard, answering(state, shard, answers)).survival(hasMachines))
+        .map(shard -> voters(state, shard, answers, isCaughtUp).survival(hasMachines))
         .min(Comparator.comparing(Survival::failure))
         .orElseThrow();
   }
 
-  private static List<NodeInfo> answering(
-      ClusterState state, ShardDescriptor shard, LongPredicate answers) {
-    return shard.votingNodes().stream()
-        .filter(answers::test)
-        .flatMap(node -> state.node(node).stream())
-        .toList();
+  /** Only the coordinator knows which voters have caught up. */
+  public static Survival withoutCoordinator(ClusterState state, LongPredicate answers) {
+    Survival atMost = of(state, answers, (_, _) -> true, false);
+    return atMost.failure() == Failure.NOTHING
+        ? atMost
+        : new Survival(Failure.NOTHING, "the leader of the meta shard doesn't answer");
   }
 
-  /** The voters of one shard that answer. */
-  private record Voters(ClusterState state, ShardDescriptor shard, List<NodeInfo> nodes) {
+  private static Voters voters(
+      ClusterState state,
+      ShardDescriptor shard,
+      LongPredicate answers,
+      BiPredicate<ShardDescriptor, Placement> isCaughtUp) {
+    List<Placement> answering =
+        shard.voters().stream().filter(voter -> answers.test(voter.node())).toList();
+    return new Voters(
+        state,
+        shard,
+        answering.size(),
+        answering.stream()
+            .filter(voter -> isCaughtUp.test(shard, voter))
+            .flatMap(voter -> state.node(voter.node()).stream())
+            .toList());
+  }
+
+  /** The voters of one shard that answer and have caught up. */
+  private record Voters(
+      ClusterState state, ShardDescriptor shard, int answering, List<NodeInfo> nodes) {
 
     Survival survival(boolean hasMachines) {
       if (spare() < 1) {
@@ -80,8 +102,11 @@ public record Survival(Failure failure, String limit) {
 
     private String whyNoneIsSpare() {
       int voters = shard.voters().size();
+      if (answering < voters && answering <= shard.majority()) {
+        return "%d of the %d voters of %s answer".formatted(answering, voters, name());
+      }
       return nodes.size() < voters
-          ? "%d of the %d voters of %s answer".formatted(nodes.size(), voters, name())
+          ? "%d of the %d voters of %s have caught up".formatted(nodes.size(), voters, name())
           : "%s has only %s".formatted(name(), voters == 1 ? "one voter" : "two voters");
     }
 
@@ -101,14 +126,19 @@ public record Survival(Failure failure, String limit) {
           .findFirst()
           .map(
               count ->
-                  "%s needs %d voters, and %d of the %d that answer are %s %s"
+                  "%s needs %d voters, and %d of the %d that %s are %s %s"
                       .formatted(
                           name(),
                           shard.majority(),
                           count.getValue(),
                           nodes.size(),
+                          verb(),
                           where,
                           count.getKey()));
+    }
+
+    private String verb() {
+      return nodes.size() < answering ? "have caught up" : "answer";
     }
 
     private String name() {

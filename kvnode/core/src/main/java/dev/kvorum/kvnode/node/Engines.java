@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.engine.CachedEngine;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
@@ -27,14 +26,11 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** The node's engine stores; each is opened with the first replica that uses it. */
 final class Engines implements AutoCloseable {
@@ -50,7 +46,6 @@ final class Engines implements AutoCloseable {
   private final EngineMemory memory;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final ExecutorService maintenance;
-  private final Path directory;
 
   /** Below this free space the node refuses puts. */
   private final long lowBytes;
@@ -58,10 +53,12 @@ final class Engines implements AutoCloseable {
   private final long blockCacheBytes;
   private final long writeBufferBytes;
   private final NodeThreads nodeThreads;
-  private final Map<EngineKind, EngineStore> stores = new ConcurrentSkipListMap<>();
+  private final EngineStores stores;
 
-  /** Each takes its part of the heap once, however often a full disk makes it fail. */
-  private final Map<EngineKind, Supplier<EngineStore>> openers = new EnumMap<>(EngineKind.class);
+  /** Each takes its part of the heap once, however often it is opened. */
+  private final Map<EngineKind, EngineStores.Opener> openers = new EnumMap<>(EngineKind.class);
+
+  private volatile boolean hasRocksDb;
 
   Engines(NodeConfig config, HeapBudget heap, NodeThreads nodeThreads) throws IOException {
     this(config.data(), config.blockCacheBytes(), config.writeBufferBytes(), heap, nodeThreads);
@@ -79,10 +76,13 @@ final class Engines implements AutoCloseable {
       HeapBudget heap,
       NodeThreads nodeThreads)
       throws IOException {
-    directory = data.resolve("shards");
-    // The log drops entries that an engine has made durable, so a power cut must not remove the
-    // engine's directory.
+    Path directory = data.resolve("shards");
     Directories.make(directory);
+    stores =
+        new EngineStores(
+            directory,
+            (kind, folder, damaged) ->
+                openers.computeIfAbsent(kind, this::opener).open(kind, folder, damaged));
     lowBytes =
         DiskSpaceLimits.of(WalOptions.ofVolume(Files.getFileStore(directory).getTotalSpace()))
             .lowBytes();
@@ -95,7 +95,7 @@ final class Engines implements AutoCloseable {
   }
 
   synchronized Engine open(EngineKind kind, long replica) {
-    Engine engine = stores.computeIfAbsent(kind, this::store).open(replica);
+    Engine engine = stores.of(kind).open(replica);
     return switch (kind) {
       case MEMORY -> engine; // its gets are hash lookups already, and it keeps no deletions
       case ROCKSDB, LMDB, LEVELDB -> {
@@ -108,20 +108,27 @@ final class Engines implements AutoCloseable {
     };
   }
 
+  EngineStores stores() {
+    return stores;
+  }
+
   /** Lets idle replicas, too, follow the free memory and disk space. */
   void maintain() {
     for (Caches caches : openReplicas.values()) {
       caches.rows().trim();
       caches.gaps().trim();
     }
-    for (EngineStore store : stores.values()) {
-      try {
-        store.maintain(lowBytes);
-      } catch (EngineException e) {
-        e.throwUnlessDiskFull();
-        LOG.log(System.Logger.Level.WARNING, String.valueOf(e.getMessage()));
-      }
-    }
+    stores.maintain(
+        store -> {
+          try {
+            store.maintain(lowBytes);
+          } catch (EngineException e) {
+            if (!e.isDamage()) {
+              e.throwUnlessDiskFull();
+            }
+            LOG.log(System.Logger.Level.WARNING, String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   private void maintainUntilClosed() {
@@ -136,32 +143,13 @@ final class Engines implements AutoCloseable {
 
   /** Deletes a replica's engine, if there is one. It must be closed. */
   synchronized void drop(long replica) {
-    stores.values().forEach(store -> store.drop(replica));
+    stores.drop(replica);
     openReplicas.remove(replica);
-  }
-
-  /**
-   * Deletes engines that an earlier run of the node has left, of replicas that it no longer has.
-   */
-  synchronized void dropAllExcept(Set<Long> replicas) {
-    for (EngineKind kind : EngineKind.values()) {
-      if (Files.isDirectory(directoryOf(kind))) {
-        EngineStore store = stores.computeIfAbsent(kind, this::store);
-        store.replicas().stream()
-            .filter(replica -> !replicas.contains(replica))
-            .toList()
-            .forEach(store::drop);
-      }
-    }
   }
 
   /** The number of replicas that share the memory for caches. */
   private int replicasExpected() {
     return Math.max(REPLICAS_EXPECTED, openReplicas.size());
-  }
-
-  private Path directoryOf(EngineKind kind) {
-    return directory.resolve(kind.name().toLowerCase(Locale.ROOT));
   }
 
   static Keeping keeping(EngineKind kind) {
@@ -175,23 +163,21 @@ final class Engines implements AutoCloseable {
   public void close() {
     closing.countDown();
     maintenance.close();
-    stores.values().forEach(EngineStore::close);
+    stores.close();
   }
 
-  private EngineStore store(EngineKind kind) {
-    return openers.computeIfAbsent(kind, this::opener).get();
-  }
-
-  private Supplier<EngineStore> opener(EngineKind kind) {
+  private EngineStores.Opener opener(EngineKind kind) {
+    hasRocksDb |= kind == EngineKind.ROCKSDB;
     return switch (kind) {
-      case MEMORY -> MemoryStore::new;
+      case MEMORY -> (_, _, _) -> new MemoryStore();
       case ROCKSDB ->
-          () ->
+          (_, folder, damaged) ->
               RocksDbStore.open(
-                  directoryOf(kind),
-                  RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes));
-      case LMDB -> buffered(kind, new LmdbTables(this::dirtyPageBytes));
-      case LEVELDB -> buffered(kind, new LevelDbTables(memory.levelDb()));
+                  folder,
+                  RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes),
+                  damaged);
+      case LMDB -> buffered(new LmdbTables(this::dirtyPageBytes));
+      case LEVELDB -> buffered(new LevelDbTables(memory.levelDb()));
     };
   }
 
@@ -200,18 +186,15 @@ final class Engines implements AutoCloseable {
    * little.
    */
   private long dirtyPageBytes() {
-    long bytes =
-        stores.containsKey(EngineKind.ROCKSDB)
-            ? writeBufferBytes / 2
-            : blockCacheBytes + writeBufferBytes;
+    long bytes = hasRocksDb ? writeBufferBytes / 2 : blockCacheBytes + writeBufferBytes;
     return bytes / replicasExpected();
   }
 
-  private Supplier<EngineStore> buffered(EngineKind kind, TableLibrary tableLibrary) {
+  private EngineStores.Opener buffered(TableLibrary tableLibrary) {
     MemoryShare writeBuffers = memory.addBufferedStore();
-    return () ->
+    return (kind, folder, _) ->
         BufferedStore.open(
-            directoryOf(kind),
+            folder,
             tableLibrary,
             writeBuffers,
             nodeThreads.factory(kind.name().toLowerCase(Locale.ROOT) + "-flush"));

@@ -22,6 +22,8 @@ import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerLanes;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
@@ -80,15 +82,19 @@ public final class Node implements AutoCloseable {
     threads = resources.threads();
     this.disk = disk;
     PeerIdentity self = disk.identity();
+    var repairs =
+        new RepairPolicy(RepairOptions.of(config.autoRepair()), disk.files(), Clock.SYSTEM);
     log =
         NodeWal.open(
             disk.files(),
             disk.membership(),
             resources.wal().apply(disk.files().sizeBytes()).withSync(config.sync()),
-            walListener);
+            walListener,
+            repairs);
     walWriter = new WalWriter(log.wal());
     platform = new ProductionPlatform(config, disk, resources, walWriter, () -> boot(self));
-    core = new NodeComponents(self, platform, disk.membership(), log, options(config, log));
+    core =
+        new NodeComponents(self, platform, disk.membership(), log, options(config, log, repairs));
     lanes = platform.lanes();
     discovery =
         config
@@ -212,7 +218,9 @@ public final class Node implements AutoCloseable {
     core.saveJournals();
     core.closeViews();
     platform.engines().close();
-    disk.membership().logClosed();
+    if (log.damage().isEmpty()) {
+      disk.membership().logClosed();
+    }
     disk.close();
   }
 
@@ -223,7 +231,8 @@ public final class Node implements AutoCloseable {
         : config.finishUpgradeAfter();
   }
 
-  private static NodeComponents.Options options(NodeConfig config, NodeWal log) {
+  private static NodeComponents.Options options(
+      NodeConfig config, NodeWal log, RepairPolicy repairs) {
     return new NodeComponents.Options(
         config.sync(),
         RaftOptions.DEFAULT,
@@ -231,7 +240,8 @@ public final class Node implements AutoCloseable {
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
         level -> finishUpgradeAfter(config, level),
         config.sweepInterval(),
-        ComparisonOptions.of(config.compareInterval()));
+        ComparisonOptions.of(config.compareInterval()),
+        repairs);
   }
 
   private NodeCommand.NodeBooted boot(PeerIdentity self) {

@@ -15,8 +15,11 @@ import dev.kvorum.kvnode.control.ClusterRequestHandler;
 import dev.kvorum.kvnode.control.ControlLoop;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
+import dev.kvorum.kvnode.control.NameRegistration;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.RoundTripProber;
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -34,6 +37,7 @@ import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.hosting.LogBudget;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.leaderless.CoordinatorContext;
 import dev.kvorum.kvnode.shard.leaderless.JournalFollower;
 import dev.kvorum.kvnode.shard.leaderless.KeyspaceStores;
@@ -42,6 +46,7 @@ import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
 import dev.kvorum.kvnode.shard.leaderless.Sweeper;
 import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -65,6 +70,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -87,7 +93,8 @@ public final class NodeComponents {
       BalancerLimits balancer,
       IntFunction<Duration> finishUpgradeAfter,
       Duration sweepInterval,
-      ComparisonOptions comparisons) {}
+      ComparisonOptions comparisons,
+      RepairPolicy repairs) {}
 
   private final PeerIdentity self;
   private final NodePlatform platform;
@@ -106,6 +113,7 @@ public final class NodeComponents {
   private final InFlightForwards forwards;
   private final PeerNetwork peers;
   private final RoundTripProber prober;
+  private final HealthMonitor health;
   private final NodeContext context;
   private final DeadlineWatch deadlines;
   private final NodeMeter meter;
@@ -114,8 +122,10 @@ public final class NodeComponents {
   private final KeyspaceStores stores;
   private final JournalFollower journalFollower;
   private final Sweeper sweeper;
+  private final VersionClock versions;
   private final FeatureLevelUpgrade levels;
   private final ControlLoop control;
+  private final NameRegistration naming;
   private final PinnedViews pinnedViews;
   private final BackupControl backups;
   private final ComparisonView comparisonView;
@@ -127,6 +137,7 @@ public final class NodeComponents {
   private volatile boolean draining;
   private volatile boolean stopping;
   private volatile boolean allowsCleanups;
+  private final AtomicBoolean givesUp = new AtomicBoolean();
   private boolean sweeping;
 
   /** Connects the parts; nothing runs yet. */
@@ -149,12 +160,12 @@ public final class NodeComponents {
     dispatcher =
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
     pressure = new NodePressure(platform.heap(), log::hasRoom, map, platform.clock());
-    var versions = new VersionClock(platform.disk(), platform.clock());
+    versions = new VersionClock(platform.disk(), platform.clock());
     meter = new NodeMeter(platform, log, map);
     reporter =
         new NodeReporter(
             local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);
-    ReplicaService replicaService = replicaService(versions);
+    ReplicaService replicaService = replicaService();
     forwards = new InFlightForwards(replicaService, platform.clock());
     pinnedViews = new PinnedViews(platform.clock(), platform.requestThreads());
     logBudget =
@@ -184,7 +195,19 @@ public final class NodeComponents {
             joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
-    prober = new RoundTripProber(context, peers, meter.roundTrips(), pressure);
+    health =
+        new HealthMonitor(
+            self.node(),
+            self.boot(),
+            map,
+            local.health(),
+            new HealthMonitor.Sources(
+                platform.clock(),
+                platform::pausedNanos,
+                log.wal()::probe,
+                liveness::isHeard,
+                this::damage));
+    prober = new RoundTripProber(context, peers, meter.roundTrips(), pressure, health);
     deadlines = new DeadlineWatch(platform.clock());
     router =
         new Router(
@@ -210,6 +233,7 @@ public final class NodeComponents {
             options.finishUpgradeAfter(),
             self.boot());
     control = new ControlLoop(context, reporter, joinQueue, levels, options.balancer());
+    naming = new NameRegistration(context, platform.name(), router, platform.requestThreads());
     backups =
         new BackupCoordinator(
             context,
@@ -227,7 +251,7 @@ public final class NodeComponents {
   }
 
   /** Serves the requests of other nodes to leaderless replicas, and hands on forwarded ones. */
-  private ReplicaService replicaService(VersionClock versions) {
+  private ReplicaService replicaService() {
     var host =
         new ReplicaService.Host(
             local,
@@ -249,6 +273,7 @@ public final class NodeComponents {
     map.addListener(new ClusterMapListener(self, platform.termination(), peers));
     map.addListener(this::followLevel);
     membership.cluster().ifPresent(map::update);
+    health.tick(platform.clock().nanos()); // no node gets an answer without the log's damage
     peers.accept(); // before replicas are opened, which may take long
     membership.cluster().ifPresent(this::openReplicas);
   }
@@ -260,7 +285,9 @@ public final class NodeComponents {
     logBudget.tick(now);
     deferredWrites.tick(now);
     prober.tick(now);
+    health.tick(now);
     control.tick(now);
+    naming.tick(now);
     pinnedViews.tick(now);
     comparisonView.tick(now);
     comparisons.tick(now);
@@ -344,6 +371,7 @@ public final class NodeComponents {
   void stop() {
     stopping = true;
     sweeper.stop();
+    versions.stop();
     journalFollower.stop();
     comparisons.stop();
     registration.ifPresent(NodeRegistration::stop);
@@ -370,7 +398,15 @@ public final class NodeComponents {
   void saveJournals() {
     local.leaderlessReplicas().stream()
         .map(RaftReplica::machine)
-        .forEach(machine -> machine.journal().orElseThrow().save(machine.engine()));
+        .forEach(NodeComponents::saveJournal);
+  }
+
+  private static void saveJournal(StateMachine machine) {
+    try {
+      machine.journal().orElseThrow().save(machine.engine());
+    } catch (EngineException e) {
+      e.throwUnlessDamage(); // the other replicas sweep instead
+    }
   }
 
   /** Closes the views of backups and comparisons, before the engines are closed. */
@@ -445,8 +481,13 @@ public final class NodeComponents {
             platform.scheduler(),
             platform.storage(shared, local),
             options.raft(),
-            new JournalMemory(platform.heap().account(HeapShare.JOURNALS)));
-    opened.begin();
+            new JournalMemory(platform.heap().account(HeapShare.JOURNALS)),
+            options.repairs());
+    if (log.damage().isEmpty()) {
+      opened.begin();
+    } else {
+      map.addListener(this::giveUpIfAgreed);
+    }
     platform.syncLog();
     replicas = Optional.of(opened);
     map.addListener(_ -> platform.background().execute(this::saveMap));
@@ -458,12 +499,36 @@ public final class NodeComponents {
     startSweeper();
   }
 
+  private void giveUpIfAgreed(ClusterState state) {
+    if (state
+            .node(self.node())
+            .filter(node -> node.givenUp() && node.boot() == self.boot())
+            .isPresent()
+        && !givesUp.getAndSet(true)) {
+      platform
+          .background()
+          .execute(
+              () -> {
+                options.repairs().count();
+                platform.termination().givenUp();
+              });
+    }
+  }
+
+  private HealthMonitor.Damage damage() {
+    return replicas
+        .filter(_ -> log.damage().isEmpty())
+        .map(LocalReplicas::damage)
+        .orElseGet(() -> new HealthMonitor.Damage(List.of(), log.damage().orElse(""), List.of()));
+  }
+
   /** Only where there is something to sweep. */
   private synchronized void startSweeper() {
     if (!sweeping && map.hasLeaderlessKeyspace()) {
       sweeping = true;
       platform.start("sweeper", sweeper);
       platform.start("journals", journalFollower);
+      platform.start("versions", versions);
     }
   }
 

@@ -28,6 +28,9 @@ public interface NodePlatform {
 
   HeapBudget heap();
 
+  /** The node's name, for people. */
+  String name();
+
   /** Runs tasks that take longer than a heartbeat. */
   BackgroundQueues background();
 
@@ -41,6 +44,9 @@ public interface NodePlatform {
 
   /** The time that the JVM's compilers have worked since its start. */
   long compileNanos();
+
+  /** The time in which the process got no processor, since some moment. */
+  long pausedNanos();
 
   default WarmUpWindow.State warmUp() {
     return WarmUpWindow.State.NONE;

@@ -1,8 +1,11 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.peer.PeerLanes;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;
@@ -51,6 +54,9 @@ final class NodeReadiness {
     if (lanes.isSuspended()) {
       return Phase.STARTING;
     }
+    if (disability().isPresent()) {
+      return Phase.UNHEALTHY;
+    }
     if (!wasReady && core.knowsAllLeaders() && !waitsForFeatureLevel()) {
       warmUp.begin();
       wasReady = true;
@@ -59,6 +65,23 @@ final class NodeReadiness {
       return Phase.STARTING;
     }
     return warmUp.state() == WarmUpWindow.State.OPEN ? Phase.WARMING_UP : Phase.READY;
+  }
+
+  /** If all disks hang, clients may still read here. */
+  private Optional<String> disability() {
+    KnownHealth health = core.context().local().health();
+    NodeHealth own = health.own();
+    if (own.isLogDamaged()) {
+      return Optional.of(
+          own.logDamage() + "; it joins as a new node when the others have all its data");
+    }
+    return own.isDisabled()
+            && core.context().map().allows(FeatureLevel.HEALTH)
+            && own.reached().stream().anyMatch(other -> !health.of(other).isDisabled())
+        ? Optional.of(
+            "its disk hangs: a write to the log has not returned for %d s"
+                .formatted(own.syncMillis() / 1000))
+        : Optional.empty();
   }
 
   /** A new cluster would refuse requests for the newest features until it has raised its level. */
@@ -81,6 +104,7 @@ final class NodeReadiness {
       case WARMING_UP ->
           "the node warms up, so that its first clients get quick answers; it already votes,"
               + " replicates and serves requests";
+      case UNHEALTHY -> disability().orElse("");
       case READY -> "";
       case DRAINING ->
           termination.removal().isDone()

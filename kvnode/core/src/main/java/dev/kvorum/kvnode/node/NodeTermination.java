@@ -23,6 +23,7 @@ final class NodeTermination implements Termination {
   private final AtomicBoolean begun = new AtomicBoolean();
   private final CompletableFuture<String> removal = new CompletableFuture<>();
   private volatile boolean wasMember;
+  private volatile boolean isGivenUp;
 
   NodeTermination(DiskMembership membership, NodeThreads nodeThreads) {
     this.membership = membership;
@@ -41,10 +42,10 @@ final class NodeTermination implements Termination {
 
   /**
    * Whether the cluster has taken this run of the node for a member. If so, the node was removed
-   * while it ran; otherwise before it started.
+   * while it ran; otherwise before it started, or it is to come back as a new one.
    */
   boolean wasMember() {
-    return wasMember;
+    return wasMember && !isGivenUp;
   }
 
   /** Ends the process at once: an orderly stop would let it vote until then. */
@@ -64,6 +65,16 @@ final class NodeTermination implements Termination {
         () -> {
           membership.markRemoved();
           removal.complete(because);
+        });
+  }
+
+  @Override
+  public void givenUp() {
+    endOnce(
+        () -> {
+          membership.markGivenUp();
+          isGivenUp = true;
+          removal.complete("its log is damaged, and the others have all its data");
         });
   }
 

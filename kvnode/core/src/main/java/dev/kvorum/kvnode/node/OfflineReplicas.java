@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.ClusterMapCache;
@@ -11,6 +12,7 @@ import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
@@ -20,6 +22,8 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.hosting.RepairOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
@@ -76,6 +80,7 @@ final class OfflineReplicas implements AutoCloseable {
   private final DataDirectory directory;
   private final Engines engines;
   private final WalWriter walWriter;
+  private final LocalReplicas replicas;
 
   OfflineReplicas(Path data) throws IOException {
     directory = DataDirectory.open(data);
@@ -102,15 +107,17 @@ final class OfflineReplicas implements AutoCloseable {
             NodePressure.withoutPeers(),
             new EventLog(Clock.SYSTEM, map),
             ComparisonListener.NONE);
-    var replicas =
+    replicas =
         new LocalReplicas(
             node(),
             context,
             scheduler,
             new ReplicaStorage(context, engines, local),
             RaftOptions.DEFAULT,
-            new JournalMemory(new HeapBudget(0).account(HeapShare.JOURNALS)));
+            new JournalMemory(new HeapBudget(0).account(HeapShare.JOURNALS)),
+            new RepairPolicy(RepairOptions.of(false), directory.disk(), Clock.SYSTEM));
     replicas.begin();
+    refuseDamage();
     map.addListener(_ -> replicas.review());
     replicas.review();
     scheduler.everyTick(replicas::tick);
@@ -140,6 +147,15 @@ final class OfflineReplicas implements AutoCloseable {
     return new LogPosition(index, log == null ? LogPosition.FOUNDING.term() : log.termAt(index));
   }
 
+  /** A replica without its state would pass for an empty one. */
+  private void refuseDamage() {
+    for (NodeHealth.DamagedReplica damaged : replicas.damage().replicas()) {
+      if (damaged.isDamaged()) {
+        throw new EngineException(EngineException.Reason.DAMAGED, damaged.cause());
+      }
+    }
+  }
+
   private long lastOnDisk(RaftReplica replica) {
     RecoveredReplica log = logs.get(replica.id());
     return log == null ? LogPosition.FOUNDING.index() : log.lastIndex();
@@ -157,6 +173,7 @@ final class OfflineReplicas implements AutoCloseable {
       local.replicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
       LockSupport.parkNanos(POLL_NANOS);
       CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
+      refuseDamage();
       Map<Long, Long> applied = new HashMap<>();
       local.replicas().forEach(replica -> applied.put(replica.id(), position(replica).index()));
       List<Long> behind =

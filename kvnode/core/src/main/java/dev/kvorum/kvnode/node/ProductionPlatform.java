@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.health.ProcessPauses;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.log.Disk;
@@ -107,6 +108,11 @@ final class ProductionPlatform implements NodePlatform {
   }
 
   @Override
+  public String name() {
+    return config.name();
+  }
+
+  @Override
   public HeapBudget heap() {
     return heap;
   }
@@ -137,6 +143,11 @@ final class ProductionPlatform implements NodePlatform {
     return compilers != null && compilers.isCompilationTimeMonitoringSupported()
         ? TimeUnit.MILLISECONDS.toNanos(compilers.getTotalCompilationTime())
         : 0;
+  }
+
+  @Override
+  public long pausedNanos() {
+    return ProcessPauses.nanos();
   }
 
   @Override

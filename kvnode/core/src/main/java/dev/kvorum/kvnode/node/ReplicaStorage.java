@@ -1,14 +1,18 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.Set;
 
 /** The engines and files of a node's replicas; adds opened replicas to {@link LocalShards}. */
@@ -26,11 +30,48 @@ final class ReplicaStorage implements LocalReplicas.Storage {
   }
 
   @Override
-  public LocalReplicas.ReplicaEngine openEngine(
-      ClusterState map, ShardDescriptor shard, long replica) {
-    EngineKind kind = engineOf(map, shard);
-    return new LocalReplicas.ReplicaEngine(
-        engines.open(kind, replica), Engines.keeping(kind), seeds.nextLong());
+  public Engine openEngine(ClusterState map, ShardDescriptor shard, long replica) {
+    return engines.open(engineOf(map, shard), replica);
+  }
+
+  @Override
+  public ReplicaOptions.Keeping keeping(ClusterState map, ShardDescriptor shard) {
+    return Engines.keeping(engineOf(map, shard));
+  }
+
+  @Override
+  public long nextSeed() {
+    return seeds.nextLong();
+  }
+
+  @Override
+  public Optional<StoreFailure> failure() {
+    return engines.stores().failure();
+  }
+
+  @Override
+  public boolean isDamagedOnItsNode(long node, long replica) {
+    return local
+        .health()
+        .of(node)
+        .damageOf(replica)
+        .filter(NodeHealth.DamagedReplica::isDamaged)
+        .isPresent();
+  }
+
+  @Override
+  public void closeFailedStores() {
+    engines.stores().closeFailed();
+  }
+
+  @Override
+  public void deleteDamagedEngine(ClusterState map, ShardDescriptor shard, long replica) {
+    engines.stores().deleteDamaged(engineOf(map, shard), replica);
+  }
+
+  @Override
+  public void deleteStoresSetAside() {
+    engines.stores().deleteSetAside();
   }
 
   @Override
@@ -56,7 +97,7 @@ final class ReplicaStorage implements LocalReplicas.Storage {
 
   @Override
   public void deleteAllFilesExcept(Set<Long> replicas) {
-    engines.dropAllExcept(replicas);
+    engines.stores().dropAllExcept(replicas);
     context.clearSnapshots(replicas::contains);
   }
 

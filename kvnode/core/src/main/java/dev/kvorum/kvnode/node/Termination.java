@@ -13,4 +13,7 @@ public interface Termination extends SuspensionStore {
 
   /** The cluster has removed this node. */
   void removed(String because);
+
+  /** The cluster has agreed that this node, whose log is damaged, joins as a new one. */
+  void givenUp();
 }

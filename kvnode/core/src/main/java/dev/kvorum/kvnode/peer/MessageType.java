@@ -21,7 +21,8 @@ enum MessageType {
   QUIESCE(15),
   QUIESCE_REPLY(16),
   WAKE(17),
-  READ_REFUSED(18);
+  READ_REFUSED(18),
+  STATE_MISSING(19);
 
   private static final MessageType[] ALL = values();
 
@@ -62,6 +63,7 @@ enum MessageType {
       case Message.Quiesce _ -> QUIESCE;
       case Message.QuiesceReply _ -> QUIESCE_REPLY;
       case Message.Wake _ -> WAKE;
+      case Message.StateMissing _ -> STATE_MISSING;
     };
   }
 }

@@ -40,6 +40,7 @@ class NodeReporterTest {
             Map.of(FOLLOWER, match),
             Set.of(FOLLOWER),
             Set.of(LEADER),
+            Set.of(),
             false,
             Optional.empty(),
             0);

@@ -63,6 +63,7 @@ class ReportJsonTest {
                       11L,
                       new ReplicaSummary(false, 12, true, 0)))),
           Map.of(13L, new OperationImpact(14, 15, 16, 17, 18)),
+          List.of(),
           List.of());
 
   @Test

@@ -179,6 +179,10 @@ class MetaJsonTest {
         new NodeCommand.NodeRevived(-2),
         new NodeCommand.NodeRemoved(-2),
         new NodeCommand.NodeLost(-2),
+        new NodeCommand.NodeGivenUp(-2, 7),
+        new NodeCommand.NodeNamed(-2, "node1"),
+        new MemberCommand.BeginRepair(1, 2, 3, "damaged", AT),
+        new OperationCommand.Rebuilt(3, operationImpact, AT),
         new MemberCommand.BeginMove(
             1, 2, -1, -2, OperationCause.DRAIN, "node 0 is to be emptied", AT),
         new MemberCommand.BeginReplace(1, 2, 30, "somebody asked for it", AT),

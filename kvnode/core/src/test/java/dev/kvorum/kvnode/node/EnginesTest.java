@@ -36,7 +36,7 @@ class EnginesTest {
       fill(engines.open(kind, 2));
     }
     try (Engines engines = engines()) {
-      engines.dropAllExcept(Set.of(2L));
+      engines.stores().dropAllExcept(Set.of(2L));
       assertEquals(0, engines.open(kind, 1).appliedIndex());
       Engine kept = engines.open(kind, 2);
       assertEquals(5, kept.appliedIndex());

@@ -12,6 +12,9 @@ import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeBooted;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -40,12 +43,15 @@ final class ParallelNode implements AutoCloseable {
         ConfigReader.read(
             Map.of("data", data.toString(), "peer-port", "0", "sync", "never"), Map.of());
     disk = NodeDisk.open(config);
+    var repairs =
+        new RepairPolicy(RepairOptions.of(config.autoRepair()), disk.files(), Clock.SYSTEM);
     NodeWal opened =
         NodeWal.open(
             disk.files(),
             disk.membership(),
             WalOptions.DEFAULTS.withSync(config.sync()),
-            WalListener.NONE);
+            WalListener.NONE,
+            repairs);
     log = new WalWriter(opened.wal());
     platform =
         new ProductionPlatform(
@@ -67,7 +73,8 @@ final class ParallelNode implements AutoCloseable {
                 BalancerLimits.DEFAULT,
                 _ -> config.finishUpgradeAfter(),
                 config.sweepInterval(),
-                ComparisonOptions.of(config.compareInterval())));
+                ComparisonOptions.of(config.compareInterval()),
+                repairs));
     core.start();
     threads.start("wal", log);
     ticking =

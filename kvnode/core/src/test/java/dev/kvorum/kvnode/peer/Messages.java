@@ -42,6 +42,7 @@ final class Messages {
         new Message.ReadIndex(ROUTE, 13, 0x0123456789abcdefL),
         new Message.ReadIndexReply(ROUTE, 13, 0x0123456789abcdefL, 1000),
         new Message.ReadRefused(ROUTE, 13, 0x0123456789abcdefL),
+        new Message.StateMissing(ROUTE, 13, 77, true),
         new Message.SnapshotChunk(ROUTE, 13, snapshot, members, 4096, 9000, new byte[] {9, 8, 7}),
         new Message.SnapshotReply(ROUTE, 13, snapshot, 4099),
         new Message.Quiesce(ROUTE, 13, logPosition, 79),
@@ -79,6 +80,8 @@ final class Messages {
       case TIMEOUT_NOW -> new Message.TimeoutNow(route, term);
       case READ_INDEX -> new Message.ReadIndex(route, term, random.nextLong());
       case READ_INDEX_REPLY -> new Message.ReadIndexReply(route, term, random.nextLong(), term);
+      case STATE_MISSING ->
+          new Message.StateMissing(route, term, random.nextLong(), random.nextBoolean());
       case READ_REFUSED -> new Message.ReadRefused(route, term, random.nextLong());
       case SNAPSHOT_CHUNK ->
           new Message.SnapshotChunk(

@@ -8,26 +8,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Builds the native library for the power cuts. */
-final class Preload {
+/** Builds the native libraries that tests preload into nodes. */
+public final class Preload {
 
-  private static final Path SOURCE = Checkout.file("kvnode/core/src/test/c/powerloss.c");
-  private static final Path TARGET = Path.of("target", "powerloss").toAbsolutePath();
+  private static final Path TARGET = Path.of("target", "preload").toAbsolutePath();
 
   private Preload() {}
 
   /** Builds the library, or skips the test if the machine can't. */
-  static synchronized Path library() throws IOException, InterruptedException {
+  public static synchronized Path library(String name) throws IOException, InterruptedException {
     assumeTrue(
         System.getProperty("os.name").equals("Linux"),
-        "power cuts are tried on Linux only, for they need LD_PRELOAD");
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/gcc")), "power cuts are not tried without gcc");
-    Path library = TARGET.resolve("powerloss.so");
-    if (isFresh(library)) {
+        name + " is tried on Linux only, for it needs LD_PRELOAD");
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/gcc")), name + " is not tried without gcc");
+    Path source = Checkout.file("kvnode/core/src/test/c/" + name + ".c");
+    Path library = TARGET.resolve(name + ".so");
+    if (isFresh(library, source)) {
       return library;
     }
     Files.createDirectories(TARGET);
-    Path built = Files.createTempFile(TARGET, "powerloss", ".so");
+    Path built = Files.createTempFile(TARGET, name, ".so");
     Process compiler =
         new ProcessBuilder(
                 "gcc",
@@ -40,18 +40,18 @@ final class Preload {
                 "-pthread",
                 "-o",
                 built.toString(),
-                SOURCE.toString(),
+                source.toString(),
                 "-ldl")
             .inheritIO()
             .start();
     if (compiler.waitFor() != 0) {
-      throw new AssertionError("gcc can't build " + SOURCE.toAbsolutePath());
+      throw new AssertionError("gcc can't build " + source.toAbsolutePath());
     }
     return Files.move(built, library, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static boolean isFresh(Path library) throws IOException {
+  private static boolean isFresh(Path library, Path source) throws IOException {
     return Files.exists(library)
-        && Files.getLastModifiedTime(library).compareTo(Files.getLastModifiedTime(SOURCE)) > 0;
+        && Files.getLastModifiedTime(library).compareTo(Files.getLastModifiedTime(source)) > 0;
   }
 }

@@ -50,7 +50,7 @@ public final class WatchedFolder {
    */
   public static WatchedFolder begin(Path folder, Path journal, Syncs syncs)
       throws IOException, InterruptedException {
-    Path library = Preload.library();
+    Path library = Preload.library("powerloss");
     var watched = new WatchedFolder(folder.toRealPath(), journal.toAbsolutePath(), library, syncs);
     watched.beginAnew();
     return watched;

@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.RaftVariants;
+import dev.kvorum.kvnode.shard.hosting.RepairOptions;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.sim.faults.Fault;
 import dev.kvorum.kvnode.sim.world.SimFaults;
@@ -178,7 +180,15 @@ public record Scenario(
         : OptionalLong.empty();
   }
 
-  public NodeComponents.Options nodeOptions() {
+  /** Replicas try their files again, and the limit of repairs ends, within a run. */
+  public RepairOptions repairs(boolean isAutomatic) {
+    return new RepairOptions(
+        isAutomatic,
+        isDirected() ? Duration.ofDays(1) : Duration.ofSeconds(5),
+        Duration.ofSeconds(3));
+  }
+
+  public NodeComponents.Options nodeOptions(RepairPolicy repairs) {
     return new NodeComponents.Options(
         wal.sync(),
         RAFT,
@@ -186,7 +196,8 @@ public record Scenario(
         balancerLimits(),
         _ -> finishUpgradeAfter(),
         sweepInterval(),
-        comparisons());
+        comparisons(),
+        repairs);
   }
 
   /**

@@ -151,7 +151,7 @@ public final class Simulation {
       FillClient.begin(context, nodes, random("fills"));
     }
     if (has(Feature.COMPARISONS)) {
-      new ComparisonClient(context, nodes, random("comparisons"), nemesis::hasLostNoNode).begin();
+      new ComparisonClient(context, nodes, random("comparisons")).begin();
     }
     if (has(Feature.ZONES)) {
       new ZoneClient(context, nodes, random("zones")).begin();
@@ -200,7 +200,7 @@ public final class Simulation {
       context.events().runUntil(context.scenario().nanos());
       heal();
       new RunChecker(context, nodes).of(recorder);
-      leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoNode()));
+      leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoReplica()));
       if (has(Feature.ZONES) && nemesis.hasLostNoNode()) {
         new ZoneDrill(context, nodes, network, random("zone drill")).run();
       }
@@ -257,9 +257,13 @@ public final class Simulation {
 
   private Optional<String> missing(ConvergenceChecker convergenceChecker) {
     ClusterState map = ConvergenceChecker.newestMap(nodes);
-    return map.shards().stream()
-        .flatMap(shard -> convergenceChecker.missing(shard).stream())
-        .findFirst()
+    return nemesis
+        .unrepaired()
+        .or(
+            () ->
+                map.shards().stream()
+                    .flatMap(shard -> convergenceChecker.missing(shard).stream())
+                    .findFirst())
         .or(() -> nemesis.hasLostNoNode() ? ConvergenceChecker.unfinished(map) : Optional.empty())
         .or(() -> new RunChecker(context, nodes).unreadable())
         .or(convergenceChecker::full)

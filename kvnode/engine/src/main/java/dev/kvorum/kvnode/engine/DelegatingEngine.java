@@ -13,73 +13,78 @@ public abstract class DelegatingEngine implements Engine {
     this.engine = engine;
   }
 
+  /** The engine that gets the calls now. */
+  protected Engine delegate() {
+    return engine;
+  }
+
   @Override
   public Optional<byte[]> get(byte[] key) {
-    return engine.get(key);
+    return delegate().get(key);
   }
 
   @Override
   public View view() {
-    return engine.view();
+    return delegate().view();
   }
 
   @Override
   public void apply(Batch batch) {
-    engine.apply(batch);
+    delegate().apply(batch);
   }
 
   @Override
   public boolean hasRoom() {
-    return engine.hasRoom();
+    return delegate().hasRoom();
   }
 
   @Override
   public long appliedIndex() {
-    return engine.appliedIndex();
+    return delegate().appliedIndex();
   }
 
   @Override
   public void flush() {
-    engine.flush();
+    delegate().flush();
   }
 
   @Override
   public void compact(BooleanSupplier isCancelled) {
-    engine.compact(isCancelled);
+    delegate().compact(isCancelled);
   }
 
   @Override
   public long durableIndex() {
-    return engine.durableIndex();
+    return delegate().durableIndex();
   }
 
   @Override
   public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
-    engine.restore(pairs, appliedIndex);
+    delegate().restore(pairs, appliedIndex);
   }
 
   @Override
   public long sizeBytes() {
-    return engine.sizeBytes();
+    return delegate().sizeBytes();
   }
 
   @Override
   public long allocatedBytes() {
-    return engine.allocatedBytes();
+    return delegate().allocatedBytes();
   }
 
   @Override
   public long liveBytes() {
-    return engine.liveBytes();
+    return delegate().liveBytes();
   }
 
   @Override
   public long pinnedHeapBytes() {
-    return engine.pinnedHeapBytes();
+    return delegate().pinnedHeapBytes();
   }
 
   @Override
   public void close() {
-    engine.close();
+    delegate().close();
   }
 }

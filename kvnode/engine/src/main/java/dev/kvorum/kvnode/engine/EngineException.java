@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.engine;
 
+import java.util.regex.Pattern;
+
 /** A failure of an engine; the message names the replica and the place and says what to do. */
 public final class EngineException extends RuntimeException {
 
@@ -20,11 +22,14 @@ public final class EngineException extends RuntimeException {
     public String advice() {
       return switch (this) {
         case DISK_FULL -> "; free space or grow the volume, nothing is lost";
-        case DAMAGED -> "; drop this replica here and copy it from the others again";
-        case CLOSED, NATIVE_LIBRARY, FAILED -> "";
+        case DAMAGED, CLOSED, NATIVE_LIBRARY, FAILED -> "";
       };
     }
   }
+
+  /** The texts of EIO and ENOENT: neither the JDK nor the libraries pass on an error code. */
+  private static final Pattern LOST_DATA =
+      Pattern.compile("Input/output error|No such file or directory|NoSuchFileException");
 
   private final Reason reason;
 
@@ -46,10 +51,27 @@ public final class EngineException extends RuntimeException {
     return reason == Reason.DISK_FULL;
   }
 
+  /** Whether the disk has changed or lost the engine's files, or can't read them any more. */
+  public boolean isDamage() {
+    return reason == Reason.DAMAGED
+        || (reason == Reason.FAILED && LOST_DATA.matcher(String.valueOf(getMessage())).find());
+  }
+
+  public void throwUnlessDamage() {
+    if (!isDamage()) {
+      throw this;
+    }
+  }
+
   /** For callers that wait for room and try again. */
   public void throwUnlessDiskFull() {
     if (!isDiskFull()) {
       throw this;
     }
+  }
+
+  /** The same failure, for another thread to throw. */
+  public EngineException again() {
+    return new EngineException(reason, String.valueOf(getMessage()), this);
   }
 }

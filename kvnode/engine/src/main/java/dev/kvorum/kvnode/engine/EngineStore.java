@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine;
 
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -29,6 +30,19 @@ public interface EngineStore extends AutoCloseable {
    * @param keptFreeBytes disk space that background work takes only in order to free more
    */
   default void maintain(long keptFreeBytes) {}
+
+  /**
+   * Present if damage has stopped the writes of all its engines: it has to be closed and opened
+   * again. The value has the replicas whose files are damaged; all, if that is unknown.
+   */
+  default Optional<Set<Long>> failure() {
+    return Optional.empty();
+  }
+
+  /** After {@link #close}: whether a view still uses the files, so that they can't be opened. */
+  default boolean isInUse() {
+    return false;
+  }
 
   @Override
   void close();

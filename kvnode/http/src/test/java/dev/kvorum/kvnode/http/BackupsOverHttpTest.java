@@ -43,7 +43,12 @@ class BackupsOverHttpTest {
     servers.cluster.observed =
         Optional.of(
             new ObservedCluster(
-                List.of(), Map.of(), Map.of(1L, led, 2L, led, 3L, led), Map.of(), List.of()));
+                List.of(),
+                Map.of(),
+                Map.of(1L, led, 2L, led, 3L, led),
+                Map.of(),
+                List.of(),
+                List.of()));
   }
 
   @AfterEach

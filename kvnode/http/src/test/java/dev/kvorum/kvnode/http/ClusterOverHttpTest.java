@@ -57,6 +57,7 @@ class ClusterOverHttpTest {
                 Map.of(FakeCluster.FIRST, new NodeSeen(true, 0)),
                 Map.of(1L, new ShardSummary(7, Map.of(5L, new ReplicaSummary(true, 9, true, 0)))),
                 Map.of(1L, new OperationImpact(FakeCluster.NOW_MILLIS, 10, 0, 4, 2048)),
+                List.of(),
                 List.of()));
   }
 

@@ -157,7 +157,12 @@ class GuardedRestoresOverHttpTest {
     servers.cluster.observed =
         Optional.of(
             new ObservedCluster(
-                List.of(), Map.of(), Map.of(1L, shard, 2L, shard, 3L, shard), Map.of(), List.of()));
+                List.of(),
+                Map.of(),
+                Map.of(1L, shard, 2L, shard, 3L, shard),
+                Map.of(),
+                List.of(),
+                List.of()));
   }
 
   private static String plan(String name, String conditions) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  *     member
  * @param fetches entries that are no longer in memory
  * @param snapshotsTo ids of replicas that need a snapshot and were heard recently; each is listed
- *     once, until its snapshot succeeds or fails
+ *     once, until its snapshot succeeds or fails, but one without state with each of its requests
  * @param chunks received parts of a snapshot from the leader
  */
 public record Effects(

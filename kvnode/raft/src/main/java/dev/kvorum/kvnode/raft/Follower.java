@@ -66,6 +66,9 @@ final class Follower implements Role {
     if (quiet || !replicaState.mayCampaign()) {
       return this;
     }
+    if (replicaState.isStateMissing) {
+      return campaignsWithoutState() ? new PreCandidate(replicaState) : this;
+    }
     if (replicaState.isOnlyCommittedVoter()) {
       return new Candidate(replicaState, Campaign.TIMEOUT);
     }
@@ -75,6 +78,15 @@ final class Follower implements Role {
     return replicaState.isOnlyVoter()
         ? new Candidate(replicaState, Campaign.TIMEOUT)
         : new PreCandidate(replicaState);
+  }
+
+  /**
+   * Replicas with state go first. But this one may have the longest log, and then only it can pass
+   * that on.
+   */
+  private boolean campaignsWithoutState() {
+    return !replicaState.isOnlyVoter()
+        && replicaState.now() >= electionDeadline + replicaState.quorumTimeoutNanos();
   }
 
   /**
@@ -140,8 +152,7 @@ final class Follower implements Role {
       case Append append -> append(append);
       case Heartbeat heartbeat -> {
         replicaState.commitTo(heartbeat.commit());
-        replicaState.sendWhenHardStateSynced(
-            new HeartbeatReply(heartbeat.route().back(), replicaState.term(), heartbeat.round()));
+        answerHeartbeat(heartbeat.route().back(), heartbeat.round());
       }
       case Quiesce quiesce -> quiesce(quiesce);
       case Message.SnapshotChunk chunk -> replicaState.outbox.chunk(chunk);
@@ -151,7 +162,7 @@ final class Follower implements Role {
       }
       case Message.ReadRefused reply -> replicaState.outbox.readRefused(reply.token());
       case Message.TimeoutNow _ -> {
-        if (replicaState.isVoter()) {
+        if (replicaState.isVoter() && !replicaState.isStateMissing) {
           return new Candidate(replicaState, Campaign.TRANSFER);
         }
       }
@@ -161,16 +172,24 @@ final class Follower implements Role {
 
   private void quiesce(Quiesce quiesce) {
     quiet =
-        replicaState.log.last().equals(quiesce.last())
+        !replicaState.isStateMissing
+            && replicaState.log.last().equals(quiesce.last())
             && replicaState.log.persisted() == quiesce.last().index();
     if (quiet) {
       replicaState.commitTo(quiesce.last().index());
       replicaState.sendWhenHardStateSynced(
           new QuiesceReply(quiesce.route().back(), replicaState.term(), quiesce.round()));
     } else {
-      replicaState.sendWhenHardStateSynced(
-          new HeartbeatReply(quiesce.route().back(), replicaState.term(), quiesce.round()));
+      answerHeartbeat(quiesce.route().back(), quiesce.round());
     }
+  }
+
+  private void answerHeartbeat(Message.Route toLeader, long round) {
+    replicaState.sendWhenHardStateSynced(
+        replicaState.isStateMissing
+            ? new Message.StateMissing(
+                toLeader, replicaState.term(), round, replicaState.wantsSnapshot)
+            : new HeartbeatReply(toLeader, replicaState.term(), round));
   }
 
   /** A snapshot became the beginning of the log. */

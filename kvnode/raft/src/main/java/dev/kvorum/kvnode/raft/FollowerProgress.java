@@ -12,7 +12,16 @@ final class FollowerProgress {
     SNAPSHOT
   }
 
+  /** What the peer has last said about its state machine. */
+  enum State {
+    PRESENT,
+    MISSING,
+    /** Missing, and the peer would install a snapshot now. */
+    REQUESTED
+  }
+
   private Mode mode = Mode.PROBE;
+  private State state = State.PRESENT;
 
   /** The peer has synced all entries up to this index. Invariant: never falls. */
   private long match;
@@ -74,7 +83,19 @@ final class FollowerProgress {
 
   /** Whether the peer has synced the whole log and nothing is in flight to it. */
   boolean hasAll(long lastIndex) {
-    return mode == Mode.REPLICATE && inflights.isEmpty() && match == lastIndex;
+    return hasState() && mode == Mode.REPLICATE && inflights.isEmpty() && match == lastIndex;
+  }
+
+  void state(State next) {
+    state = next;
+  }
+
+  boolean hasState() {
+    return state == State.PRESENT;
+  }
+
+  boolean takesSnapshot() {
+    return state != State.MISSING;
   }
 
   /**

@@ -54,7 +54,7 @@ final class Leader implements Role {
   }
 
   boolean acceptsProposals() {
-    return !leadershipTransfer.isUnderWay();
+    return !leadershipTransfer.isUnderWay() && !replicaState.isStateMissing;
   }
 
   LogPosition propose(EntryKind kind, byte[] data) {
@@ -225,7 +225,9 @@ final class Leader implements Role {
    * itself as caught up.
    */
   boolean isCaughtUp(long replicaId) {
-    return replicaId == replicaState.id || !isQuiescent() && replication.isCaughtUp(replicaId);
+    return replicaId == replicaState.id
+        ? !replicaState.isStateMissing
+        : !isQuiescent() && replication.isCaughtUp(replicaId);
   }
 
   @Override
@@ -239,7 +241,9 @@ final class Leader implements Role {
       return new Follower(replicaState, HardState.NOBODY); // CheckQuorum (thesis §6.2)
     }
     leadershipTransfer.tick();
-    if (replicaState.diskIsSlow() && acceptsProposals()) {
+    if (replicaState.isStateMissing) {
+      transferToBest();
+    } else if (replicaState.diskIsSlow() && acceptsProposals()) {
       transferToFasterDisk();
     }
     replication.checkTimeouts();
@@ -310,7 +314,11 @@ final class Leader implements Role {
         acknowledged(peer, rejected.round());
         replication.stepBack(peer, rejected);
       }
-      case Message.HeartbeatReply heard -> acknowledged(peer, heard.round());
+      case Message.HeartbeatReply heard -> {
+        peer.state(FollowerProgress.State.PRESENT);
+        acknowledged(peer, heard.round());
+      }
+      case Message.StateMissing missing -> stateMissing(peer, missing);
       case Message.QuiesceReply agreed -> {
         acknowledged(peer, agreed.round());
         peer.quiesceAcked(agreed.round());
@@ -326,6 +334,18 @@ final class Leader implements Role {
       case Message.SnapshotReply _ -> {} // handled by the driver
     }
     return this;
+  }
+
+  private void stateMissing(FollowerProgress peer, Message.StateMissing missing) {
+    wake();
+    peer.state(
+        missing.wantsSnapshot()
+            ? FollowerProgress.State.REQUESTED
+            : FollowerProgress.State.MISSING);
+    acknowledged(peer, missing.round());
+    if (missing.wantsSnapshot()) {
+      replicaState.outbox.snapshotTo(missing.route().from());
+    }
   }
 
   /**

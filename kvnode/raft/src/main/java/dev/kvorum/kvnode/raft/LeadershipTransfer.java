@@ -53,6 +53,7 @@ final class LeadershipTransfer {
   long bestSuccessor() {
     return peers.entrySet().stream()
         .filter(peer -> replicaState.members().voters().contains(peer.getKey()))
+        .filter(peer -> peer.getValue().hasState())
         .filter(peer -> peer.getValue().ackedRound() >= leadershipRounds.confirmed())
         .max(
             Comparator.comparingLong(

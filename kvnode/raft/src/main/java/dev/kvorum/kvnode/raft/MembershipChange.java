@@ -49,6 +49,6 @@ final class MembershipChange {
 
   private boolean isHeard(long voter) {
     FollowerProgress peer = leader.peers().get(voter);
-    return peer == null ? voter == replicaState.id : leader.isHeard(peer);
+    return peer == null ? voter == replicaState.id : peer.hasState() && leader.isHeard(peer);
   }
 }

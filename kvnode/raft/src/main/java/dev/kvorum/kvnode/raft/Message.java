@@ -94,6 +94,15 @@ public sealed interface Message {
   record HeartbeatReply(Route route, long term, long round) implements ToLeader {}
 
   /**
+   * Replaces the reply to a heartbeat while the sender has its log and its vote, but has lost the
+   * state that the log follows (safety rule D1).
+   *
+   * @param wantsSnapshot whether it would install a snapshot now
+   */
+  record StateMissing(Route route, long term, long round, boolean wantsSnapshot)
+      implements ToLeader {}
+
+  /**
    * A heartbeat that asks for quiescence: the leader's log ends at {@code last} and is committed up
    * to there. A follower with the same log agrees and becomes quiescent; for any other it is a
    * plain heartbeat (safety rule 6).

@@ -44,8 +44,8 @@ public final class RaftCore {
           case AFTER_TIMEOUT -> new Follower(replicaState, HardState.NOBODY);
           case IMMEDIATE -> Follower.campaigningAtOnce(replicaState);
         };
-    handedToApply = restoredState.applied();
-    applied = restoredState.applied();
+    handedToApply = replicaState.commit();
+    applied = replicaState.commit();
   }
 
   /**
@@ -111,7 +111,8 @@ public final class RaftCore {
    */
   public boolean markCommitted(LogPosition entry) {
     boolean isDue =
-        entry.index() > applied
+        hasState()
+            && entry.index() > applied
             && entry.index() <= replicaState.log.persisted()
             && replicaState.log.matches(entry);
     if (isDue) {
@@ -277,12 +278,31 @@ public final class RaftCore {
   }
 
   /**
-   * A snapshot from the leader is complete and durable here. It becomes the beginning of the log
-   * unless the commit index has already reached it.
+   * False from a start without the state that the log follows, until a snapshot has arrived.
+   * Meanwhile the replica votes and takes entries, but applies none (safety rule D1).
+   */
+  public boolean hasState() {
+    return !replicaState.isStateMissing;
+  }
+
+  /** Sets whether a replica without state asks its leader for a snapshot. */
+  public void setWantsSnapshot(boolean wants) {
+    replicaState.wantsSnapshot = wants;
+  }
+
+  /** Whether a snapshot at this index has something that log and state machine here lack. */
+  public boolean needsSnapshotAt(long index) {
+    return hasState() ? index > replicaState.commit() : index >= replicaState.log.base().index();
+  }
+
+  /**
+   * A snapshot from the leader is complete and durable here. It becomes the beginning of the log if
+   * {@link #needsSnapshotAt} its index.
    */
   public SnapshotVerdict snapshotReceived(SnapshotMark mark, Message.SnapshotChunk last) {
-    boolean wanted = mark.position().index() > replicaState.commit();
+    boolean wanted = needsSnapshotAt(mark.position().index());
     if (wanted) {
+      replicaState.isStateMissing = false;
       replicaState.log.resetTo(mark.position());
       replicaState.memberships.beginAt(mark.position().index(), mark.membership());
       replicaState.memberships.truncateFrom(
@@ -503,7 +523,7 @@ public final class RaftCore {
 
   private Optional<IndexRange> nextApply() {
     long upTo = Math.min(replicaState.commit(), replicaState.log.persisted());
-    if (upTo <= handedToApply) {
+    if (upTo <= handedToApply || !hasState()) {
       return Optional.empty();
     }
     var range = new IndexRange(handedToApply + 1, upTo);

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /**
  * The state of a replica at one moment, for operators, metrics and the driver.
@@ -18,6 +19,7 @@ import java.util.TreeSet;
  *     members} may be a later one
  * @param caughtUp on the leader, the replicas that are caught up, itself included; only itself
  *     while the group is quiescent
+ * @param withoutState this replica if it has lost its state, and on the leader the peers that have
  * @param quiet whether the group is quiescent: all members have the whole log and send no messages
  * @param heard on the leader, the peers that answered within the shortest election timeout
  * @param leadershipReason why this replica last became leader or stopped leading; empty if it has
@@ -39,6 +41,7 @@ public record RaftStatus(
     Map<Long, Long> match,
     Set<Long> heard,
     Set<Long> caughtUp,
+    Set<Long> withoutState,
     boolean quiet,
     Optional<LeadershipReason> leadershipReason,
     long diskWaitNanos) {
@@ -47,8 +50,14 @@ public record RaftStatus(
     Map<Long, Long> match = new TreeMap<>();
     Set<Long> heard = new TreeSet<>();
     Set<Long> caughtUp = new TreeSet<>();
+    Set<Long> withoutState = new TreeSet<>();
+    if (replicaState.isStateMissing) {
+      withoutState.add(replicaState.id);
+    }
     if (role instanceof Leader leader) {
-      caughtUp.add(replicaState.id);
+      if (!replicaState.isStateMissing) {
+        caughtUp.add(replicaState.id);
+      }
       leader
           .peers()
           .forEach(
@@ -56,6 +65,9 @@ public record RaftStatus(
                 match.put(peer, followerProgress.match());
                 if (leader.isHeard(followerProgress)) {
                   heard.add(peer);
+                }
+                if (!followerProgress.hasState()) {
+                  withoutState.add(peer);
                 }
                 if (leader.isCaughtUp(peer)) {
                   caughtUp.add(peer);
@@ -76,6 +88,7 @@ public record RaftStatus(
         match,
         heard,
         caughtUp,
+        withoutState,
         role.isQuiescent(),
         replicaState.leadershipReason(),
         replicaState.diskWaitNanos());
@@ -95,8 +108,11 @@ public record RaftStatus(
    * On the leader, how many voters may fail before no caught-up majority is left. In a quiescent
    * group all of them are caught up.
    */
-  public int spareVoters() {
-    long ready = members.voters().stream().filter(each -> quiet || caughtUp.contains(each)).count();
+  public int spareVoters(LongPredicate isRuledOut) {
+    long ready =
+        members.voters().stream()
+            .filter(each -> (quiet || caughtUp.contains(each)) && !isRuledOut.test(each))
+            .count();
     return Math.max(0, (int) ready - members.majority());
   }
 

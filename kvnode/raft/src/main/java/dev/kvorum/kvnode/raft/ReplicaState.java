@@ -44,6 +44,12 @@ final class ReplicaState {
   private long leaderlessNanos;
   private long followedInTerm;
 
+  /** Whether the state machine has lost the state that the log follows. */
+  boolean isStateMissing;
+
+  /** Whether a snapshot may replace the missing state now. */
+  boolean wantsSnapshot;
+
   /**
    * This replica grants no vote before this time: a leader's lease may rely on it (safety rule 4).
    */
@@ -71,7 +77,8 @@ final class ReplicaState {
     hardState = restoredState.hardState();
     handedToDisk = hardState;
     synced = hardState;
-    commit = restoredState.applied();
+    isStateMissing = restoredState.applied() < restoredState.base().index();
+    commit = Math.max(restoredState.applied(), restoredState.base().index());
     noVoteBefore = startOptions.nowNanos() + (hasFollowedNobody() ? 0 : options.electionMinNanos());
   }
 

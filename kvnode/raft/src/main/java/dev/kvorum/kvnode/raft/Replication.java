@@ -55,7 +55,10 @@ final class Replication {
     long recent =
         replicaState.now()
             - replicaState.roundTrips.timeoutTo(replicaId, replicaState.options.electionMinNanos());
-    return peer != null && isHeard(peer) && peer.isUpToDate(replicaState.log.lastIndex(), recent);
+    return peer != null
+        && peer.hasState()
+        && isHeard(peer)
+        && peer.isUpToDate(replicaState.log.lastIndex(), recent);
   }
 
   /** Looks for the last position that both logs may share (Raft §5.3, end). */
@@ -160,7 +163,7 @@ final class Replication {
 
   /** Only for a peer that answers: no snapshot is made for one that is down, however long. */
   private void sendSnapshot(long replicaId, FollowerProgress peer) {
-    if (isHeard(peer)) {
+    if (isHeard(peer) && peer.takesSnapshot()) {
       peer.awaitSnapshot();
       replicaState.outbox.snapshotTo(replicaId);
     }

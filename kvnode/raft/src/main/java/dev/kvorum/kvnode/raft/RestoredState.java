@@ -11,7 +11,8 @@ import java.util.List;
  * @param membershipEntries the membership entries of the log after the base, in order
  * @param terms the first position of each term after the base, in order
  * @param lastIndex index of the last entry, or of the base
- * @param applied index up to which the state machine has applied; at least the base's
+ * @param applied index up to which the state machine has applied; below the base's if its state is
+ *     lost, so that it needs a snapshot
  */
 public record RestoredState(
     LogPosition base,

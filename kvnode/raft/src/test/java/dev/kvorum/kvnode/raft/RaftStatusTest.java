@@ -13,22 +13,24 @@ class RaftStatusTest {
 
   @Test
   void votersBeyondAMajorityAreSpare() {
-    assertEquals(1, leader(THREE, Set.of(1L, 2L, 3L), false).spareVoters());
-    assertEquals(0, leader(THREE, Set.of(1L, 2L), false).spareVoters());
-    assertEquals(0, leader(THREE, Set.of(1L), false).spareVoters());
+    assertEquals(1, leader(THREE, Set.of(1L, 2L, 3L), false).spareVoters(_ -> false));
+    assertEquals(0, leader(THREE, Set.of(1L, 2L), false).spareVoters(_ -> false));
+    assertEquals(0, leader(THREE, Set.of(1L), false).spareVoters(_ -> false));
     assertEquals(
         2,
-        leader(Membership.of(1L, 2L, 3L, 4L, 5L), Set.of(1L, 2L, 3L, 4L, 5L), false).spareVoters());
+        leader(Membership.of(1L, 2L, 3L, 4L, 5L), Set.of(1L, 2L, 3L, 4L, 5L), false)
+            .spareVoters(_ -> false));
   }
 
   @Test
   void learnersAreNotSpare() {
-    assertEquals(0, leader(THREE.withLearner(4), Set.of(1L, 2L, 4L), false).spareVoters());
+    assertEquals(
+        0, leader(THREE.withLearner(4), Set.of(1L, 2L, 4L), false).spareVoters(_ -> false));
   }
 
   @Test
   void quiescentVotersAreSpareAlthoughTheLeaderHearsNobody() {
-    assertEquals(1, leader(THREE, Set.of(1L), true).spareVoters());
+    assertEquals(1, leader(THREE, Set.of(1L), true).spareVoters(_ -> false));
   }
 
   private static RaftStatus leader(Membership members, Set<Long> caughtUp, boolean quiet) {
@@ -46,6 +48,7 @@ class RaftStatusTest {
         Map.of(),
         Set.of(),
         caughtUp,
+        Set.of(),
         quiet,
         Optional.empty(),
         0);

@@ -63,9 +63,9 @@ class ClusterVerbsTest {
         """
         NODE  ORDINAL  STATE   REACHABLE  REPLICAS  LEADS  ZONE  ADDRESS         ID
         kv-0  0        member  yes        2         1      -     127.0.0.1:7081  7
-        #1    1        member  no         3         0      -     127.0.0.1:7082  17446744073709551615
-        #2    2        member  no         3         0      -     127.0.0.1:7083  101
-        #3    3        member  no         2         0      -     127.0.0.1:7084  102
+        kv-1  1        member  no         3         0      -     127.0.0.1:7082  17446744073709551615
+        kv-2  2        member  no         3         0      -     127.0.0.1:7083  101
+        kv-3  3        member  no         2         0      -     127.0.0.1:7084  102
         """,
         run(0, "nodes", "list").out());
     assertTrue(run(0, "nodes", "list", "--json").out().startsWith("[{\"id\":\"7\""));
@@ -148,9 +148,9 @@ class ClusterVerbsTest {
         """
         NODE  FEATURE LEVEL
         kv-0  4
-        #1    4
-        #2    1
-        #3    4
+        kv-1  4
+        kv-2  1
+        kv-3  4
 
         The cluster uses feature level 1, and 4 is the newest.
         The upgrade can't be finished: node 2 is old
@@ -171,9 +171,9 @@ class ClusterVerbsTest {
     assertEquals(
         """
         SHARD  KEYSPACE  HASHES             EPOCH  PHASE   CHANGE  LEADER  REPLICAS
-        0      (meta)                       1      active  -       none    kv-0 #1 #2 #3(learner)
-        1      default   00000000-7fffffff  1      active  -       kv-0    kv-0 #1(lag=31) #2
-        2      default   80000000-ffffffff  1      active  -       none    #1 #2 #3
+        0      (meta)                       1      active  -       none    kv-0 kv-1 kv-2 kv-3(learner)
+        1      default   00000000-7fffffff  1      active  -       kv-0    kv-0 kv-1(lag=31) kv-2
+        2      default   80000000-ffffffff  1      active  -       none    kv-1 kv-2 kv-3
         """,
         run(0, "shards", "list").out());
     assertTrue(run(0, "shards", "list", "--json").out().startsWith("[{\"id\":\"0\""));
@@ -186,7 +186,7 @@ class ClusterVerbsTest {
     cluster.join();
     assertEquals(
         """
-        operation 1, move shard 1 from kv-0 to #3: done in 50 ms
+        operation 1, move shard 1 from kv-0 to kv-3: done in 50 ms
         requests meanwhile 1234, failed 0, longest pause 17 ms, moved 3.0 MiB
         PHASE      AFTER
         planned    0 ms
@@ -256,9 +256,9 @@ class ClusterVerbsTest {
   void aDrainIsOverWhenTheNodeIsEmpty() throws InterruptedException {
     servers.cluster.change(new NodeJoined(55, 4, 1, "127.0.0.1:7085", ""));
     assertEquals(
-        "#4 is empty: it may be stopped for good. To let it leave: kv nodes remove 4\n",
+        "kv-4 is empty: it may be stopped for good. To let it leave: kv nodes remove 4\n",
         run(0, "nodes", "drain", "4").out());
-    assertEquals("#4 has left the cluster\n", run(0, "nodes", "remove", "55").out());
+    assertEquals("kv-4 has left the cluster\n", run(0, "nodes", "remove", "55").out());
     assertEquals(List.of(55L), servers.cluster.state().removedNodes());
   }
 
@@ -281,9 +281,9 @@ class ClusterVerbsTest {
 
   @Test
   void aDrainNeedNotBeWaitedFor() {
-    assertEquals("#3 is being drained\n", run(0, "nodes", "drain", "3", "--no-wait").out());
+    assertEquals("kv-3 is being drained\n", run(0, "nodes", "drain", "3", "--no-wait").out());
     String status = run(0, "status").out();
-    assertTrue(status.contains("#3 is draining: 2 replicas left\n"), status);
+    assertTrue(status.contains("kv-3 is draining: 2 replicas left\n"), status);
     String refused = run(3, "nodes", "remove", "3").err();
     assertTrue(refused.contains("It still has 2 replicas"), refused);
   }

@@ -25,7 +25,7 @@ class ComparisonVerbsTest {
     assertTrue(run(0, "status").out().contains(equal));
 
     Typed silent = compare(3, () -> servers.cluster.notCompared(2, "node 3 does not answer"));
-    assertTrue(silent.err().contains("#3 is silent"), silent.err());
+    assertTrue(silent.err().contains("kv-3 is silent"), silent.err());
     assertEquals(
         """
         not compared: node 3 does not answer (shards 2)
@@ -40,18 +40,18 @@ class ComparisonVerbsTest {
 
     assertEquals(
         """
-        shard 2 of default differs on #2
+        shard 2 of default differs on kv-2
           value orders/17
           expiry _w (base64url)
-          to repair: kv shards replace 2 --node '#2'
+          to repair: kv shards replace 2 --node kv-2
         replicas are not equal: 1 replica differs from the others
         """,
         compare(1, () -> servers.cluster.compared(2, 101L)).out());
-    assertTrue(run(0, "shards", "list").out().contains("#2(suspect)"));
+    assertTrue(run(0, "shards", "list").out().contains("kv-2(suspect)"));
 
     Typed replace = run(0, "shards", "replace", "2", "--node", "#2", "--no-wait");
-    assertTrue(replace.err().contains("one voter less"), replace.err());
-    assertTrue(run(0, "operations").out().contains("shard 2 anew on #2"));
+    assertTrue(replace.err().contains("one copy less"), replace.err());
+    assertTrue(run(0, "operations").out().contains("shard 2 anew on kv-2"));
   }
 
   /** Shard 1 is equal, and shard 2 ends when the command has printed its progress. */

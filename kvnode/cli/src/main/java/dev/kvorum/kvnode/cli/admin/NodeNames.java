@@ -4,13 +4,14 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
+import dev.kvorum.kvnode.cli.status.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The names of nodes: those that answer say theirs, all others are shown by their ordinals.
+ * The names of nodes: as they say them, or as the overview has them, or else their ordinals.
  *
  * @param byId in the order of the cluster
  */
@@ -27,10 +28,18 @@ public record NodeNames(Map<String, String> byId) {
   }
 
   public static NodeNames of(List<AdminResponse> answers, ClusterInfo cluster) {
+    boolean allAnswer =
+        answers.stream().filter(AdminResponse.Success.class::isInstance).count()
+            >= cluster.nodes().size();
+    return of(answers, allAnswer ? List.of() : StatusWarnings.ask(answers).members(), cluster);
+  }
+
+  static NodeNames of(List<AdminResponse> answers, List<Member> members, ClusterInfo cluster) {
     Map<String, String> names = new LinkedHashMap<>();
     for (ClusterInfo.Node node : cluster.nodes()) {
       names.put(node.id(), "#" + node.ordinal());
     }
+    members.forEach(member -> names.replace(member.id(), member.name()));
     for (AdminResponse answer : answers) {
       if (answer instanceof AdminResponse.Success success) {
         names.computeIfPresent(success.status().nodeId(), (_, _) -> success.status().name());

@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
 /** {@code kv shards replace}: rebuilds a replica on its node. */
 @Command(
     name = "replace",
-    description = "Delete a shard's replica, and copy it again from the leader to the same node.",
+    description = "Rebuild a shard's replica on its node, from a copy of the leader's.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv shards replace 3 --node node2",
       "",
-      "The shard has one voter less until the copy has caught up: keep its other nodes running."
+      "The shard has one copy less until that is done: keep its other nodes running."
     })
 final class ShardsReplace implements Callable<Integer> {
   private final CommandEnvironment commandEnvironment;
@@ -55,7 +55,7 @@ final class ShardsReplace implements Callable<Integer> {
     commandEnvironment
         .err()
         .printf(
-            "shard %d has one voter less until the new replica has caught up: keep its other nodes running%n",
+            "shard %d has one copy less until the replica is rebuilt: keep its other nodes running%n",
             shard);
     return waitingCommand.follow(answer, names, client, output, commandEnvironment).number();
   }

@@ -105,10 +105,13 @@ public final class Status implements Callable<Integer> {
         .print(
             output.isJson()
                 ? json(answers, cluster, warnings) + "\n"
-                : StatusTables.of(answers)
+                : StatusTables.of(answers, warnings.members())
                     + cluster
                         .map(json -> AdminJson.read(json, ClusterInfo.class))
-                        .map(told -> ClusterTables.changes(told, NodeNames.of(answers, told)))
+                        .map(
+                            told ->
+                                ClusterTables.changes(
+                                    told, NodeNames.of(answers, warnings.members(), told)))
                         .orElse("")
                     + warnings.text());
     commandEnvironment.out().flush();

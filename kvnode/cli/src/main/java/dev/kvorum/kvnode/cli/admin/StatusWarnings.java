@@ -6,6 +6,7 @@ import dev.kvorum.client.admin.WarningList;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.RequestFailedException;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
+import dev.kvorum.kvnode.cli.status.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.Set;
  * @param overview empty if no node has given one
  * @param failure why not; empty where the nodes are too old to have one, or belong to no cluster
  */
-record StatusWarnings(Optional<JsonNode> overview, Optional<String> failure) {
+public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failure) {
 
   /** The node waits a second for silent ones. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -26,7 +27,7 @@ record StatusWarnings(Optional<JsonNode> overview, Optional<String> failure) {
   private static final Set<Integer> STATUSES_OF_OLD_NODES = Set.of(400, 404);
 
   /** Asks only the nodes that have just answered. */
-  static StatusWarnings ask(List<AdminResponse> answers) {
+  public static StatusWarnings ask(List<AdminResponse> answers) {
     Optional<String> failure = Optional.empty();
     for (AdminResponse answer : answers) {
       if (answer instanceof AdminResponse.Success success
@@ -45,6 +46,10 @@ record StatusWarnings(Optional<JsonNode> overview, Optional<String> failure) {
       }
     }
     return new StatusWarnings(Optional.empty(), failure);
+  }
+
+  public List<Member> members() {
+    return overview.map(Member::allOf).orElse(List.of());
   }
 
   Optional<JsonNode> json() {

@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.kvnode.cli.admin.StatusWarnings;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
+import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,11 +65,12 @@ final class LocalStatus implements Callable<Integer> {
     List<Integer> running = cluster.running();
     commandEnvironment
         .out()
-        .print(
-            running.isEmpty()
-                ? "no node is running\n"
-                : StatusTables.of(cluster.ask(running, TIMEOUT)));
+        .print(running.isEmpty() ? "no node is running\n" : tables(cluster.ask(running, TIMEOUT)));
     return ExitCode.OK;
+  }
+
+  private static String tables(List<AdminResponse> answers) {
+    return StatusTables.of(answers, StatusWarnings.ask(answers).members());
   }
 
   private static String json(LocalCluster cluster, int number) throws IOException {

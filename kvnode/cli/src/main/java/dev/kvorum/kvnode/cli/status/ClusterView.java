@@ -15,8 +15,10 @@ import java.util.TreeMap;
  * Pure.
  *
  * @param shards by id, in order
+ * @param members empty if no node has given an overview
  */
-public record ClusterView(List<StatusInfo> statuses, Collection<StatusInfo.Shard> shards) {
+public record ClusterView(
+    List<StatusInfo> statuses, Collection<StatusInfo.Shard> shards, List<Member> members) {
 
   private static final Comparator<StatusInfo.Shard> BY_AUTHORITY =
       Comparator.comparing(ClusterView::claimsLeadership)
@@ -27,6 +29,10 @@ public record ClusterView(List<StatusInfo> statuses, Collection<StatusInfo.Shard
       Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
   public static ClusterView of(List<AdminResponse> answers) {
+    return of(answers, List.of());
+  }
+
+  static ClusterView of(List<AdminResponse> answers, List<Member> members) {
     List<StatusInfo> told =
         answers.stream()
             .filter(AdminResponse.Success.class::isInstance)
@@ -41,7 +47,7 @@ public record ClusterView(List<StatusInfo> statuses, Collection<StatusInfo.Shard
             (known, other) -> BY_AUTHORITY.compare(known, other) >= 0 ? known : other);
       }
     }
-    return new ClusterView(told, List.copyOf(shards.values()));
+    return new ClusterView(told, List.copyOf(shards.values()), members);
   }
 
   public Optional<String> clusterId() {
@@ -62,6 +68,7 @@ public record ClusterView(List<StatusInfo> statuses, Collection<StatusInfo.Shard
   public String nameOf(String node) {
     Map<String, String> names = new LinkedHashMap<>();
     statuses.forEach(status -> names.putIfAbsent(status.nodeId(), status.name()));
+    members.forEach(member -> names.putIfAbsent(member.id(), member.name()));
     statuses.stream()
         .flatMap(status -> status.nodes().stream())
         .forEach(known -> names.putIfAbsent(known.id(), known.address()));

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.status;
 import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.SizeText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,35 +15,55 @@ public final class StatusTables {
 
   private StatusTables() {}
 
-  /** The tables under a line about the cluster. */
-  public static String of(List<AdminResponse> answers) {
-    ClusterView view = ClusterView.of(answers);
-    return "cluster "
-        + view.clusterId().orElse("not formed yet")
-        + ", "
-        + view.statuses().size()
-        + " of "
-        + (view.statuses().size() + silent(answers))
-        + " nodes answer\n\n"
+  /**
+   * The tables under a line about the cluster.
+   *
+   * @param members all nodes of the cluster; without them only the asked ports are shown
+   */
+  public static String of(List<AdminResponse> answers, List<Member> members) {
+    ClusterView view = ClusterView.of(answers, members);
+    List<Member> others =
+        members.stream().filter(member -> statusOf(member, answers).isEmpty()).toList();
+    long answering = view.statuses().size() + others.stream().filter(Member::answers).count();
+    long all = members.isEmpty() ? answers.size() : view.statuses().size() + others.size();
+    return "cluster %s, %d of %d nodes answer\n\n"
+            .formatted(view.clusterId().orElse("not formed yet"), answering, all)
         + nodes(answers, view)
         + details(view)
+        + (members.isEmpty() ? "" : failures(answers))
         + '\n'
         + shards(view)
         + SweepTable.of(view);
   }
 
-  private static long silent(List<AdminResponse> answers) {
-    return answers.stream().filter(AdminResponse.Failure.class::isInstance).count();
+  private static Optional<AdminResponse.Success> statusOf(
+      Member member, List<AdminResponse> answers) {
+    return answers.stream()
+        .filter(AdminResponse.Success.class::isInstance)
+        .map(AdminResponse.Success.class::cast)
+        .filter(success -> success.status().nodeId().equals(member.id()))
+        .findFirst();
   }
 
+  /** The members in their order, and then the ports of nodes that are none. */
   private static TextTable nodes(List<AdminResponse> answers, ClusterView view) {
     TextTable textTable =
         new TextTable("NODE", "STATE", "ADMIN", "LEADS", "ENGINE", "SYNC", "WAL", "FREE", "ID");
-    for (AdminResponse answer : answers) {
-      switch (answer) {
-        case AdminResponse.Success success -> node(textTable, success, view);
-        case AdminResponse.Failure failure ->
-            textTable.row("?", failure.why(), failure.endpoint().authority());
+    List<AdminResponse> rest = new ArrayList<>(answers);
+    for (Member member : view.members()) {
+      statusOf(member, answers)
+          .ifPresentOrElse(
+              success -> {
+                rest.remove(success);
+                node(textTable, success, view);
+              },
+              () -> node(textTable, member, view));
+    }
+    for (AdminResponse answer : rest) {
+      if (answer instanceof AdminResponse.Success success) {
+        node(textTable, success, view);
+      } else if (view.members().isEmpty() && answer instanceof AdminResponse.Failure failure) {
+        textTable.row("?", failure.why(), failure.endpoint().authority());
       }
     }
     return textTable;
@@ -50,20 +71,45 @@ public final class StatusTables {
 
   private static void node(TextTable textTable, AdminResponse.Success success, ClusterView view) {
     StatusInfo status = success.status();
-    long leads =
-        view.shards().stream()
-            .filter(shard -> shard.leaderNode().filter(status.nodeId()::equals).isPresent())
-            .count();
     textTable.row(
         status.name(),
         state(status),
         success.endpoint().authority(),
-        String.valueOf(leads),
+        leads(status.nodeId(), view),
         status.storage().engine(),
         status.storage().sync(),
         bytes(status.storage().walBytes()),
         bytes(status.storage().freeBytes()),
         status.nodeId());
+  }
+
+  private static void node(TextTable textTable, Member member, ClusterView view) {
+    textTable.row(
+        member.name(),
+        member.state(),
+        "-",
+        leads(member.id(), view),
+        "-",
+        member.sync().isEmpty() ? "-" : member.sync(),
+        "-",
+        member.freeBytes().isPresent() ? bytes(member.freeBytes().getAsLong()) : "-",
+        member.id());
+  }
+
+  private static String leads(String node, ClusterView view) {
+    return String.valueOf(
+        view.shards().stream()
+            .filter(shard -> shard.leaderNode().filter(node::equals).isPresent())
+            .count());
+  }
+
+  /** A port that gives no answer doesn't say whose it is. */
+  private static String failures(List<AdminResponse> answers) {
+    return answers.stream()
+        .filter(AdminResponse.Failure.class::isInstance)
+        .map(AdminResponse.Failure.class::cast)
+        .map(failure -> failure.endpoint().authority() + ": " + failure.why() + "\n")
+        .collect(Collectors.joining());
   }
 
   private static String state(StatusInfo status) {

@@ -45,13 +45,13 @@ class StatusTablesTest {
         1      default   00000000-7fffffff  node2   127.0.0.1:7083 node1 node2  0                   4     905
         2      default   80000000-ffffffff  none    127.0.0.1:7083 node1 node2  -                   2     11
         """,
-        StatusTables.of(answers));
+        StatusTables.of(answers, List.of()));
   }
 
   @Test
   void itNamesTheNodesWhoseLeaderlessReplicasMayLackWrites() throws IOException {
     List<AdminResponse> answers = List.of(sweeping(1, "true", 12), sweeping(2, "false", 14));
-    String table = StatusTables.of(answers);
+    String table = StatusTables.of(answers, List.of());
     assertEquals(
         """
         LEADERLESS SHARD  KEYSPACE  ANSWERING  MAY LACK WRITES  ALL COMPARED  DELETIONS KEPT

@@ -22,12 +22,14 @@ public final class Balancer {
           MergeProgress::next,
           KeyspaceProgress::next,
           LeavingReplicas::next,
-          SuspectLeaders::next);
+          SuspectLeaders::next,
+          SickLeaders::next);
 
   /** By priority. Each may take a voter or a leader from a shard for a moment. */
   private static final List<Function<BalancerContext, Optional<BalancerStep>>> CONCERNS =
       List.of(
           StepRetraction::next,
+          DamagePlanner::next,
           RepairPlanner::next,
           MetaMembersPlanner::next,
           FullDiskLeaders::next,

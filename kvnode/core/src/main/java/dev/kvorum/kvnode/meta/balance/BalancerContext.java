@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeCapacity;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.Placement;
@@ -46,6 +47,7 @@ final class BalancerContext implements NodeRoom.Reports {
   private final Set<Long> busy = new HashSet<>();
   private final Map<String, TreeSet<Long>> waiting = new LinkedHashMap<>();
   private final Map<Long, LeaderPreference> leaderPreferences = new HashMap<>();
+  private final Map<Long, Set<Long>> cutOff = new HashMap<>();
   private final PlannedLayout plannedLayout;
   private @Nullable NodeRoom room;
 
@@ -80,6 +82,19 @@ final class BalancerContext implements NodeRoom.Reports {
               }
             });
     plannedLayout = new PlannedLayout(state, nodes);
+    seen.health()
+        .forEach(
+            (node, health) -> health.cutOffFrom().forEach(other -> noteBrokenLink(node, other)));
+  }
+
+  private void noteBrokenLink(long one, long other) {
+    cutOff.computeIfAbsent(one, _ -> new HashSet<>()).add(other);
+    cutOff.computeIfAbsent(other, _ -> new HashSet<>()).add(one);
+  }
+
+  /** The number of running nodes that a node can't reach, or that can't reach it. */
+  int brokenLinks(long node) {
+    return cutOff.getOrDefault(node, Set.of()).size();
   }
 
   ClusterState state() {
@@ -187,6 +202,14 @@ final class BalancerContext implements NodeRoom.Reports {
     return seen.nodes().getOrDefault(node, UNSEEN);
   }
 
+  NodeHealth health(long node) {
+    return seen.health().getOrDefault(node, NodeHealth.SOUND);
+  }
+
+  boolean isDamaged(Placement place) {
+    return health(place.node()).damageOf(place.replica()).isPresent();
+  }
+
   boolean isDiskFull(long node) {
     return capacity(node).diskFull();
   }
@@ -241,6 +264,7 @@ final class BalancerContext implements NodeRoom.Reports {
   boolean isCaughtUp(ShardDescriptor shard, Placement place) {
     return seenOf(shard, place)
         .filter(replica -> replica.heard() && replica.awaited() == Awaited.NOTHING)
+        .filter(_ -> !health(place.node()).rulesOut(place.replica()))
         .filter(replica -> replica.lag() <= balancerLimits.caughtUpEntries())
         .isPresent();
   }
@@ -313,7 +337,7 @@ final class BalancerContext implements NodeRoom.Reports {
             ownReport ->
                 ownReport.adopting()
                     || ownReport.epoch() < newest && !isBehindWithoutChild(shard, place))
-        .orElse(place.standing() == IntendedRole.VOTER);
+        .orElse(place.standing() == IntendedRole.VOTER && !isDamaged(place));
   }
 
   /**
@@ -362,6 +386,7 @@ final class BalancerContext implements NodeRoom.Reports {
         Comparator.comparing((Placement voter) -> shard.isSuspect(voter.node()))
             .thenComparing(voter -> !takesReplica(voter.node()))
             .thenComparing(voter -> isDiskFull(voter.node()))
+            .thenComparing(voter -> preference.isRuledOutByHealth(voter.node()))
             .thenComparing(voter -> !preference.isEligible(voter.node()))
             .thenComparing(voter -> isInLeaderBackoff(voter.node()))
             .thenComparing(voter -> ledBy(voter.node()));

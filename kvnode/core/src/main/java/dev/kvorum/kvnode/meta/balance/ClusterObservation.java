@@ -1,8 +1,12 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeCapacity;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.UnwrittenShard;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ import java.util.Set;
  *     asked again
  * @param receipts of running operations, as counted so far
  * @param hourOver dropped keyspaces that were kept for another hour
+ * @param health by node
  */
 public record ClusterObservation(
     long nowMillis,
@@ -33,7 +38,8 @@ public record ClusterObservation(
     Set<Long> transferring,
     Map<Long, OperationImpact> receipts,
     Set<Long> hourOver,
-    RoundTripMatrix roundTrips) {
+    RoundTripMatrix roundTrips,
+    Map<Long, NodeHealth> health) {
 
   /**
    * @param silentMillis the time since the observer last heard from it; 0 if it is reachable
@@ -162,6 +168,23 @@ public record ClusterObservation(
     transferring = Set.copyOf(transferring);
     receipts = Map.copyOf(receipts);
     hourOver = Set.copyOf(hourOver);
+    health = Map.copyOf(health);
+  }
+
+  /** The replicas that await a copy of their data, or are sick. */
+  public List<Long> behind(ClusterState state) {
+    return state.shards().stream()
+        .flatMap(shard -> shard.replicas().stream().filter(place -> isBehind(shard, place)))
+        .map(Placement::replica)
+        .toList();
+  }
+
+  private boolean isBehind(ShardDescriptor shard, Placement place) {
+    return health.getOrDefault(place.node(), NodeHealth.SOUND).rulesOut(place.replica())
+        || Optional.ofNullable(shards.get(shard.id()))
+            .map(seen -> seen.replicas().get(place.replica()))
+            .filter(replica -> replica.awaited() != Awaited.NOTHING)
+            .isPresent();
   }
 
   OperationImpact receipt(long operation) {

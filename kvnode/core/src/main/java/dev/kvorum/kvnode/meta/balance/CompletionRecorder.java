@@ -93,7 +93,7 @@ final class CompletionRecorder {
 
   private static Optional<BalancerStep> node(BalancerContext balancerContext, NodeInfo node) {
     ClusterObservation.NodeSeen seen = balancerContext.seenOf(node.id());
-    if (node.state().isDead() && seen.reachable()) {
+    if (node.state().isDead() && seen.reachable() && !node.givenUp()) {
       return balancerContext.commit(new NodeRevived(node.id()), node.label() + " answers again");
     }
     if (node.state().isDead()

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Placement;
@@ -14,9 +15,9 @@ import java.util.OptionalLong;
 
 /**
  * Says which voters of one shard should lead it: those that are no suspects, if one is reachable;
- * among them those with room on their disks, if one has; among them those in the preferred zones,
- * if one there is reachable, and among them those that are near a majority. A write takes the
- * leader's round trip to a majority.
+ * among them those with room on their disks, if one has; among them the healthiest; among them
+ * those in the preferred zones, if one there is reachable, and among them those that are near a
+ * majority. A write takes the leader's round trip to a majority.
  *
  * <p>A leader may stay up to twice the margin that a new one must keep. Otherwise a round trip that
  * varies around the limit moves the leadership back and forth.
@@ -41,6 +42,7 @@ final class LeaderPreference {
   private final Optional<Long> nearest;
   private final boolean anyIsSound;
   private final boolean anyHasRoom;
+  private final Optional<Ailments> fewestAilments;
 
   LeaderPreference(BalancerContext cluster, ShardDescriptor shard) {
     this.cluster = cluster;
@@ -59,10 +61,12 @@ final class LeaderPreference {
     anyHasRoom =
         trusted.stream()
             .anyMatch(node -> cluster.seenOf(node).reachable() && !cluster.isDiskFull(node));
-    List<Long> usable =
+    List<Long> withRoom =
         trusted.stream()
             .filter(node -> cluster.takesReplica(node) && !isRuledOutByDisk(node))
             .toList();
+    fewestAilments = withRoom.stream().map(this::ailments).min(Ailments.FEWEST_FIRST);
+    List<Long> usable = withRoom.stream().filter(node -> !isRuledOutByHealth(node)).toList();
     List<Long> preferred = usable.stream().filter(this::isInLeaderZone).toList();
     candidates = preferred.isEmpty() ? usable : preferred;
     nearest =
@@ -83,6 +87,7 @@ final class LeaderPreference {
   boolean mayTakeOverAtOnce(long node) {
     return cluster.seenOf(node).reachable()
         && !isRuledOutAsSuspect(node)
+        && !isRuledOutByHealth(node)
         && !cluster.seen().flapping().contains(node)
         && cluster.state().moveOf(shard.id()).filter(move -> removes(move, node)).isEmpty();
   }
@@ -101,6 +106,9 @@ final class LeaderPreference {
     if (isRuledOutByDisk(node)) {
       return Optional.of("its disk is full");
     }
+    if (isRuledOutByHealth(node)) {
+      return Optional.of(cluster.health(node).sickness().orElse("a node that runs can't reach it"));
+    }
     if (!candidates.contains(node)) {
       return Optional.of(
           "it is outside the preferred zones (%s)"
@@ -117,6 +125,29 @@ final class LeaderPreference {
   /** 0 if it is unknown. */
   long majorityMicros(long node) {
     return majorityMicros.getOrDefault(node, 0L);
+  }
+
+  /** If all voters are equally sick, none is ruled out. */
+  boolean isRuledOutByHealth(long node) {
+    return fewestAilments
+        .filter(fewest -> Ailments.FEWEST_FIRST.compare(ailments(node), fewest) > 0)
+        .isPresent();
+  }
+
+  /** What makes a node a bad leader, the worst first. */
+  private record Ailments(boolean isRuledOut, int brokenLinks, boolean isSlow) {
+    static final Comparator<Ailments> FEWEST_FIRST =
+        Comparator.comparing(Ailments::isRuledOut)
+            .thenComparingInt(Ailments::brokenLinks)
+            .thenComparing(Ailments::isSlow);
+  }
+
+  private Ailments ailments(long node) {
+    NodeHealth health = cluster.health(node);
+    return new Ailments(
+        health.rulesOut(shard.replicaOn(node).orElse(0)),
+        cluster.brokenLinks(node),
+        health.isSlow());
   }
 
   private boolean isRuledOutAsSuspect(long node) {

@@ -40,14 +40,20 @@ final class LeavingReplicas {
       }
       return isReplaced;
     }
+    // A damaged replica can't be read to its end. Each voter takes over what it can get.
+    boolean isDamaged = balancerContext.isDamaged(place);
     long compared =
         shard.voters().stream()
             .flatMap(voter -> balancerContext.ownReport(shard, voter).stream())
             .filter(report -> report.epoch() == shard.epoch())
             .flatMap(report -> report.leaderless().stream())
-            .filter(report -> report.sweptNodes().contains(place.node()))
+            .filter(
+                report ->
+                    isDamaged
+                        ? !report.sweptNodes().isEmpty()
+                        : report.sweptNodes().contains(place.node()))
             .count();
-    return compared >= shard.majority();
+    return compared >= (isDamaged ? shard.voters().size() : shard.majority());
   }
 
   private static Optional<BalancerStep> release(

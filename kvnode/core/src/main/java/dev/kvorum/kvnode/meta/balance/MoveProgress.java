@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Operation.Move;
+import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationCommand.Abort;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.Replacement;
@@ -43,9 +44,24 @@ final class MoveProgress {
     if (vain.isPresent()) {
       return abort(balancerContext, move, vain.get());
     }
+    if (move.inPlace()) {
+      return awaitRebuild(balancerContext, move, shard);
+    }
     return balancerContext.hasCaughtUpMajority(shard)
         ? step(balancerContext, move, shard)
         : Optional.empty();
+  }
+
+  /** The replica's node does the work, when no suspect leads. */
+  private static Optional<BalancerStep> awaitRebuild(
+      BalancerContext cluster, Move move, ShardDescriptor shard) {
+    if (!cluster.health(move.to()).rebuilt().contains(move.id())) {
+      var _ = SuspectLeaders.delaysCopy(cluster, shard);
+      return Optional.empty();
+    }
+    return cluster.commit(
+        new OperationCommand.Rebuilt(move.id(), cluster.seen().receipt(move.id()), cluster.now()),
+        "operation %d has ended".formatted(move.id()));
   }
 
   private static Optional<BalancerStep> step(
@@ -80,6 +96,9 @@ final class MoveProgress {
 
   private static Optional<BalancerStep> removeReplaced(
       BalancerContext balancerContext, ShardDescriptor shard, Placement old, String why) {
+    if (old.standing() == IntendedRole.LEAVING) {
+      return Optional.empty(); // a leaderless one, which is let go first
+    }
     if (!balancerContext.takesReplica(old.node())) {
       balancerContext.addBlocked(
           "%s has to answer before its replica is replaced"
@@ -116,13 +135,31 @@ final class MoveProgress {
     if (copies && balancerContext.isDiskFull(move.to())) {
       return Optional.of(FILLED);
     }
+    if (balancerContext.state().isLeaderless(shard)
+        && move.arrivingIn(shard)
+            .filter(place -> !votes && DamagePlanner.wantsRepair(balancerContext, place))
+            .isPresent()) {
+      return Optional.of("the new replica is damaged");
+    }
     if (move.isReplacement()) {
       // Also after a removal that was taken back: a running move keeps the shard from its repair.
       return shard
           .place(move.replaces())
-          .flatMap(old -> Replacement.obstacle(balancerContext.state(), shard, old));
+          .flatMap(
+              old ->
+                  balancerContext.state().isLeaderless(shard)
+                      ? withoutLeaderlessMajority(balancerContext, shard)
+                      : Replacement.obstacle(balancerContext.state(), shard, old));
     }
     return move.isPastCommit() ? Optional.empty() : withoutCause(balancerContext, move, shard);
+  }
+
+  private static Optional<String> withoutLeaderlessMajority(
+      BalancerContext cluster, ShardDescriptor shard) {
+    return shard.votingNodes().stream()
+        .filter(cluster::isDead)
+        .findFirst()
+        .map(node -> cluster.label(node) + " is dead");
   }
 
   /**

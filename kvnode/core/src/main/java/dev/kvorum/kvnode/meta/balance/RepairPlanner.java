@@ -88,9 +88,9 @@ final class RepairPlanner {
   }
 
   /**
-   * The voter to remove: on a dead node first, then on one that is silent, drains, has a suspect,
-   * shares its zone, is full, or has the most replicas. If only one is to stay, a suspect goes
-   * right after the dead: no other replica could repair it later.
+   * The voter to remove: on a dead node first, then a damaged one, then on one that is silent,
+   * drains, has a suspect, shares its zone, is full, or has the most replicas. If only one is to
+   * stay, a suspect goes right after the dead: no other replica could repair it later.
    */
   private static Placement leastUseful(BalancerContext balancerContext, ShardDescriptor shard) {
     List<Long> nodes = shard.votingNodes();
@@ -99,6 +99,7 @@ final class RepairPlanner {
     return shard.voters().stream()
         .min(
             Comparator.comparing((Placement place) -> !balancerContext.isDead(place.node()))
+                .thenComparing(place -> !balancerContext.isDamaged(place))
                 .thenComparing(place -> !(keepsOne && shard.isSuspect(place.node())))
                 .thenComparing(place -> balancerContext.seenOf(place.node()).reachable())
                 .thenComparing(place -> !balancerContext.isDraining(place.node()))

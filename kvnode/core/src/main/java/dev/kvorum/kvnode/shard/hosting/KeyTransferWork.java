@@ -120,7 +120,9 @@ final class KeyTransferWork {
   }
 
   private boolean mayBeSwept(LocalReplica localReplica) {
-    return localReplica.engine().sweeper().isDue() && !lineage.isNeeded(localReplica.replica());
+    return localReplica.engine().sweeper().isDue()
+        && !lineage.isNeeded(localReplica.replica())
+        && !lineage.mayBeNeededUnseen(localReplica);
   }
 
   private void begin(LocalReplica localReplica) {
@@ -183,12 +185,12 @@ final class KeyTransferWork {
         });
   }
 
-  /** Returns nothing if the replica has left this node meanwhile. */
+  /** Returns nothing if the replica has left this node meanwhile, or an engine is damaged. */
   private static Optional<TransferSlice> find(Search search, RaftReplica replica) {
     try {
       return search.find();
     } catch (EngineException e) {
-      if (replica.hasEnded()) {
+      if (replica.hasEnded() || e.isDamage()) {
         return Optional.empty();
       }
       throw e;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.transfer.KeyTransfer;
 import dev.kvorum.kvnode.engine.transfer.SourceEngine;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
@@ -28,8 +29,8 @@ import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The dependencies between the replicas of one node after splits and merges. Nothing of it is
@@ -74,8 +76,11 @@ final class LocalLineage implements ShardLineage {
   /** Donors that are needed by a merge which is about to be applied, by the target's engine. */
   private final Map<Engine, Long> claims = new ConcurrentHashMap<>();
 
-  /** Where the log of each replica began when the node started. */
-  private final Map<Long, LogBase> recovered = new HashMap<>();
+  /** Where the log of each replica began when the node started, or the replica was restarted. */
+  private final Map<Long, LogBase> recovered = new ConcurrentHashMap<>();
+
+  /** Replicas that were added without their engine's files. */
+  private final Set<Long> withoutFiles = ConcurrentHashMap.newKeySet();
 
   /**
    * @param parent replica whose engine holds the child's first keys
@@ -92,10 +97,60 @@ final class LocalLineage implements ShardLineage {
     this.wal = wal;
     this.events = events;
     this.review = review;
-    for (RecoveredReplica replica : wal.recovered()) {
-      recovered.put(replica.replica(), replica.base());
-      replica.base().parent().ifPresent(parent -> parents.put(replica.replica(), parent.replica()));
+    wal.recovered().forEach(this::recovered);
+  }
+
+  /** A replica is in the log, and yet to be opened. */
+  void recovered(RecoveredReplica log) {
+    recovered.put(log.replica(), log.base());
+    log.base()
+        .parent()
+        .ifPresentOrElse(
+            parent -> parents.put(log.replica(), parent.replica()),
+            () -> parents.remove(log.replica()));
+  }
+
+  /** The engine of a replica is closed. Forgets what a start of the node wouldn't know of it. */
+  void closed(long replica) {
+    Optional<LocalReplica> closed = Optional.ofNullable(byReplica.remove(replica));
+    closed.ifPresent(found -> claims.remove(found.engine()));
+    if (closed.flatMap(LocalReplica::opened).isEmpty() && !recovered.containsKey(replica)) {
+      parents.remove(replica);
     }
+    withoutFiles.remove(replica);
+    pendingChildren.values().removeIf(child -> child.parent().replica() == replica);
+  }
+
+  /**
+   * The replicas that have to stop with one that has stopped. If others may read its engine, or
+   * begin to at any moment as it is frozen, these are all of its keyspace.
+   */
+  List<Long> stoppingWith(long replica) {
+    return find(replica)
+        .filter(stopped -> !isWithoutState(stopped))
+        .filter(
+            stopped ->
+                isNeeded(replica)
+                    || stopped.state().filter(state -> state.frozen().isEmpty()).isEmpty())
+        .stream()
+        .flatMap(this::neighbours)
+        .map(LocalReplica::replica)
+        .sorted()
+        .toList();
+  }
+
+  /** Whether a replica of the keyspace has files that nobody has read: they may need this one. */
+  boolean mayBeNeededUnseen(LocalReplica localReplica) {
+    return !withoutFiles.isEmpty() && neighbours(localReplica).anyMatch(this::isWithoutState);
+  }
+
+  private Stream<LocalReplica> neighbours(LocalReplica of) {
+    return byReplica.values().stream().filter(other -> other.keyspace() == of.keyspace());
+  }
+
+  private boolean isWithoutState(LocalReplica localReplica) {
+    return withoutFiles.contains(localReplica.replica())
+        && localReplica.raftReplica().map(RaftReplica::isStateMissing).orElse(true);
   }
 
   Collection<LocalReplica> replicas() {
@@ -109,6 +164,9 @@ final class LocalLineage implements ShardLineage {
   /** Adds a replica that is to be opened, with its own engine. */
   LocalReplica add(ClusterState map, ShardDescriptor shard, long replica, Engine own) {
     var engine = new TransferringEngine(own);
+    if (own instanceof RebuiltEngine) {
+      withoutFiles.add(replica);
+    }
     var localReplica =
         new LocalReplica(shard.id(), keyspaceOf(map, shard), replica, engine, Optional.empty());
     byReplica.put(replica, localReplica);
@@ -122,6 +180,9 @@ final class LocalLineage implements ShardLineage {
    * @param founds whether the replica is one of those that the cluster was formed with
    */
   Optional<Origin> prepare(LocalReplica localReplica, boolean founds) {
+    if (isWithoutState(localReplica)) {
+      return Optional.of(new Origin.WithoutState());
+    }
     Optional<KeyTransfer> halfway = localReplica.engine().transfer();
     if (halfway.isPresent()) {
       return resume(localReplica, halfway.get());
@@ -130,6 +191,9 @@ final class LocalLineage implements ShardLineage {
         parents.containsKey(localReplica.replica())
             || pendingChildren.containsKey(localReplica.replica());
     if (isChild && localReplica.engine().appliedIndex() == 0) { // otherwise it was made before
+      Optional.ofNullable(recovered.get(localReplica.replica()))
+          .flatMap(LogBase::parent)
+          .ifPresent(parent -> checkSource(parent.replica(), parent.index()));
       return Optional.ofNullable(pendingChildren.get(localReplica.replica()))
           .map(pendingChild -> prepareChild(localReplica, pendingChild));
     }
@@ -181,6 +245,7 @@ final class LocalLineage implements ShardLineage {
    * send, and takes no snapshot while it is needed.
    */
   private Optional<Origin> resume(LocalReplica localReplica, KeyTransfer halfway) {
+    checkSource(halfway.source(), halfway.sourceIndex());
     Optional<LocalReplica> open =
         find(halfway.source()).filter(other -> other.opened().isPresent());
     open.flatMap(LocalReplica::raftReplica)
@@ -192,6 +257,29 @@ final class LocalLineage implements ShardLineage {
             _ -> localReplica.engine().awaitsSource()) // not after an attempt that found no room
         .ifPresent(other -> localReplica.engine().resume(source(other, rangeOf(halfway))));
     return source.map(_ -> new Origin.NewMember());
+  }
+
+  /**
+   * Throws if a replica has lost the keys that it gave away at an index: it is gone, without state,
+   * or was replaced by a snapshot. The one that was to take them over has then lost its state, too.
+   */
+  private void checkSource(long source, long index) {
+    Optional<LocalReplica> found = find(source);
+    Optional<ShardState> applied =
+        found.filter(other -> other.engine().appliedIndex() >= index).flatMap(LocalReplica::state);
+    boolean hasLostKeys =
+        applied
+            .filter(state -> state.frozen().filter(frozen -> frozen.index() == index).isEmpty())
+            .filter(_ -> !found.orElseThrow().engine().sweeper().hasOrphanedPairsOf(index))
+            .isPresent();
+    if (hasLostKeys || hasTombstone(source) || found.filter(this::isWithoutState).isPresent()) {
+      throw new EngineException(
+          EngineException.Reason.DAMAGED,
+          "replica %d, from which it takes over keys, has lost them".formatted(source));
+    }
+    if (applied.isPresent()) {
+      expectChildren(found.orElseThrow());
+    }
   }
 
   private Origin prepareChild(LocalReplica localReplica, PendingChild pendingChild) {
@@ -242,14 +330,19 @@ final class LocalLineage implements ShardLineage {
     byReplica.put(localReplica.replica(), opened);
     pendingChildren.remove(localReplica.replica());
     lastSplitIndex(localReplica.replica()).ifPresent(raftReplica::knowCommitted);
-    // Only an engine that has applied the split itself still has the child's keys. One that was
-    // replaced by a later snapshot doesn't, even if it has split again since.
-    opened.state().stream()
-        .flatMap(state -> state.children().stream())
-        .filter(
-            childOrigin -> localReplica.engine().sweeper().hasOrphanedPairsOf(childOrigin.index()))
-        .forEach(childOrigin -> expect(childOrigin, opened));
+    expectChildren(opened);
     review.run();
+  }
+
+  /**
+   * Only an engine that has applied the split itself still has the child's keys. One that was
+   * replaced by a later snapshot doesn't, even if it has split again since.
+   */
+  private void expectChildren(LocalReplica parent) {
+    parent.state().stream()
+        .flatMap(state -> state.children().stream())
+        .filter(childOrigin -> parent.engine().sweeper().hasOrphanedPairsOf(childOrigin.index()))
+        .forEach(childOrigin -> expect(childOrigin, parent));
   }
 
   /**
@@ -267,6 +360,7 @@ final class LocalLineage implements ShardLineage {
   /** A replica has left this node, or is about to be removed. */
   void gone(long replica) {
     byReplica.remove(replica);
+    withoutFiles.remove(replica);
     pendingChildren.remove(replica);
     parents.remove(replica);
   }

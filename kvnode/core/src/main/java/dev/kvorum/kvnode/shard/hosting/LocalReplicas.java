@@ -2,7 +2,9 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.log.DiskSpace;
+import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -10,6 +12,7 @@ import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.hosting.ReplicaEngines.ReplicaEngine;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener.Origin;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
@@ -18,22 +21,21 @@ import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -63,10 +65,16 @@ public final class LocalReplicas {
    * Stores the replicas of a node and makes them known to the rest of it. Called in the background,
    * or before the node runs.
    */
-  public interface Storage {
+  public interface Storage extends StorageRepair {
 
-    /** Creates or finds the engine and options of a replica; called once per replica and start. */
-    ReplicaEngine openEngine(ClusterState map, ShardDescriptor shard, long replica);
+    /** Creates or finds the engine of a replica. Also called where snapshots are restored. */
+    Engine openEngine(ClusterState map, ShardDescriptor shard, long replica);
+
+    /** How the content of a shard's engines survives a restart. */
+    ReplicaOptions.Keeping keeping(ClusterState map, ShardDescriptor shard);
+
+    /** For the random choices of a replica. */
+    long nextSeed();
 
     /** Makes an opened replica available to requests and messages. */
     void register(ShardDescriptor shard, RaftReplica replica);
@@ -96,21 +104,12 @@ public final class LocalReplicas {
     }
   }
 
-  /**
-   * @param keeping how the engine's content survives a restart
-   * @param seed for the replica's random choices, different at each start
-   */
-  public record ReplicaEngine(Engine engine, ReplicaOptions.Keeping keeping, long seed) {}
-
-  private static final System.Logger LOG = System.getLogger(LocalReplicas.class.getName());
   private static final long REVIEW_NANOS = 50_000_000;
-
-  /** Each attempt to open a replica may fill the disk again. */
-  private static final long NO_ROOM_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long REPAIR_NANOS = 200_000_000;
 
   private final long self;
   private final Wal wal;
-  private final Clock clock;
+
   private final ClusterMap map;
   private final BackgroundQueues backgroundQueues;
   private final ReplicaScheduler replicaScheduler;
@@ -122,11 +121,13 @@ public final class LocalReplicas {
   private final EventLog events;
   private final ClockWatch clockWatch;
   private final SpaceReclaimer spaceReclaimer;
+  private final EngineAttempts attempts;
+  private final ReplicaRepair repair;
+  private final ReplicaRestart restart;
 
   private final Map<Long, RaftReplica> open = new HashMap<>();
 
-  /** Of replicas that are open, wait for another one here, or may still be made by a split. */
-  private final Map<Long, ReplicaEngine> engines = new HashMap<>();
+  private final ReplicaEngines engines;
 
   /** Whether a replica may become ready to be opened or removed without a change of the map. */
   private volatile boolean waits;
@@ -135,6 +136,7 @@ public final class LocalReplicas {
   private final AtomicBoolean isReviewQueued = new AtomicBoolean();
 
   private long nextReview;
+  private long nextRepair;
   private volatile boolean begun;
 
   /** Replicas that were in the log at the start and are not opened yet, with their shards. */
@@ -143,11 +145,11 @@ public final class LocalReplicas {
   /** Removed replicas; the log may not have their tombstones yet. */
   private final Set<Long> gone;
 
+  /** Replicas whose engines are closed when {@link #restart} has ended. */
+  private final Set<Long> closing = new TreeSet<>();
+
   /** Removed replicas whose engines had no room to note their deletion. */
   private final Set<Long> undeleted = new HashSet<>();
-
-  /** When to try again with replicas for which the disk had no room. */
-  private final Map<Long, Long> retryAtNanos = new HashMap<>();
 
   /** Created before anything is written to the log, as it reads what the log holds. */
   public LocalReplicas(
@@ -156,10 +158,10 @@ public final class LocalReplicas {
       ReplicaScheduler replicaScheduler,
       Storage storage,
       RaftOptions options,
-      JournalMemory journalMemory) {
+      JournalMemory journalMemory,
+      RepairPolicy repairPolicy) {
     this.self = self;
     wal = context.wal();
-    clock = context.clock();
     map = context.map();
     backgroundQueues = context.background();
     this.replicaScheduler = replicaScheduler;
@@ -175,6 +177,17 @@ public final class LocalReplicas {
     spaceReclaimer =
         new SpaceReclaimer(backgroundQueues, context.room(), wal.space(), context.clock());
     nextReview = context.clock().nanos();
+    nextRepair = nextReview;
+    attempts = new EngineAttempts(context.clock());
+    repair = new ReplicaRepair(self, context, repairPolicy, storage);
+    engines = new ReplicaEngines(storage, repair, context.damage());
+    restart =
+        new ReplicaRestart(
+            context,
+            replicaScheduler,
+            spaceReclaimer,
+            stopped -> stop(lineage.stoppingWith(stopped.id())),
+            this::close);
     gone = new HashSet<>(wal.tombstones());
     wal.recovered().forEach(each -> recovered.put(each.replica(), each.base().shard()));
   }
@@ -210,6 +223,10 @@ public final class LocalReplicas {
       nextReview = now + REVIEW_NANOS;
       review();
     }
+    if (repair.hasWork() && now - nextRepair >= 0) {
+      nextRepair = now + REPAIR_NANOS;
+      review();
+    }
     if (spaceReclaimer.isDue(now)) {
       backgroundQueues.execute(this::reclaimSpace);
     }
@@ -219,8 +236,7 @@ public final class LocalReplicas {
     var onDisk = new TreeMap<Long, Engine>();
     var aboveQuota = new HashSet<Long>();
     for (RaftReplica replica : open.values()) {
-      if (Objects.requireNonNull(engines.get(replica.id())).keeping()
-          == ReplicaOptions.Keeping.IN_ENGINE) {
+      if (engines.isOnDisk(replica.id())) {
         onDisk.put(replica.id(), replica.machine().engine());
       } else if (spaceReclaimer.isSpaceShort()) {
         replica.checkpointIfShrunk();
@@ -240,7 +256,52 @@ public final class LocalReplicas {
     return lineage.dependentReplicas();
   }
 
+  /** Thread-safe. */
+  public HealthMonitor.Damage damage() {
+    return new HealthMonitor.Damage(repair.damaged(), "", repair.rebuiltFor());
+  }
+
+  private void stop(Collection<Long> replicas) {
+    closing.addAll(replicas);
+    for (long id : replicas) {
+      RaftReplica replica = open.remove(id);
+      if (replica != null) {
+        storage.unregister(replica);
+        restart.stop(replica);
+      }
+    }
+  }
+
+  /** Closes the engines of stopped replicas. The next review opens them as a start does. */
+  private void close(List<RecoveredReplica> logs) {
+    logs.forEach(this::recovered); // first: no failure below may lose a log
+    closing.stream().filter(replica -> !gone.contains(replica)).forEach(this::closeEngine);
+    closing.clear();
+    storage.closeFailedStores();
+    review();
+  }
+
+  private void recovered(RecoveredReplica log) {
+    recovered.put(log.replica(), log.base().shard());
+    opener.recovered(log);
+    lineage.recovered(log);
+  }
+
+  private void closeEngine(long replica) {
+    engines.close(replica);
+    lineage.closed(replica);
+  }
+
   private void reconcile(ClusterState state) {
+    if (!restart.isUnderWay()) {
+      stop(repair.review(state, open));
+    }
+    if (restart.isUnderWay()) {
+      return; // a replica that is opened now could depend on one that stops
+    }
+    if (!closing.isEmpty()) {
+      close(List.of());
+    }
     waits = false;
     List.copyOf(undeleted).forEach(this::deleteFiles);
     if (!opensRecoveredEngines(state)) {
@@ -277,6 +338,9 @@ public final class LocalReplicas {
                     .shard(each.getValue())
                     .or(() -> retiredShard(state, each.getValue(), each.getKey()))
                     .ifPresent(shard -> reconcile(state, shard, each.getKey())));
+    if (recovered.isEmpty() && !repair.isAnyWithoutState()) {
+      storage.deleteStoresSetAside();
+    }
   }
 
   /**
@@ -291,9 +355,39 @@ public final class LocalReplicas {
                     shard.replicaOn(self).stream()
                         .filter(
                             replica ->
-                                recovered.containsKey(replica) && !engines.containsKey(replica))
+                                recovered.containsKey(replica)
+                                    && !engines.replicas().contains(replica))
                         .allMatch(
-                            replica -> findsRoom(replica, () -> engineOf(state, shard, replica))));
+                            replica ->
+                                findsRoom(replica, () -> prepareEngine(state, shard, replica))));
+  }
+
+  /** Lets the lineage read what the engine depends on. */
+  private void prepareEngine(ClusterState state, ShardDescriptor shard, long replica) {
+    despiteDamage(
+        state,
+        shard,
+        replica,
+        () -> {
+          Engine engine = engines.of(state, shard, replica).engine();
+          if (!shard.isMeta() && !state.isLeaderless(shard)) {
+            lineage.add(state, shard, replica, engine);
+          }
+        });
+  }
+
+  /** A replica in the log whose files are damaged goes on without them. */
+  private void despiteDamage(
+      ClusterState state, ShardDescriptor shard, long replica, Runnable work) {
+    try {
+      work.run();
+    } catch (EngineException e) {
+      e.throwUnlessDamage();
+      opener.unopenedLog(replica).ifPresent(this::recovered); // the attempt may have begun it
+      closeEngine(replica);
+      repair.openingFailed(state, shard, replica, recovered.containsKey(replica), e);
+      work.run();
+    }
   }
 
   /** Empty until a replica that depends on this one has been prepared. */
@@ -307,7 +401,7 @@ public final class LocalReplicas {
   /** Replicas that have an engine here, or were in the log at the start, and are not opened. */
   private Set<Long> unopened() {
     Set<Long> unopened = new HashSet<>(recovered.keySet());
-    unopened.addAll(engines.keySet());
+    unopened.addAll(engines.replicas());
     unopened.removeAll(open.keySet());
     unopened.removeAll(gone);
     return unopened;
@@ -318,9 +412,14 @@ public final class LocalReplicas {
       findsRoom(
           replica,
           () ->
-              waits |=
-                  !mayBegin(replica, engineOf(state, shard, replica).engine())
-                      || !open(state, shard, replica));
+              despiteDamage(
+                  state,
+                  shard,
+                  replica,
+                  () ->
+                      waits |=
+                          !mayBegin(replica, engines.of(state, shard, replica).engine())
+                              || !open(state, shard, replica)));
     }
   }
 
@@ -338,11 +437,13 @@ public final class LocalReplicas {
       return true;
     }
     if (state.isLeaderless(shard)) {
-      openLeaderless(state, shard, replica);
+      if (!repair.isWithoutState(replica)) { // otherwise meta replaces it (safety rule L11)
+        openLeaderless(state, shard, replica);
+      }
       return true;
     }
     if (!isFounding(state, shard) && lineage.mayComeFromSplit(state, shard, replica)) {
-      engineOf(state, shard, replica); // creates the engine early: nothing waits for it yet
+      engines.of(state, shard, replica); // creates the engine early: nothing waits for it yet
       return false;
     }
     return openData(state, shard, replica);
@@ -360,8 +461,9 @@ public final class LocalReplicas {
   }
 
   private void openMeta(ClusterState state, ShardDescriptor shard, long replica) {
-    ReplicaEngine replicaEngine = engineOf(state, shard, replica);
-    Origin origin = state.asFormed() ? new Origin.Founder() : new Origin.NewMember();
+    ReplicaEngine replicaEngine = engines.of(state, shard, replica);
+    Origin first = state.asFormed() ? new Origin.Founder() : new Origin.NewMember();
+    Origin origin = repair.isWithoutState(replica) ? new Origin.WithoutState() : first;
     var opening =
         new ReplicaOpener.Opening(
             shard, replica, origin, replicaEngine.keeping(), replicaEngine.seed());
@@ -374,7 +476,7 @@ public final class LocalReplicas {
   }
 
   private void openLeaderless(ClusterState state, ShardDescriptor shard, long replica) {
-    ReplicaEngine replicaEngine = engineOf(state, shard, replica);
+    ReplicaEngine replicaEngine = engines.of(state, shard, replica);
     var opening =
         new ReplicaOpener.Opening(
             shard, replica, new Origin.Single(), replicaEngine.keeping(), replicaEngine.seed());
@@ -388,7 +490,7 @@ public final class LocalReplicas {
   }
 
   private boolean openData(ClusterState state, ShardDescriptor shard, long replica) {
-    ReplicaEngine replicaEngine = engineOf(state, shard, replica);
+    ReplicaEngine replicaEngine = engines.of(state, shard, replica);
     LocalReplica localReplica =
         lineage
             .find(replica)
@@ -425,16 +527,13 @@ public final class LocalReplicas {
     lineage.opened(localReplica, raftReplica, machines.getFirst());
   }
 
-  private ReplicaEngine engineOf(ClusterState state, ShardDescriptor shard, long replica) {
-    return engines.computeIfAbsent(replica, _ -> storage.openEngine(state, shard, replica));
-  }
-
   private void start(ShardDescriptor shard, RaftReplica replica) {
     start(replica, opened -> storage.register(shard, opened));
   }
 
   private void start(RaftReplica replica, Consumer<RaftReplica> register) {
     recovered.remove(replica.id());
+    repair.opened(replica.id());
     open.put(replica.id(), replica);
     register.accept(replica);
     replicaScheduler.add(replica);
@@ -470,9 +569,9 @@ public final class LocalReplicas {
   }
 
   private void delete(long replica) {
-    Optional.ofNullable(engines.remove(replica))
-        .ifPresent(replicaEngine -> replicaEngine.engine().close());
+    engines.close(replica);
     lineage.gone(replica);
+    repair.forget(replica);
     recovered.remove(replica);
     gone.add(replica);
     wal.tombstone(replica, () -> backgroundQueues.execute(() -> deleteFiles(replica)));
@@ -488,21 +587,8 @@ public final class LocalReplicas {
 
   /** If it returns false, a later review repeats the work. */
   private boolean findsRoom(long replica, Runnable work) {
-    Long retryAt = retryAtNanos.get(replica);
-    if (retryAt == null || clock.nanos() - retryAt >= 0) {
-      try {
-        work.run();
-        retryAtNanos.remove(replica);
-        return true;
-      } catch (EngineException e) {
-        e.throwUnlessDiskFull();
-        retryAtNanos.put(replica, clock.nanos() + NO_ROOM_PAUSE_NANOS);
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "replica %d waits for disk space: %s".formatted(replica, e.getMessage()));
-      }
-    }
-    waits = true;
-    return false;
+    boolean isDone = attempts.run(replica, work);
+    waits |= !isDone;
+    return isDone;
   }
 }

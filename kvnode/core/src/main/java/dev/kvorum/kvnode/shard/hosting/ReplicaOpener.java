@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.WalAppend;
@@ -23,6 +24,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Opens replicas: from the log, the engine and a snapshot, or new ones as founding members of their
@@ -43,7 +45,7 @@ public final class ReplicaOpener {
     }
   }
 
-  /** How a replica begins that isn't in the log. */
+  /** How a replica begins that isn't in the log, or that has lost its state. */
   public sealed interface Origin {
 
     /**
@@ -57,6 +59,9 @@ public final class ReplicaOpener {
 
     /** As the only member of its group: a replica of a leaderless shard. */
     record Single() implements Origin {}
+
+    /** From its log alone: its engine is empty, and a leader sends the state. */
+    record WithoutState() implements Origin {}
 
     /**
      * As the child of a split, with keys of another replica here; otherwise like a founding member.
@@ -98,7 +103,7 @@ public final class ReplicaOpener {
 
   /**
    * Opens a replica; called once per replica and start, and again if its engine has found the disk
-   * full.
+   * full or is damaged.
    *
    * @param engine opened with the content of its own files
    */
@@ -107,8 +112,10 @@ public final class ReplicaOpener {
     Invariant.check(
         !context.wal().tombstones().contains(replica), "a removed replica is never opened again");
     RecoveredReplica log = recovered.computeIfAbsent(replica, _ -> begin(opening));
-    restore(log, engine);
-    recovered.remove(replica); // only now: a second attempt needs its vote, too
+    boolean hasState = !(opening.origin() instanceof Origin.WithoutState);
+    if (hasState) {
+      restore(log, engine);
+    }
 
     var options =
         new ReplicaOptions(
@@ -118,12 +125,25 @@ public final class ReplicaOpener {
             raft,
             opening.seed(),
             opening.urgency());
-    return new RaftReplica(
-        options,
-        context,
-        stateMachineFactory.make(engine, isOfFounder(log.base())),
-        restored(log, engine.appliedIndex()),
-        log.base().state());
+    var opened =
+        new RaftReplica(
+            options,
+            context,
+            stateMachineFactory.make(engine, hasState && isOfFounder(log.base())),
+            restored(log, engine.appliedIndex()),
+            log.base().state());
+    recovered.remove(replica); // only now: a second attempt needs its vote, too
+    return opened;
+  }
+
+  /** The next {@link #open} of a replica that was stopped begins with this log. */
+  void recovered(RecoveredReplica log) {
+    recovered.put(log.replica(), log);
+  }
+
+  /** The log of a replica that has not been opened from it. */
+  Optional<RecoveredReplica> unopenedLog(long replica) {
+    return Optional.ofNullable(recovered.get(replica));
   }
 
   private RecoveredReplica begin(Opening opening) {
@@ -141,7 +161,7 @@ public final class ReplicaOpener {
                   LogPosition.FOUNDING,
                   Membership.of(opening.replica()),
                   LogBase.State.NOTHING);
-          case Origin.NewMember _ ->
+          case Origin.NewMember _, Origin.WithoutState _ ->
               base(opening, LogPosition.ZERO, Membership.NONE, LogBase.State.NOTHING);
           case Origin.SplitChild(LogBase.Parent parent, Membership members) ->
               base(opening, LogPosition.FOUNDING, members, new LogBase.State.InParent(parent));
@@ -175,7 +195,8 @@ public final class ReplicaOpener {
       SnapshotFiles.restore(files, file, engine, context.background()::throwIfStopping);
     }
     if (engine.appliedIndex() < begins) {
-      throw lost(
+      throw new EngineException(
+          EngineException.Reason.DAMAGED,
           "replica %d: its log begins after entry %d, and its engine holds only up to %d."
               .formatted(log.replica(), begins, engine.appliedIndex()));
     }

@@ -133,6 +133,10 @@ final class SpaceReclaimer {
     }
   }
 
+  synchronized boolean isCompacting() {
+    return isUnderWay;
+  }
+
   private Optional<Candidate> withMostGarbage(List<Candidate> all) {
     List<Candidate> worthwhile =
         all.stream()
@@ -193,7 +197,9 @@ final class SpaceReclaimer {
     try {
       engine.compact(() -> backgroundQueues.isStopping() || room.freeBytes() < leftBytes);
     } catch (EngineException e) {
-      e.throwUnlessDiskFull();
+      if (!e.isDamage()) {
+        e.throwUnlessDiskFull();
+      }
       applied = FAILED;
       LOG.log(
           System.Logger.Level.WARNING,

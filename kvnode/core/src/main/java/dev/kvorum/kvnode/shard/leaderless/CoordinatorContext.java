@@ -95,13 +95,18 @@ public record CoordinatorContext(
    *
    * @param above a time that others have shown
    */
-  OptionalLong nextVersion(long above) {
+  OptionalLong nextVersion(long above, long deadlineNanos) {
     long number =
         node.map()
             .state()
             .flatMap(state -> state.node(node.self()))
             .map(NodeInfo::number)
             .orElse(0L);
-    return number == 0 ? OptionalLong.empty() : versions.next(above, number);
+    return number == 0
+        ? OptionalLong.empty()
+        : versions.next(
+            above,
+            number,
+            node.local().health().own().isDisabled() ? node.clock().nanos() : deadlineNanos);
   }
 }

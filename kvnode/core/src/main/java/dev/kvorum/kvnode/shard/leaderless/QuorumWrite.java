@@ -85,7 +85,7 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
       askedKeys += new ReplicaValues(versions.answers()).keyCount();
     }
     if (rows.isEmpty()) {
-      rows = withVersionsAbove(knownTime);
+      rows = withVersionsAbove(knownTime, deadlineNanos);
     }
     return rows.isEmpty()
         ? new Attempt.Done<>(new Outcome.Busy(), true)
@@ -105,10 +105,10 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
   }
 
   /** Empty if this node can't give versions now. */
-  private List<RegisterPage.Row> withVersionsAbove(long time) {
+  private List<RegisterPage.Row> withVersionsAbove(long time, long deadlineNanos) {
     List<RegisterPage.Row> versioned = new ArrayList<>(writes.size());
     for (Command.Write write : writes) {
-      OptionalLong version = context.nextVersion(time);
+      OptionalLong version = context.nextVersion(time, deadlineNanos);
       if (version.isEmpty()) {
         return List.of();
       }

@@ -243,7 +243,7 @@ public final class ReplicaService implements RequestHandler {
           .map(found -> found.map(reply).orElseGet(() -> new ReplicaReply.InEpoch(reader.epoch())))
           .orElseGet(ReplicaReply.Busy::new);
     } catch (EngineException e) {
-      if (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
+      if (e.isDamage() || (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded())) {
         return ReplicaReply.unavailable();
       }
       throw e;

@@ -107,7 +107,7 @@ public final class Sweeper implements Runnable {
 
   /** The work that can't wait for the end of a sweep. */
   private void tick() {
-    context.versions().prepare();
+
     context.calls().missedWrites().takeDue(clock.nanos()).forEach(this::requestSweep);
   }
 

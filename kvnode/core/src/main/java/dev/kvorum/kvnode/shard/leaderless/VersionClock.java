@@ -8,15 +8,19 @@ import dev.kvorum.kvnode.meta.MetaFile;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives versions to this node's writes. None is given twice, whatever happens to the date: a file
- * has a time that all versions stay below, and the next start of the node begins there (rule L4).
- * Thread-safe.
+ * has a time that all versions stay below, and the next start of the node begins there (rule L4). A
+ * thread of its own writes that file, so that no request hangs with the disk. Thread-safe.
  */
-public final class VersionClock {
+public final class VersionClock implements Runnable {
 
   /**
    * How far ahead the time in the file is when it is written. A node that starts again sooner is
@@ -26,6 +30,7 @@ public final class VersionClock {
 
   private static final System.Logger LOG = System.getLogger(VersionClock.class.getName());
 
+  private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final String FILE = "versions.json";
 
   /**
@@ -37,7 +42,13 @@ public final class VersionClock {
   private final MetaFile<Limit> file;
   private final HybridClock hybridClock;
   private volatile long limit;
-  private volatile long lastGiven;
+  private volatile boolean stopping;
+  private volatile @Nullable Thread writer;
+
+  /** The time that the limit has to get above. */
+  private final AtomicLong wanted = new AtomicLong();
+
+  private final Set<Thread> waiting = new LinkedHashSet<>();
 
   public VersionClock(Disk disk, Clock clock) throws IOException {
     this.clock = clock;
@@ -58,14 +69,18 @@ public final class VersionClock {
   }
 
   /**
-   * A new version, above all those that this node has given. Empty if the disk doesn't take the
-   * limit.
+   * A new version, above all those that this node has given. Empty if the disk hasn't taken the
+   * limit by the deadline.
    *
    * @param above a time that others have shown
    */
-  OptionalLong next(long above, long nodeNumber) {
+  OptionalLong next(long above, long nodeNumber, long deadlineNanos) {
     long time = nextTime(above);
-    return time < limit || raiseLimitAbove(time)
+    if (time >= limit - AHEAD / 2) { // early, so that no write has to wait
+      wanted.accumulateAndGet(Math.max(time, limit), Math::max);
+      LockSupport.unpark(writer);
+    }
+    return time < limit || awaitLimitAbove(time, deadlineNanos)
         ? OptionalLong.of(Version.of(time, nodeNumber))
         : OptionalLong.empty();
   }
@@ -77,34 +92,53 @@ public final class VersionClock {
 
   private synchronized long nextTime(long above) {
     hybridClock.observe(above);
-    long next = hybridClock.next(clock.wallMillis(), clock.nanos());
-    lastGiven = next;
-    return next;
+    return hybridClock.next(clock.wallMillis(), clock.nanos());
   }
 
-  /** Raises the limit early while there are writes, so that none has to wait for it. */
-  void prepare() {
-    long before = limit;
-    if (lastGiven < before && lastGiven >= before - AHEAD / 2) {
-      boolean _ = raiseLimitAbove(before);
+  private boolean awaitLimitAbove(long time, long deadlineNanos) {
+    synchronized (waiting) {
+      waiting.add(Thread.currentThread());
+    }
+    while (time >= limit
+        && clock.nanos() - deadlineNanos < 0
+        && !Thread.currentThread().isInterrupted()) {
+      clock.parkNanos(this, deadlineNanos - clock.nanos());
+    }
+    synchronized (waiting) {
+      waiting.remove(Thread.currentThread());
+    }
+    return time < limit;
+  }
+
+  @Override
+  public void run() {
+    writer = Thread.currentThread();
+    while (!stopping) {
+      long time = wanted.get();
+      if (time == 0 || time < limit || !raiseLimitAbove(time)) {
+        clock.parkNanos(this, IDLE_NANOS);
+      }
     }
   }
 
-  /** Other requests go on meanwhile. */
+  public void stop() {
+    stopping = true;
+    LockSupport.unpark(writer);
+  }
+
   private boolean raiseLimitAbove(long time) {
-    synchronized (file) {
-      if (time < limit) {
-        return true;
-      }
-      long next = time + AHEAD;
-      try {
-        file.write(new Limit(next));
-      } catch (IOException e) {
-        LOG.log(System.Logger.Level.WARNING, "the limit of versions can't be written", e);
-        return false;
-      }
-      limit = next;
-      return true;
+    long next = time + AHEAD;
+    try {
+      file.write(new Limit(next));
+    } catch (IOException e) {
+      LOG.log(
+          System.Logger.Level.WARNING, "the limit of versions can't be written: " + e.getMessage());
+      return false;
     }
+    limit = next;
+    synchronized (waiting) {
+      waiting.forEach(LockSupport::unpark);
+    }
+    return true;
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import java.util.concurrent.Executor;
 
 /**
@@ -69,6 +70,8 @@ public final class BackgroundQueues implements Executor {
       task.run();
     } catch (Cancelled e) {
       // The next start deletes what the task has left.
+    } catch (EngineException e) {
+      e.throwUnlessDamage(); // which the engine has reported: its replica is opened again
     }
   }
 }

@@ -183,6 +183,14 @@ public final class EventLog {
     log(LogEvent.REPLICAS_DIFFER, " shard=" + shard + " suspects=" + nodes);
   }
 
+  public void replicaDamaged(long shard) {
+    log(LogEvent.REPLICA_DAMAGED, " shard=" + shard);
+  }
+
+  public void replicaRebuilt(long shard) {
+    log(LogEvent.REPLICA_REBUILT, " shard=" + shard);
+  }
+
   private void log(LogEvent event, long shard, long term, String more) {
     log(event, " shard=" + shard + " term=" + term + more);
   }

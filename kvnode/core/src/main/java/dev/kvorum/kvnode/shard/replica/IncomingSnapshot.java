@@ -98,7 +98,7 @@ final class IncomingSnapshot {
     receiving
         .filter(
             receiver ->
-                receiver.position().index() <= core.commit()
+                !core.needsSnapshotAt(receiver.position().index())
                     || context.clock().nanos() - heardAt > ABANDONED_NANOS)
         .ifPresent(this::drop);
   }
@@ -112,7 +112,7 @@ final class IncomingSnapshot {
   }
 
   void receive(SnapshotChunk chunk, RaftCore core, ReceivedListener receivedListener) {
-    if (chunk.snapshot().position().index() <= core.commit()) {
+    if (!core.needsSnapshotAt(chunk.snapshot().position().index())) {
       receiving.filter(receiver -> receiver.isOf(chunk)).ifPresent(this::drop);
       // The sender has missed that the snapshot arrived, or that it isn't needed any more: the core
       // replies again.
@@ -143,7 +143,13 @@ final class IncomingSnapshot {
                 SnapshotFiles.restore(files, name, engine, context.background()::throwIfStopping);
                 onReplicaThread.accept(restored);
               } catch (EngineException e) {
-                e.throwUnlessDiskFull();
+                if (e.isDamage()) {
+                  context.damage().stopped(options.replica(), e);
+                  return;
+                }
+                if (e.reason() != EngineException.Reason.CLOSED) { // a store that is opened again
+                  e.throwUnlessDiskFull();
+                }
                 LOG.log(
                     System.Logger.Level.WARNING,
                     "shard "

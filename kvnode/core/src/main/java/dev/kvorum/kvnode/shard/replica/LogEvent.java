@@ -18,7 +18,9 @@ enum LogEvent {
   CLOCK_JUMP(Level.INFO),
   NODE_SILENT(Level.INFO),
   NODE_BACK(Level.INFO),
-  REPLICAS_DIFFER(Level.WARNING);
+  REPLICAS_DIFFER(Level.WARNING),
+  REPLICA_DAMAGED(Level.WARNING),
+  REPLICA_REBUILT(Level.INFO);
 
   private final Level level;
   private final String kind = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -69,6 +69,11 @@ public final class NodeLiveness {
     return !silentSinceNanos.isEmpty() && silentSinceNanos.containsKey(node);
   }
 
+  /** Whether a node has been heard lately. */
+  public boolean isHeard(long node) {
+    return heardAt.containsKey(node);
+  }
+
   /** When each silent member was last heard; without those that never were. Thread-safe. */
   public Map<Long, Long> silentSinceNanos() {
     return Map.copyOf(silentSinceNanos);

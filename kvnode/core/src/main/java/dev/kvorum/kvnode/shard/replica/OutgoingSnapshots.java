@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
@@ -101,6 +102,10 @@ final class OutgoingSnapshots {
         .reduce(pinned, Math::min);
   }
 
+  boolean isWriting() {
+    return writing;
+  }
+
   /** Whether {@link #tick} has something to do later. */
   boolean isBusy() {
     return !waiting.isEmpty() || !offers.isEmpty() || !sending.isEmpty() || !following.isEmpty();
@@ -161,6 +166,9 @@ final class OutgoingSnapshots {
     }
     if (!waiting.isEmpty() && !writing && !ready(core, core.appliedMark()).isEmpty()) {
 
+      if (context.damage().byReplica().containsKey(options.replica()) && !snapshots.mayBegin()) {
+        return; // a stream would meet the same damage
+      }
       if (snapshots.mayBegin()
           && context.room().freeBytes() - 2 * liveBytes(engine)
               >= context.limits().freeBytesMin()) {
@@ -244,7 +252,8 @@ final class OutgoingSnapshots {
   private void advanceTransfers(RaftCore core, RaftStatus status, long now) {
     for (long peer : List.copyOf(sending.keySet())) {
       SnapshotSender sender = Objects.requireNonNull(sending.get(peer));
-      boolean arrived = sender.isCoveredBy(status.matchOf(peer));
+      boolean arrived =
+          sender.isCoveredBy(status.matchOf(peer)) && !status.withoutState().contains(peer);
       if (arrived) {
         following.put(peer, new Follow(status.last(), now + FOLLOW_NANOS));
         logSent(peer, sender, status.term(), now);
@@ -311,8 +320,13 @@ final class OutgoingSnapshots {
         .background()
         .copy(
             () -> {
-              stream.measure(context.background()::throwIfStopping);
-              onReplicaThread.accept(() -> measured(stream, mark, core));
+              try {
+                stream.measure(context.background()::throwIfStopping);
+                onReplicaThread.accept(() -> measured(stream, mark, core));
+              } catch (EngineException e) {
+                e.throwUnlessDamage();
+                onReplicaThread.accept(this::notMeasured);
+              }
             });
   }
 
@@ -322,6 +336,14 @@ final class OutgoingSnapshots {
         .filter(_ -> core.leads())
         .findFirst()
         .ifPresentOrElse(peer -> begin(peer, () -> stream, mark, core), stream::close);
+    writing = false;
+    unpin();
+  }
+
+  /** The engine is damaged. The peers wait for another leader. */
+  private void notMeasured() {
+    measuring.ifPresent(SnapshotStream::close);
+    measuring = Optional.empty();
     writing = false;
     unpin();
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
@@ -114,8 +115,16 @@ final class Proposals implements StateMachine.Applied {
   }
 
   private void admit(PendingWrite write) {
-    WriteAdmission.Cost cost = admission.cost(write);
-    Optional<Outcome.Refusal> refusal = admission.refusal(write, cost, this::stamp);
+    WriteAdmission.Cost cost;
+    Optional<Outcome.Refusal> refusal;
+    try {
+      cost = admission.cost(write);
+      refusal = admission.refusal(write, cost, this::stamp);
+    } catch (EngineException e) {
+      e.throwUnlessDamage(); // which the engine has reported, so this replica hands over
+      write.end(new WriteResult.NotLeader(OptionalLong.empty()));
+      return;
+    }
     if (refusal.isPresent()) {
       write.end(refusal.get());
       return;

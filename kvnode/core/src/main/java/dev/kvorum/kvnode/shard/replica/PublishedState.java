@@ -16,6 +16,7 @@ final class PublishedState {
   private volatile long leaseTerm;
   private volatile boolean isOnlyMemberWithAllApplied;
   private volatile boolean isEngineFree;
+  private volatile boolean isStateMissing;
   private volatile boolean beginsInParent;
   private volatile boolean waitsForRoom;
   private volatile int pending;
@@ -79,6 +80,10 @@ final class PublishedState {
     return isEngineFree;
   }
 
+  boolean isStateMissing() {
+    return isStateMissing;
+  }
+
   /** Whether the start of the log relies on the engine of another replica. */
   boolean beginsInParent() {
     return beginsInParent;
@@ -86,6 +91,7 @@ final class PublishedState {
 
   void engine(SnapshotInstall install, Compactor compactor) {
     isEngineFree = !install.isUnderWay();
+    isStateMissing = install.isStateMissing();
     beginsInParent = compactor.beginsInParent();
   }
 

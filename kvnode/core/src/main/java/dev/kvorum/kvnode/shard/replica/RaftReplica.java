@@ -265,6 +265,24 @@ public final class RaftReplica {
     return published.isEngineFree() && !inbox.isClosed();
   }
 
+  /** Whether it was opened without its state, and has not installed a snapshot since. */
+  public boolean isStateMissing() {
+    return published.isStateMissing();
+  }
+
+  /**
+   * Whether a snapshot of it is in the queue of copies, or was when it ended. On its replica
+   * thread.
+   */
+  public boolean isBeingCopied() {
+    return driver.isBeingCopied();
+  }
+
+  /** Lets a replica without state ask for a snapshot, or not. At first it doesn't. */
+  public void allowRebuild(boolean allows) {
+    inbox.execute(() -> driver.allowRebuild(allows));
+  }
+
   /** Whether the start of the log relies on the engine of another replica here, the parent. */
   public boolean beginsInParent() {
     return published.beginsInParent();
@@ -302,7 +320,12 @@ public final class RaftReplica {
 
   /** The first half of a turn, followed by {@link #apply}. Returns the number of inputs handled. */
   public int doWork() {
-    return driver.doWork();
+    try {
+      return driver.doWork();
+    } catch (EngineException e) {
+      stopFor(e);
+      return 0;
+    }
   }
 
   /**
@@ -310,7 +333,18 @@ public final class RaftReplica {
    * shard's messages and log wait for another shard's apply.
    */
   public void apply() {
-    driver.apply();
+    try {
+      driver.apply();
+    } catch (EngineException e) {
+      stopFor(e);
+    }
+  }
+
+  /** A turn that damage has cut short leaves a state in memory from which none can go on. */
+  private void stopFor(EngineException damage) {
+    damage.throwUnlessDamage();
+    context.damage().stopped(id(), damage);
+    retire();
   }
 
   /**
@@ -331,20 +365,24 @@ public final class RaftReplica {
 
   /** Ends all waiting requests, and those that still arrive; no turn follows. */
   public void close() {
-    published.withdrawReadGuarantees();
-    inbox.close();
-    driver.endAll();
+    end(inbox::close);
   }
 
   /**
-   * The replica leaves this node for good, and the node goes on. Like {@link #close}, but writes
-   * that were not proposed may be retried at another replica. From now on this replica writes
-   * nothing to the log and starts no background work.
+   * The replica leaves this node, or is opened again, and the node goes on. Like {@link #close},
+   * but writes that were not proposed may be retried at another replica. From now on this replica
+   * writes nothing to the log and starts no background work.
    */
   public void retire() {
-    published.withdrawReadGuarantees();
-    inbox.retire();
-    driver.endAll();
+    end(inbox::retire);
+  }
+
+  private void end(Runnable closeInbox) {
+    if (!hasEnded()) {
+      published.withdrawReadGuarantees();
+      closeInbox.run();
+      driver.endAll();
+    }
   }
 
   /** Whether the replica was closed or retired. */

@@ -24,6 +24,7 @@ import java.util.function.LongPredicate;
  * @param entries memory for the log entries of all replicas
  * @param inbound memory for the entries that followers have received
  * @param runningTime without the pauses of this process
+ * @param damage that the engines have met
  * @param events logs what happens to the shards
  * @param comparisons takes the views that are compared
  */
@@ -44,6 +45,7 @@ public record ReplicaContext(
     EntryMemory entries,
     InboundEntries inbound,
     RunningTime runningTime,
+    DamageReports damage,
     EventLog events,
     ComparisonListener comparisons) {
 
@@ -79,6 +81,7 @@ public record ReplicaContext(
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new InboundEntries(limits.entryBytesMax() / 2),
         new RunningTime(clock.nanos()),
+        new DamageReports(),
         events,
         comparisons);
   }

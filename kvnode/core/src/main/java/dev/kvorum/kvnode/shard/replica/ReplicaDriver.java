@@ -10,8 +10,8 @@ import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -32,6 +32,7 @@ final class ReplicaDriver {
   private final PublishedState published;
   private final Applier applier;
   private final DiskAdmission admission;
+  private final MissingState missingState;
   private final InboundEntries.Part inbound;
   private final Compactor compactor;
   private final OutgoingSnapshots outgoing;
@@ -43,7 +44,9 @@ final class ReplicaDriver {
   private final ReplicaEvents events;
   private final ChangeWaiters changeWaiters;
 
-  private final List<ReplicaInput> turn = new ArrayList<>();
+  /** The inputs of this turn that are not handled yet. */
+  private final Deque<ReplicaInput> turn = new ArrayDeque<>();
+
   private long lastTick;
   private long nextRoundTrips;
 
@@ -72,11 +75,12 @@ final class ReplicaDriver {
     compactor = new Compactor(options, context, files, baseState, inbox::execute);
     outgoing = new OutgoingSnapshots(options, context, files, inbox::execute, compactor::clean);
     admission = new DiskAdmission(options, context);
+    missingState = new MissingState(options.replica(), context, core);
     inbound = context.inbound().new Part();
     var room = new SnapshotRoom(options, context, machine.engine(), admission);
     var incoming =
         new IncomingSnapshot(options, context, files, room, inbox::execute, compactor::clean);
-    install = new SnapshotInstall(incoming, compactor, applier, machine, now, this::restored);
+    install = new SnapshotInstall(incoming, compactor, applier, machine, core, now, this::restored);
     traced = new TracedWrites(options, context, core);
     proposals = new Proposals(options, context, machine, core, traced);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
@@ -128,11 +132,11 @@ final class ReplicaDriver {
     context.runningTime().at(now);
     updateRoundTrips(now);
     core.tick(now);
-    for (ReplicaInput replicaInput : turn) {
-      handle(replicaInput, now);
-    }
     int work = turn.size();
-    turn.clear();
+    while (!turn.isEmpty()) {
+      handle(turn.getFirst(), now);
+      turn.removeFirst();
+    }
     hold.endIfBroken(now);
     if (inbox.takeProbe()) {
       reads.probe();
@@ -211,7 +215,16 @@ final class ReplicaDriver {
     compactor.wantIfShrunk(machine.engine());
   }
 
+  boolean isBeingCopied() {
+    return outgoing.isWriting() || install.isInstalling();
+  }
+
+  void allowRebuild(boolean allows) {
+    missingState.allowRebuild(allows);
+  }
+
   void shortenLog(LogPressure pressure) {
+    missingState.logIsPressed(pressure);
     if (!install.isUnderWay()) {
       compactor.shorten(core, machine, outgoing.neededAfter(core.status()), pressure);
     }
@@ -219,6 +232,8 @@ final class ReplicaDriver {
 
   /** Ends all waiting requests, after the inbox was closed. */
   void endAll() {
+    turn.forEach(inbox::put); // of a turn that damage has cut short; the closed inbox refuses them
+    turn.clear();
     changeWaiters.close();
     hold.endAll();
     proposals.endAll();
@@ -253,7 +268,7 @@ final class ReplicaDriver {
       case ReplicaInput.Received(Message.SnapshotReply reply) -> outgoing.replied(reply, core);
       case ReplicaInput.Received(Message.Append append) -> {
         inbound.handled(append);
-        if (admission.admits(append, core, now)) {
+        if (missingState.admits(append, now) && admission.admits(append, core, now)) {
           core.receive(append);
         }
       }
@@ -276,7 +291,9 @@ final class ReplicaDriver {
   }
 
   private void prove(PendingRead read, long now) {
-    if (reads.size() >= context.limits().queuedMax()) {
+    if (install.isStateMissing()) {
+      read.end(new ReadResult.Refused(new Outcome.NoLeader()));
+    } else if (reads.size() >= context.limits().queuedMax()) {
       read.end(new ReadResult.Refused(new Outcome.Busy()));
     } else {
       reads.add(read, core, now);
@@ -288,7 +305,7 @@ final class ReplicaDriver {
     // reads are granted.
     published.readGuarantees(core);
     for (Effects effects = core.effects(); !effects.isEmpty(); effects = core.effects()) {
-      effects.sendNow().forEach(context::send);
+      effects.sendNow().forEach(this::send);
       effects.persist().ifPresent(this::persist);
       effects.apply().ifPresent(applier::add);
       effects.reads().forEach(ready -> reads.ready(ready.token(), ready.index()));
@@ -296,9 +313,17 @@ final class ReplicaDriver {
       reads.ask(core, now); // for reads that arrived during the round that ends here
       effects.fetches().forEach(this::fetch);
       effects.snapshotsTo().forEach(outgoing::send);
-      effects.chunks().forEach(chunk -> install.receive(chunk, core));
+      effects
+          .chunks()
+          .forEach(chunk -> install.receive(chunk, core, missingState.takesSnapshots()));
     }
     reads.applied(core.applied());
+  }
+
+  private void send(Message message) {
+    if (missingState.maySend(message)) {
+      context.send(message);
+    }
   }
 
   private void persist(Effects.Persist persist) {
@@ -323,7 +348,7 @@ final class ReplicaDriver {
 
   private void persisted(Effects.Persist persist) {
     inbound.persisted();
-    persist.sendAfterSync().forEach(context::send);
+    persist.sendAfterSync().forEach(this::send);
     core.persisted(persist.end());
     persist.snapshot().ifPresent(mark -> install.restore(mark.position().index()));
   }
@@ -350,6 +375,9 @@ final class ReplicaDriver {
     reads.expire(now);
     applier.tick();
     install.tick(core, now);
+    if (!core.hasState()) {
+      missingState.tick(admission.isBehind(now), now);
+    }
     if (!install.isUnderWay()) { // otherwise the engine isn't at the applied index
       outgoing.tick(core, machine.engine());
       compactor.check(core, machine, outgoing.pinned());

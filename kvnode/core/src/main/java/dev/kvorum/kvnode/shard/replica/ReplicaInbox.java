@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
-import java.util.List;
+import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -100,7 +100,7 @@ final class ReplicaInbox {
   }
 
   /** Begins a turn with the waiting inputs. */
-  void take(List<ReplicaInput> turn) {
+  void take(Collection<ReplicaInput> turn) {
     awake.set(false);
     for (int i = 0; i < TURN_INPUTS_MAX; i++) {
       ReplicaInput replicaInput = inputs.poll();

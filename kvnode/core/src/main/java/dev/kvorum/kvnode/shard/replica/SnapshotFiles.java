@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
@@ -84,7 +85,7 @@ public final class SnapshotFiles {
     try (view;
         DiskFile file = disk.create(path(part))) {
       SnapshotWriter.write(file, mark, view, between);
-    } catch (IOException e) {
+    } catch (IOException | EngineException e) {
       disk.delete(path(part)); // at once: others may wait for the space
       throw e;
     }
@@ -130,8 +131,7 @@ public final class SnapshotFiles {
   /**
    * Replaces an engine's content by that of a snapshot.
    *
-   * @throws IllegalStateException if the file is missing or damaged; its replica must not go on
-   *     without it
+   * @throws EngineException with damage if the file is missing or damaged
    */
   public static void restore(
       SnapshotFiles files, String name, Engine engine, CancellationCheck between) {
@@ -142,9 +142,9 @@ public final class SnapshotFiles {
       }
       engine.restore(reader, reader.mark().position().index());
     } catch (IOException | UncheckedIOException e) {
-      throw new IllegalStateException(
-          "%s can't be restored (%s). A part of the data directory is lost. Move it aside and start the node empty"
-              .formatted(path(name), e.getMessage()),
+      throw new EngineException(
+          EngineException.Reason.DAMAGED,
+          "%s can't be restored: %s".formatted(path(name), e.getMessage()),
           e);
     }
   }

@@ -25,6 +25,7 @@ final class SnapshotInstall {
   private final StateMachine machine;
   private final LongConsumer restored;
   private long transferredAt;
+  private boolean isStateMissing;
 
   /** File of the last snapshot that was received completely. */
   private Optional<String> receivedFile = Optional.empty();
@@ -37,8 +38,10 @@ final class SnapshotInstall {
       Compactor compactor,
       Applier applier,
       StateMachine machine,
+      RaftCore core,
       long nowNanos,
       LongConsumer restored) {
+    isStateMissing = !core.hasState();
     this.incoming = incoming;
     this.compactor = compactor;
     this.applier = applier;
@@ -49,7 +52,15 @@ final class SnapshotInstall {
 
   /** Whether the engine may not be at the applied index. */
   boolean isUnderWay() {
+    return isStateMissing || incoming.isInstalling();
+  }
+
+  boolean isInstalling() {
     return incoming.isInstalling();
+  }
+
+  boolean isStateMissing() {
+    return isStateMissing;
   }
 
   /** Whether {@link #tick} may have something to do later. */
@@ -75,8 +86,11 @@ final class SnapshotInstall {
     return new LogBase.State.InSnapshot(receivedFile.orElseThrow());
   }
 
-  void receive(SnapshotChunk chunk, RaftCore core) {
-    if (machine.isNeeded()) {
+  /**
+   * @param mayReplace false keeps the engine's files as they are
+   */
+  void receive(SnapshotChunk chunk, RaftCore core, boolean mayReplace) {
+    if (!mayReplace || machine.isNeeded()) {
       incoming.putOff(chunk, core);
     } else {
       incoming.receive(chunk, core, (last, file, splits) -> received(last, file, splits, core));
@@ -123,6 +137,7 @@ final class SnapshotInstall {
 
   private void restored(long index) {
     machine.reload();
+    isStateMissing = false;
     applier.resume();
     restored.accept(index);
     compactor.restored();

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import java.io.IOException;
@@ -94,7 +95,10 @@ final class SnapshotMaker {
             complaint = "";
             made.accept(name);
           });
-    } catch (IOException e) {
+    } catch (IOException | EngineException e) {
+      if (e instanceof EngineException failure) {
+        failure.throwUnlessDamage();
+      }
       long tookNanos = context.clock().nanos() - begun;
       onReplicaThread.accept(
           () -> {

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
  */
 final class SnapshotSender implements AutoCloseable {
 
+  private static final System.Logger LOG = System.getLogger(SnapshotSender.class.getName());
   private static final long RESEND_NANOS = 500_000_000;
   private static final long GIVE_UP_NANOS = 10_000_000_000L;
 
@@ -51,6 +52,9 @@ final class SnapshotSender implements AutoCloseable {
 
   private long nextToSend;
   private boolean hasSentAll;
+
+  /** Whether the file can't be read, or the peer has had all of it and found it damaged. */
+  private boolean isUnusable;
 
   /**
    * The offset that the peer last asked for. It is behind {@link #offset} after the peer has
@@ -127,13 +131,18 @@ final class SnapshotSender implements AutoCloseable {
     try {
       bytes = source.read(from, (int) (nextToSend - from));
     } catch (IOException e) {
-      throw new UncheckedIOException("a snapshot of shard " + route.shard() + " can't be read", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "shard " + route.shard() + ": a snapshot can't be read: " + e.getMessage());
+      isUnusable = true;
+      bytes = new byte[0];
     }
     return new Message.SnapshotChunk(route, term, id, mark.membership(), from, total, bytes);
   }
 
   /** The chunk that the peer asked for last, which may be further back. */
   Message.SnapshotChunk chunkAgain(Message.Route route, long term, long nowNanos) {
+    isUnusable |= hasSentAll && askedFor == 0 && offset > 0;
     offset = askedFor;
     nextToSend = askedFor;
     window.clear();
@@ -184,7 +193,9 @@ final class SnapshotSender implements AutoCloseable {
   }
 
   boolean isGivenUp(long nowNanos) {
-    return nowNanos - heardAt > GIVE_UP_NANOS || nowNanos - takenAt > WITHOUT_ROOM_NANOS;
+    return isUnusable
+        || nowNanos - heardAt > GIVE_UP_NANOS
+        || nowNanos - takenAt > WITHOUT_ROOM_NANOS;
   }
 
   @Override

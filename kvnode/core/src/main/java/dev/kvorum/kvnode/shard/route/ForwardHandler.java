@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
@@ -155,7 +156,10 @@ public final class ForwardHandler implements RequestHandler {
             reply.send(trace.isPresent() ? trace.get().call(work) : work.get());
           } catch (RuntimeException e) {
             reply.send(notServedHere(request));
-            throw e;
+            if (!(e instanceof EngineException failed
+                && failed.isDamage())) { // that is logged once
+              throw e;
+            }
           }
         });
   }

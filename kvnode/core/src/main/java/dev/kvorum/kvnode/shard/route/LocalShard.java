@@ -101,7 +101,7 @@ public final class LocalShard implements Shard {
               inEngine(() -> reader.find(key, () -> age(permission)), deadlineNanos)
                   .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
         } catch (EngineException e) {
-          yield new ShardRead.Answered(outcomeOfRemovedReplica(e));
+          yield new ShardRead.Answered(outcomeOfFailedRead(e));
         } finally {
           if (trace.isPresent()) {
             trace.get().add(Stage.Kind.ENGINE, began, "");
@@ -129,7 +129,7 @@ public final class LocalShard implements Shard {
               deadlineNanos)
           .orElseGet(() -> List.of(new Outcome.Busy()));
     } catch (EngineException e) {
-      return List.of(outcomeOfRemovedReplica(e));
+      return List.of(outcomeOfFailedRead(e));
     }
   }
 
@@ -143,7 +143,7 @@ public final class LocalShard implements Shard {
               inEngine(() -> reader.rows(request), deadlineNanos)
                   .orElseGet(() -> new ShardScan.Refused(new Outcome.Busy()));
         } catch (EngineException e) {
-          yield new ShardScan.Refused(outcomeOfRemovedReplica(e));
+          yield new ShardScan.Refused(outcomeOfFailedRead(e));
         }
         yield stillHolds(permission)
             ? rows
@@ -160,7 +160,7 @@ public final class LocalShard implements Shard {
           ? nextChanges(request, deadlineNanos)
           : confirmed(request, deadlineNanos);
     } catch (EngineException e) {
-      return ShardChanges.refused(outcomeOfRemovedReplica(e));
+      return ShardChanges.refused(outcomeOfFailedRead(e));
     }
   }
 
@@ -226,9 +226,13 @@ public final class LocalShard implements Shard {
     return limit.read(read, deadlineNanos - clock.nanos());
   }
 
-  /** The replica was removed from this node during the read: another one can answer. */
-  private Outcome.NoLeader outcomeOfRemovedReplica(EngineException e) {
-    if (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
+  /**
+   * The replica was closed during the read, or is damaged: another one can answer, if there is one.
+   */
+  private Outcome.NoLeader outcomeOfFailedRead(EngineException e) {
+    if (e.isDamage()
+        ? replica.status().members().voters().size() > 1
+        : e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
       return new Outcome.NoLeader();
     }
     throw e;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -23,6 +24,7 @@ public final class LocalShards {
   private final Map<Long, RaftReplica> leaderless = new ConcurrentHashMap<>();
 
   private final LocalSweeps sweeps;
+  private final KnownHealth health = new KnownHealth();
 
   public LocalShards(Clock clock, BooleanSupplier hasRoom) {
     this(clock, hasRoom, ReadLimit.OF_PROCESS);
@@ -66,6 +68,10 @@ public final class LocalShards {
 
   public LocalSweeps sweeps() {
     return sweeps;
+  }
+
+  public KnownHealth health() {
+    return health;
   }
 
   /** Removes this replica only, not a newer one of the same shard. */

@@ -63,6 +63,8 @@ public interface NodeControl {
     /** It serves, but doesn't report ready until its JVM has compiled the request path. */
     WARMING_UP,
     READY,
+    /** Its disk hangs, or its log is damaged. It passes requests on to the other nodes. */
+    UNHEALTHY,
     DRAINING
   }
 

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.HardState;
@@ -146,7 +148,7 @@ public final class NodeView implements NodeControl {
    * @param leaderElsewhere finds the leader's node for a shard without a replica here
    */
   public SafeToStop safeToStop(long node, LongFunction<Optional<Long>> leaderElsewhere) {
-    List<String> reasons = new ArrayList<>();
+    List<String> reasons = new ArrayList<>(sickNeighbours(node));
     long deadline = System.nanoTime() + CHECK_NANOS;
     for (ShardDescriptor shard : map.state().map(ClusterState::shards).orElse(List.of())) {
       if (shard.replicaOn(node).isPresent() && map.isLeaderless(shard.keyspace())) {
@@ -159,6 +161,39 @@ public final class NodeView implements NodeControl {
       }
     }
     return new SafeToStop(reasons.isEmpty(), reasons);
+  }
+
+  /** The shards of a node that stops would depend on these. */
+  private List<String> sickNeighbours(long stopping) {
+    return map.state().stream()
+        .flatMap(
+            state ->
+                state.nodes().stream()
+                    .filter(
+                        other -> other.id() != stopping && shareShard(state, stopping, other.id())))
+        .flatMap(
+            other ->
+                sicknessBesides(stopping, other)
+                    .map(why -> other.label() + " is sick: " + why)
+                    .stream())
+        .toList();
+  }
+
+  /**
+   * The restart may mend a link to the node that stops, or give more CPU to one slow node after the
+   * other.
+   */
+  private Optional<String> sicknessBesides(long stopping, NodeInfo other) {
+    NodeHealth health = local.health().of(other.id());
+    LongPredicate isShared =
+        shard -> map.shard(shard).flatMap(found -> found.placeOn(stopping)).isPresent();
+    return health.sickness(
+        node -> node != stopping, isShared, !local.health().of(stopping).isSlow());
+  }
+
+  private static boolean shareShard(ClusterState state, long one, long other) {
+    return state.shards().stream()
+        .anyMatch(shard -> shard.votingNodes().containsAll(List.of(one, other)));
   }
 
   private SafeToStop check(
@@ -221,7 +256,11 @@ public final class NodeView implements NodeControl {
             .leaderlessReplica(shard.id())
             .map(replica -> replica(replica, "replica", Optional.of(sweep(replica)))),
         Map.of(),
-        spareVoters(shard, this::isReachable),
+        spareVoters(
+            shard,
+            node ->
+                isReachable(node)
+                    && !local.health().of(node).rulesOut(shard.replicaOn(node).orElseThrow())),
         true);
   }
 
@@ -253,7 +292,7 @@ public final class NodeView implements NodeControl {
                 replica(
                     here, here.status().role().name().toLowerCase(Locale.ROOT), Optional.empty())),
         replica.map(this::lagByNode).orElse(Map.of()),
-        replica.map(RaftReplica::status).map(NodeView::spareVoters).orElse(OptionalInt.empty()),
+        replica.map(RaftReplica::status).map(this::spareVoters).orElse(OptionalInt.empty()),
         false);
   }
 
@@ -302,10 +341,14 @@ public final class NodeView implements NodeControl {
     return lag;
   }
 
-  private static OptionalInt spareVoters(RaftStatus status) {
+  private OptionalInt spareVoters(RaftStatus status) {
     return status.leads() && status.members().voters().size() > 1
-        ? OptionalInt.of(status.spareVoters())
+        ? OptionalInt.of(status.spareVoters(this::isRuledOut))
         : OptionalInt.empty();
+  }
+
+  private boolean isRuledOut(long replica) {
+    return map.nodeOf(replica).stream().anyMatch(node -> local.health().of(node).rulesOut(replica));
   }
 
   private static Optional<Long> boxed(OptionalLong value) {

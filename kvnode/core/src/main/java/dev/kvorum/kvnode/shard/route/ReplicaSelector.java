@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -133,12 +134,16 @@ final class ReplicaSelector {
 
   /**
    * The replica here, and another one at every other attempt: the one here may be behind the map,
-   * and take long to catch up. It is left out while it has no state yet, or waits for disk space.
+   * and take long to catch up. It is left out while it has no state yet, waits for disk space, or
+   * is sick.
    */
   Shard selectAny(ShardDescriptor shard, int attempt) {
     Optional<LocalShard> here = placedHere(shard).filter(_ -> !avoids(shard, node.self(), attempt));
     boolean usable =
-        here.isPresent() && here.get().hasState() && !here.get().replica().waitsForRoom();
+        here.isPresent()
+            && here.get().hasState()
+            && !here.get().replica().waitsForRoom()
+            && !isSick(shard, node.self());
     if (usable && attempt % 2 == 0 && slowReplicas.mayAsk(shard.id(), node.self())) {
       return here.get();
     }
@@ -148,12 +153,25 @@ final class ReplicaSelector {
       return here.get();
     }
     List<Long> nodes = others.isEmpty() ? shard.nodes() : others;
+    if (here.isPresent()
+        && !usable
+        && here.get().hasState()
+        && attempt % (others.size() + 1) == others.size()
+        && isSick(shard, node.self())) {
+      return here.get(); // the others may be worse
+    }
     long chosen =
         next(
             nodes,
             usable ? attempt / 2 : attempt,
-            at -> !isSilent.test(at) && slowReplicas.mayAsk(shard.id(), at));
+            at -> !isSilent.test(at) && !isSick(shard, at) && slowReplicas.mayAsk(shard.id(), at));
     return untilSilent(remote(shard, chosen));
+  }
+
+  private boolean isSick(ShardDescriptor shard, long at) {
+    NodeHealth health = node.local().health().of(at);
+    return health.disk() != NodeHealth.Disk.OK
+        || (!health.damaged().isEmpty() && health.rulesOut(shard.replicaOn(at).orElse(0)));
   }
 
   /**
@@ -199,7 +217,12 @@ final class ReplicaSelector {
   boolean learn(ShardDescriptor shard, OptionalLong leader) {
     boolean another = leader.isPresent() && leader.getAsLong() != node.self();
     setLeaderHint(shard.id(), another ? leader : OptionalLong.empty());
-    return another && placedHere(shard).isEmpty();
+    Optional<LocalShard> here = placedHere(shard);
+    // A quiescent follower doesn't know that its leader's replica was closed.
+    here.map(LocalShard::replica)
+        .filter(replica -> replica.status().quiet())
+        .ifPresent(RaftReplica::probe);
+    return another && here.isEmpty();
   }
 
   /** Forgets the leader of a shard, as that node doesn't answer for it. */

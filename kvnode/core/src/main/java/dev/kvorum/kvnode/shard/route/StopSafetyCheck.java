@@ -29,6 +29,7 @@ final class StopSafetyCheck {
         fresh.members().voters().stream()
             .filter(voter -> !map.nodeOf(voter).equals(OptionalLong.of(stopping)))
             .filter(voter -> voter == fresh.leader() || isReachable(map.nodeOf(voter), reachable))
+            .filter(voter -> !fresh.withoutState().contains(voter))
             .filter(voter -> fresh.isHeard(voter) && fresh.matchOf(voter) >= committedBefore)
             .count();
     if (caughtUp >= fresh.members().majority()) {

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeCapacity;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
@@ -49,6 +50,7 @@ final class BalancerFixture {
   long now = 1_000_000;
   final Set<Long> silent = new HashSet<>();
   final Set<Long> warmingUp = new HashSet<>();
+  final Map<Long, NodeHealth> health = new HashMap<>();
   final Set<Long> flapping = new HashSet<>();
   final Set<Long> behind = new HashSet<>();
   final Set<Long> adopting = new HashSet<>();
@@ -170,7 +172,8 @@ final class BalancerFixture {
         transferring,
         Map.of(),
         hourOver,
-        new RoundTripMatrix(roundTrips));
+        new RoundTripMatrix(roundTrips),
+        health);
   }
 
   /** Steps are reached when the test says so, but for a freeze: meta doesn't note that. */

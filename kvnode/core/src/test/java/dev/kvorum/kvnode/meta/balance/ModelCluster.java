@@ -200,7 +200,8 @@ final class ModelCluster {
         transfers.keySet(),
         Map.of(),
         Set.of(),
-        new RoundTripMatrix(Map.of()));
+        new RoundTripMatrix(Map.of()),
+        Map.of());
   }
 
   /** The shard's leader carries out the step of its epoch, when it gets to it. */

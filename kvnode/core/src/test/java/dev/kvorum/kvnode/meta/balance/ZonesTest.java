@@ -44,7 +44,7 @@ class ZonesTest {
   }
 
   private static Survival survival(ModelCluster cluster) {
-    return Survival.of(cluster.state(), cluster.up::contains, false);
+    return Survival.of(cluster.state(), cluster.up::contains, (_, _) -> true, false);
   }
 
   private static int metaVoters(ModelCluster cluster) {
@@ -89,14 +89,22 @@ class ZonesTest {
     var cluster = new BalancerFixture(3, 3, 1);
     assertEquals(
         new Survival(Survival.Failure.NODE, "node 0 has no setting 'zone'"),
-        Survival.of(cluster.state, _ -> true, false));
+        Survival.of(cluster.state, _ -> true, (_, _) -> true, false));
     IntStream.range(0, 3)
         .forEach(i -> cluster.does(new NodeCommand.NodeBooted(100 + i, 1, "h:1", "z" + i)));
-    assertEquals(Survival.Failure.ZONE, Survival.of(cluster.state, _ -> true, false).failure());
-    assertEquals(Survival.Failure.MACHINE, Survival.of(cluster.state, _ -> true, true).failure());
+    assertEquals(
+        Survival.Failure.ZONE,
+        Survival.of(cluster.state, _ -> true, (_, _) -> true, false).failure());
+    assertEquals(
+        Survival.Failure.MACHINE,
+        Survival.of(cluster.state, _ -> true, (_, _) -> true, true).failure());
     assertEquals(
         new Survival(Survival.Failure.NOTHING, "2 of the 3 voters of the meta shard answer"),
-        Survival.of(cluster.state, node -> node != 101, false));
+        Survival.of(cluster.state, node -> node != 101, (_, _) -> true, false));
+    assertEquals(
+        new Survival(
+            Survival.Failure.NOTHING, "2 of the 3 voters of the meta shard have caught up"),
+        Survival.of(cluster.state, _ -> true, (_, voter) -> voter.node() != 101, false));
   }
 
   @Test

@@ -88,7 +88,8 @@ class ReplicaOpenerTest {
     var elsewhere = new OpenEngines(folder.resolve("elsewhere"));
     var empty = elsewhere.open(EngineUnderTest.MEMORY);
     alone.open();
-    var refused = assertThrows(IllegalStateException.class, () -> open(alone, empty));
+    var refused = assertThrows(EngineException.class, () -> open(alone, empty));
+    assertTrue(refused.isDamage());
     assertTrue(
         refused.getMessage().contains("its engine holds only up to 0"), refused.getMessage());
     elsewhere.close();
@@ -115,10 +116,10 @@ class ReplicaOpenerTest {
     alone.kill();
     String path = "snapshots/" + alone.snapshots().getFirst();
     alone.disk.flipBit(path, 8 * 100);
-    var damaged = assertThrows(IllegalStateException.class, alone::open);
+    var damaged = assertThrows(EngineException.class, alone::open);
     assertTrue(damaged.getMessage().contains("damaged"), damaged.getMessage());
     alone.disk.delete(path);
-    var gone = assertThrows(IllegalStateException.class, alone::open);
+    var gone = assertThrows(EngineException.class, alone::open);
     assertTrue(gone.getMessage().contains("can't be restored"), gone.getMessage());
   }
 

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.sim.world.SimDisk;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class VersionClockTest {
+
+  private static final long HOUR = Duration.ofHours(1).toNanos();
 
   private final SimDisk disk = new SimDisk(1);
   private long nanos;
@@ -30,33 +32,48 @@ class VersionClockTest {
 
   /** Otherwise replicas have two values with one version, and take them for the same (rule L4). */
   @Test
-  void noVersionIsGivenTwiceWhateverHappensToDateAndProcess() throws IOException {
+  void noVersionIsGivenTwiceWhateverHappensToDateAndProcess() throws Exception {
     var random = new SplittableRandom(7);
     long last = 0;
     for (int start = 0; start < 100; start++) {
       var versions = new VersionClock(disk, clock);
+      Thread writer = Thread.ofPlatform().start(versions);
       for (int i = 0; i < 50; i++) {
         nanos += random.nextLong(2_000_000_000L);
         dateMillis += random.nextLong(-100_000, 102_000);
-        if (random.nextBoolean()) {
-          versions.prepare();
-        }
-        long next = versions.next(0, 5).orElseThrow();
+
+        long next = versions.next(0, 5, nanos + HOUR).orElseThrow();
         assertTrue(next > last, next + " after " + last + " in start " + start);
         last = next;
       }
+      stop(versions, writer);
       disk.crash();
     }
   }
 
   @Test
-  void restartsDoNotDriveTheClockAhead() throws IOException {
-    new VersionClock(disk, clock).next(0, 5).orElseThrow();
+  void restartsDoNotDriveTheClockAhead() throws Exception {
+    var first = new VersionClock(disk, clock);
+    Thread writer = Thread.ofPlatform().start(first);
+    first.next(0, 5, nanos + HOUR).orElseThrow();
+    stop(first, writer);
     for (int start = 0; start < 10; start++) {
       dateMillis += 1_000;
-      new VersionClock(disk, clock).prepare();
+      var idle = new VersionClock(disk, clock);
+      stop(idle, Thread.ofPlatform().start(idle));
     }
 
     assertEquals(dateMillis, new VersionClock(disk, clock).millis());
+  }
+
+  @Test
+  void aDiskThatHangsHoldsNoWriteBeyondItsDeadline() throws Exception {
+    var withoutWriter = new VersionClock(disk, Clock.SYSTEM);
+    assertTrue(withoutWriter.next(0, 5, System.nanoTime() + 20_000_000).isEmpty());
+  }
+
+  private static void stop(VersionClock versions, Thread writer) throws InterruptedException {
+    versions.stop();
+    writer.join();
   }
 }

@@ -14,19 +14,10 @@ import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 
-/**
- * Asks for comparisons, and replaces sound replicas, while faults happen.
- *
- * @param hasLostNoNode a replacement needs the shard's other replicas, and the cluster may not know
- *     yet that one is lost
- */
-public record ComparisonClient(
-    SimContext context,
-    List<SimNode> nodes,
-    SplittableRandom random,
-    BooleanSupplier hasLostNoNode) {
+/** Asks for comparisons, and replaces sound replicas, while faults happen. */
+public record ComparisonClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
+
   public void begin() {
     context
         .events()
@@ -48,7 +39,9 @@ public record ComparisonClient(
   }
 
   private MetaCommand nextCommand(ClusterState map) {
-    if (random.nextInt(4) > 0 || !hasLostNoNode.getAsBoolean()) {
+    // Below the level of repairs a replacement removes a voter first, as docs/comparison.md warns.
+    if (random.nextInt(4) > 0
+        || (map.level() < FeatureLevel.REPAIRS && context.scenario().mayLoseNodes())) {
       return new ComparisonCommand.Requested();
     }
     ShardDescriptor shard = map.shards().get(random.nextInt(map.shards().size()));

@@ -108,7 +108,7 @@ public final class DamageDrill {
     if (Replacement.obstacle(map(), shard(), victim).isEmpty()) {
       drill.repeat(
           () -> ComparisonClient.replace(shard(), victim, context),
-          () -> shard().place(victim.replica()).isEmpty());
+          () -> shard().suspects().isEmpty());
       drill.until("the shard is compared again", () -> !comparison().outdated());
       SimFailure.check(shard().suspects().isEmpty(), "a replacement ends the suspicion", shard());
       drill.until("the shard has converged again", () -> convergence.missing(shardId).isEmpty());

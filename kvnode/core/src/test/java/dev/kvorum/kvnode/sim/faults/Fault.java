@@ -43,7 +43,7 @@ public enum Fault {
   FAILED_FORCE,
   /**
    * A bit in the synced part of the log flips while the node is down, and is restored after a
-   * while.
+   * while, unless the node has joined as a new one by then.
    */
   DAMAGE,
   /** The wall clock jumps by up to hours. */
@@ -71,5 +71,13 @@ public enum Fault {
   /**
    * A node can send but hears nothing for about a second, and leaders change before it does again.
    */
-  DEAF_FOLLOWER
+  DEAF_FOLLOWER,
+  /** The files of an engine can't be read, for good or for a while. */
+  DAMAGED_ENGINE,
+  /** While a node is down, its engines are deleted, or a bit flips in one of its snapshots. */
+  LOST_STATE,
+  /** A node's disk hangs or crawls, for so long that the cluster acts on it. */
+  SICK_DISK,
+  /** Two nodes can't reach each other, in one direction or both, for as long. */
+  BROKEN_LINK
 }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,12 +42,15 @@ public final class Nemesis {
   private final List<Runnable> remedies = new ArrayList<>();
 
   private final NodeLosses losses;
+  private final DataDamage damage;
 
   /** Nodes whose disks don't belong to the first members of the cluster: they have to join. */
   private final Set<SimNode> joining = new HashSet<>();
 
   private int partitions;
   private long nextImpostor;
+  private long nextSickDisk;
+  private long nextBrokenLink;
   private boolean stopped;
 
   public Nemesis(
@@ -62,6 +66,7 @@ public final class Nemesis {
     this.random = random;
     kinds = List.copyOf(context.scenario().faults());
     losses = new NodeLosses(context);
+    damage = new DataDamage(context, nodes, losses, context.scenario().random("damage"));
   }
 
   public void begin() {
@@ -118,6 +123,16 @@ public final class Nemesis {
   /** Whether no node was lost for good. */
   public boolean hasLostNoNode() {
     return losses.isEmpty();
+  }
+
+  /** Whether every write is kept, also one that a single leaderless replica has taken. */
+  public boolean hasLostNoReplica() {
+    return losses.isEmpty() && !damage.hasStruck();
+  }
+
+  /** Damage that the nodes have yet to repair. */
+  public Optional<String> unrepaired() {
+    return damage.unrepaired();
   }
 
   private void injectRandomFault() {
@@ -213,6 +228,14 @@ public final class Nemesis {
       case UNNOTICED_TRANSFER -> transfer(victim) && dropRaftMessages(victim);
       case RETURNING_LEADER -> transferAndReturn(victim);
       case DEAF_FOLLOWER -> deafen(victim);
+      case DAMAGED_ENGINE ->
+          damage.damageEngine(
+              victim, mend -> later(random.nextLong(100 * MILLI, 6 * SECOND), mend));
+      case LOST_STATE ->
+          damage.loseState(victim, () -> kill(victim, victim.disk()::kill))
+              || kill(victim, victim.disk()::kill);
+      case SICK_DISK -> sickDisk(victim);
+      case BROKEN_LINK -> breakLink(victim);
       case IMPOSTOR -> impersonate(victim);
       case HELD_BACK -> setConditions(network.conditions().withHeldBack(random.nextDouble(0.3)));
     };
@@ -245,7 +268,11 @@ public final class Nemesis {
 
   /** With relaxed sync a node that loses power can't take part any more. */
   private boolean mayLosePower(SimNode victim) {
-    return !relaxed() || losses.tryLose(victim);
+    return !relaxed() || tryLose(victim);
+  }
+
+  private boolean tryLose(SimNode victim) {
+    return !damage.isLasting() && losses.tryLose(victim);
   }
 
   private boolean relaxed() {
@@ -370,18 +397,51 @@ public final class Nemesis {
     return true;
   }
 
-  /** The node must refuse to start until the damage is repaired. */
+  /** One node at a time, so that the others are faster. */
+  private boolean sickDisk(SimNode victim) {
+    if (context.now() >= nextSickDisk) {
+      SimFaults faults = victim.disk().faults();
+      long nanos = random.nextLong(SECOND, 12 * SECOND);
+      nextSickDisk = context.now() + nanos;
+      if (random.nextBoolean()) {
+        faults.hang();
+        later(nanos, faults::endHang);
+      } else {
+        faults.slowLog(random.nextLong(400 * MILLI, 2 * SECOND));
+        later(nanos, () -> faults.slowLog(0));
+      }
+    }
+    return true;
+  }
+
+  /** One link at a time, so that a third node reaches both ends. */
+  private boolean breakLink(SimNode victim) {
+    SimNode other = nodes.get(random.nextInt(nodes.size()));
+    if (other != victim && context.now() >= nextBrokenLink) {
+      long nanos = random.nextLong(4 * SECOND, 12 * SECOND);
+      nextBrokenLink = context.now() + nanos;
+      network.cut(victim, other);
+      later(nanos, () -> network.mend(victim, other));
+      if (random.nextBoolean()) {
+        network.cut(other, victim);
+        later(nanos, () -> network.mend(other, victim));
+      }
+    }
+    return context.now() < nextBrokenLink;
+  }
+
+  /** The node must not use its log until the damage is repaired. */
   private boolean damage(SimNode victim) {
     Runnable fate = relaxed() ? victim.disk()::kill : victim.disk()::crash;
-    if (victim.state() != SimNode.State.UP || !kill(victim, fate)) {
+    if (victim.state() != SimNode.State.UP || victim.logDamage.isPresent() || !kill(victim, fate)) {
       return false;
     }
     later(random.nextLong(SECOND, 6 * SECOND), victim::mend);
-    return victim.damage(random);
+    return damage.damageLog(victim);
   }
 
   private boolean wipe(SimNode victim) {
-    if (losses.contains(victim) || !losses.tryLose(victim)) {
+    if (losses.contains(victim) || !tryLose(victim)) {
       return false;
     }
     victim.wipe();

@@ -23,7 +23,6 @@ import dev.kvorum.kvnode.sim.tests.DirectedCluster;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -54,13 +53,6 @@ class NemesisTest {
     assertFalse(
         outlives(shard(new ShardChange.Leave(4, VOTER), VOTER, VOTER, VOTER, LEAVING), 1, 4));
     assertTrue(outlives(shard(ShardChange.NONE, VOTER, VOTER, VOTER, LEAVING), 1, 4));
-  }
-
-  @Test
-  void aVoterThatIsBeingReplacedMakesNoMajority() {
-    ShardDescriptor shard = shard(ShardChange.NONE, VOTER, VOTER, VOTER);
-    assertFalse(NodeLosses.keepsMajority(shard, Set.of(3L), node -> node == 1));
-    assertTrue(NodeLosses.keepsMajority(shard, Set.of(3L), node -> node == 3));
   }
 
   /** Otherwise a node with an old map hides that a shard is down to two voters. */
@@ -99,7 +91,7 @@ class NemesisTest {
 
   private static boolean outlives(ShardDescriptor shard, long... lost) {
     return NodeLosses.keepsMajority(
-        shard, Set.of(), node -> LongStream.of(lost).anyMatch(each -> each == node));
+        shard, node -> LongStream.of(lost).anyMatch(each -> each == node));
   }
 
   /** Replica n is on node n. */

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.sim.faults;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -15,7 +14,6 @@ import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 
 /**
  * Decides which nodes may lose their data for good. Kvorum promises nothing for a shard that has
@@ -79,25 +77,21 @@ final class NodeLosses {
   }
 
   private boolean spares(ClusterState map, long victim) {
-    Set<Long> replaced = map.moves().map(Operation.Move::replaces).collect(Collectors.toSet());
+
     return map.shards().stream()
         .filter(shard -> shard.placeOn(victim).isPresent())
-        .allMatch(
-            shard -> keepsMajority(shard, replaced, node -> node == victim || ids.contains(node)));
+        .allMatch(shard -> keepsMajority(shard, node -> node == victim || ids.contains(node)));
   }
 
   /**
    * Whether the sound voters are a majority, however the shard's changes turn out. A replica that
    * is about to get or lose its vote counts as a voter only if it is lost.
-   *
-   * @param replaced replicas that are being replaced
    */
-  static boolean keepsMajority(ShardDescriptor shard, Set<Long> replaced, LongPredicate isLost) {
+  static boolean keepsMajority(ShardDescriptor shard, LongPredicate isLost) {
     int soundMinusLost = 0;
     for (Placement place : shard.replicas()) {
       boolean isChanging =
-          replaced.contains(place.replica())
-              || shard.change().equals(new ShardChange.Promote(place.replica()))
+          shard.change().equals(new ShardChange.Promote(place.replica()))
               || shard.change().equals(new ShardChange.Leave(place.replica(), IntendedRole.VOTER));
       if (isLost.test(place.node())) {
         soundMinusLost -= isChanging || place.standing() != IntendedRole.LEAVING ? 1 : 0;

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.faults;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
+import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -63,7 +64,7 @@ public final class ZoneDrill {
     }
     spread(random.nextBoolean() ? 3 : 5);
     for (String zone : new TreeSet<>(ZoneClient.ZONES.values())) {
-      drill.until("the cluster survives a zone", () -> survivesZone() && hasCaughtUp());
+      drill.until("the cluster survives a zone", () -> survivesZone());
       lose(zone);
     }
     drill.until(
@@ -102,15 +103,16 @@ public final class ZoneDrill {
     ClusterState map = map();
     return map.nodes().stream().allMatch(node -> node.state().isUsable())
         && ConvergenceChecker.unfinished(map).isEmpty()
-        && Survival.of(map, _ -> true, true).failure() == Survival.Failure.ZONE;
+        && coordinatorsView()
+            .filter(
+                seen ->
+                    Survival.of(map, _ -> true, seen::isCaughtUp, true).failure()
+                        == Survival.Failure.ZONE)
+            .isPresent();
   }
 
-  /** The replicas of the zone that was cut off before may still need a snapshot. */
-  private boolean hasCaughtUp() {
-    var convergence = new ConvergenceChecker(context, nodes);
-    return map().shards().stream()
-        .filter(shard -> !map().isLeaderless(shard))
-        .allMatch(shard -> convergence.missing(shard).isEmpty());
+  private Optional<ObservedCluster> coordinatorsView() {
+    return nodes.stream().flatMap(node -> node.clusterView().stream()).findFirst();
   }
 
   private void lose(String zone) {

@@ -543,6 +543,12 @@ public enum Mutant {
 
   /** Shards are compared before all nodes know the entry. */
   COMPARES_BELOW_ITS_LEVEL(Scenario.Kind.COMPARED, ComparisonMutations.atAnyLevel()),
+  /** A replica that has lost its state applies entries to an empty engine (safety rule D1). */
+  APPLIES_WITHOUT_STATE(RepairMutations.appliesWithoutState()),
+  /** Damaged files are deleted before a snapshot has arrived (safety rule D2). */
+  DELETES_THE_LAST_COPY(RepairMutations.deletesAtOnce()),
+  /** A node with a damaged log gives up its data though a shard needs it (safety rule D3). */
+  GIVES_UP_WITHOUT_A_MAJORITY(RepairMutations.givesUpUnasked()),
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

@@ -7,7 +7,7 @@ import static dev.kvorum.kvnode.sim.tests.ReshardScenario.settled;
 import static dev.kvorum.kvnode.sim.tests.ReshardScenario.write;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
@@ -20,7 +20,6 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.Scenario;
-import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -284,7 +283,7 @@ class LineageTest {
    */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MEMORY")
-  void aChildThatHasLostItsEngineIsRefused(EngineKind engine) {
+  void aChildThatHasLostItsEngineIsRebuilt(EngineKind engine) {
     try (var cluster = of(new Scenario.Shape(3, 1, 3, engine), DirectedCluster.ROOMY)) {
       write(cluster, "first");
       long parent = cluster.shard();
@@ -294,17 +293,13 @@ class LineageTest {
       SimNode node = follower(cluster, parent);
       long kept = cluster.map().shard(parent).orElseThrow().replicaOn(node.id()).orElseThrow();
       cluster.losePower(node);
-      node.engines().dropAllExcept(Set.of(kept));
+      node.engines().stores().dropAllExcept(Set.of(kept));
       node.engines().crash();
-      var refused =
-          assertThrows(
-              SimFailure.class,
-              () -> {
-                cluster.boot(node);
-                cluster.pass(5_000);
-                cluster.untilConverged();
-              });
-      assertTrue(String.valueOf(refused.getCause()).contains("is lost"), refused.toString());
+      cluster.boot(node);
+      assertEquals(1, node.replicas().stream().filter(RaftReplica::isStateMissing).count());
+      cluster.raiseLevel();
+      cluster.pass(5_000);
+      cluster.untilConverged();
     }
   }
 

@@ -29,6 +29,7 @@ public final class SimClock implements Clock {
   private final double rate;
   private final BiConsumer<Long, Runnable> timer;
   private long wallOffsetMillis;
+  private long pausedNanos;
 
   /**
    * @param timer runs a task after some true time
@@ -68,6 +69,15 @@ public final class SimClock implements Clock {
 
   long wallOffsetMillis() {
     return wallOffsetMillis;
+  }
+
+  /** The process is stopped for so much longer. */
+  void paused(long nanos) {
+    pausedNanos += (long) (nanos * rate);
+  }
+
+  long pausedNanos() {
+    return pausedNanos;
   }
 
   /** Corrects the date. */

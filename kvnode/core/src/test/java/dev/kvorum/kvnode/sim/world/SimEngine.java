@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim.world;
 
+import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
@@ -7,6 +8,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,9 @@ final class SimEngine extends DelegatingEngine {
 
   private final Set<View> open = new LinkedHashSet<>();
   private final ReadDelays delays;
+  private final long replica;
+  private final EngineDamage damage;
+  private final boolean isOnDisk;
 
   /** May let a thread wait while entries are applied. */
   interface ReadDelays {
@@ -25,17 +30,36 @@ final class SimEngine extends DelegatingEngine {
     void afterRead(byte[] key);
   }
 
-  SimEngine(Engine engine, ReadDelays delays) {
+  SimEngine(Engine engine, ReadDelays delays, long replica, EngineDamage damage, boolean isOnDisk) {
     super(engine);
+    this.replica = replica;
+    this.damage = damage;
+    this.isOnDisk = isOnDisk;
     this.delays = delays;
   }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
     delays.beforeRead();
+    damage.beforeGet(replica, key);
     Optional<byte[]> found = super.get(key);
     delays.afterRead(key);
     return found;
+  }
+
+  @Override
+  public void apply(Batch batch) {
+    if (isOnDisk) {
+      damage.beforeWrite(replica);
+    }
+    super.apply(batch);
+  }
+
+  /** A restore writes new files. */
+  @Override
+  public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
+    super.restore(pairs, appliedIndex);
+    damage.mend(replica);
   }
 
   /** The size of real files differs from run to run. */
@@ -83,12 +107,33 @@ final class SimEngine extends DelegatingEngine {
 
     @Override
     public Optional<byte[]> get(byte[] key) {
+      damage.beforeGet(replica, key);
       return view.get(key);
     }
 
     @Override
     public Cursor scan(KeyRange range, Direction direction) {
-      return view.scan(range, direction);
+      Cursor pairs = view.scan(range, direction);
+      return new Cursor() {
+        private int returned;
+
+        @Override
+        public boolean hasNext() {
+          damage.beforeNext(replica, returned);
+          return pairs.hasNext();
+        }
+
+        @Override
+        public KeyValue next() {
+          returned++;
+          return pairs.next();
+        }
+
+        @Override
+        public void close() {
+          pairs.close();
+        }
+      };
     }
 
     @Override

@@ -4,20 +4,18 @@ import dev.kvorum.kvnode.engine.CachedEngine;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
+import dev.kvorum.kvnode.node.EngineStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +40,8 @@ public final class SimEngines {
   private final Set<Long> withoutRoom = new HashSet<>();
   private final SimEngine.ReadDelays delays;
   private Optional<Path> directory = Optional.empty();
-  private final Map<EngineKind, EngineStore> stores = new EnumMap<>(EngineKind.class);
+  private final EngineDamage damage = new EngineDamage();
+  private Optional<EngineStores> stores = Optional.empty();
   private final List<SimEngine> engines = new ArrayList<>();
 
   SimEngines(EngineKind kind, SimEngine.ReadDelays delays) {
@@ -59,7 +58,7 @@ public final class SimEngines {
     if (withoutRoom.contains(replica)) {
       throw new EngineException(EngineException.Reason.DISK_FULL, "no space");
     }
-    Engine real = stores.computeIfAbsent(of, this::store).open(replica);
+    Engine real = stores().of(of).open(replica);
     var engine =
         new SimEngine(
             switch (of) { // caches as in production, but small
@@ -67,7 +66,10 @@ public final class SimEngines {
               case ROCKSDB -> cached(real);
               case LMDB, LEVELDB -> cached(new FullEngine(real));
             },
-            delays);
+            delays,
+            replica,
+            damage,
+            of != EngineKind.MEMORY);
     engines.add(engine);
     return engine;
   }
@@ -77,25 +79,13 @@ public final class SimEngines {
         new GapSkippingEngine(engine, new MemoryShare(() -> CACHE_BYTES, _ -> {})), CACHE_BYTES);
   }
 
-  void drop(long replica) {
-    stores.values().forEach(store -> store.drop(replica));
-  }
-
-  public void dropAllExcept(Set<Long> replicas) {
-    for (EngineKind of : EngineKind.values()) {
-      if (directory.isPresent() && Files.isDirectory(directoryOf(of))) {
-        EngineStore store = stores.computeIfAbsent(of, this::store);
-        store.replicas().stream()
-            .filter(replica -> !replicas.contains(replica))
-            .toList()
-            .forEach(store::drop);
-      }
-    }
+  public EngineDamage damage() {
+    return damage;
   }
 
   /** The replicas with an engine in any open store. */
   Set<Long> replicas() {
-    return stores.values().stream()
+    return stores().opened().values().stream()
         .flatMap(store -> store.replicas().stream())
         .collect(Collectors.toSet());
   }
@@ -112,28 +102,38 @@ public final class SimEngines {
   public void crash() {
     engines.forEach(SimEngine::closeViews);
     engines.clear();
-    stores.forEach((of, store) -> EngineUnderTest.of(of).crash(store));
-    stores.clear();
+    stores
+        .map(EngineStores::opened)
+        .orElse(Map.of())
+        .forEach((of, store) -> EngineUnderTest.of(of).crash(((SimStore) store).real()));
+    stores = Optional.empty();
+    damage.storeClosed();
   }
 
   /** Deletes all files; nothing is open. */
   public void wipe() {
     directory.ifPresent(SimEngines::delete);
+    damage.clear();
     directory = Optional.empty();
   }
 
-  private EngineStore store(EngineKind of) {
+  public EngineStores stores() {
     if (directory.isEmpty()) {
       directory = Optional.of(temporary());
     }
-    return EngineUnderTest.of(of).open(directoryOf(of));
+    if (stores.isEmpty()) {
+      stores =
+          Optional.of(
+              new EngineStores(
+                  directory.get(),
+                  (of, folder, _) ->
+                      new SimStore(
+                          EngineUnderTest.of(of).open(folder), damage, of != EngineKind.MEMORY)));
+    }
+    return stores.get();
   }
 
-  private Path directoryOf(EngineKind of) {
-    return directory.orElseThrow().resolve(of.name().toLowerCase(Locale.ROOT));
-  }
-
-  EngineKind kind() {
+  public EngineKind kind() {
     return kind;
   }
 

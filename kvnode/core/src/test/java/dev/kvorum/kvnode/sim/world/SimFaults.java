@@ -15,6 +15,7 @@ public final class SimFaults {
   private boolean hasPromptBackground;
   private long operationsUntilPowerCut = NEVER;
   private Honesty honesty = Honesty.HONEST;
+  private int hangs;
   private boolean failed;
   private boolean ranOut;
 
@@ -50,6 +51,19 @@ public final class SimFaults {
    */
   public void slowLog(long nanos) {
     logNanos = nanos;
+  }
+
+  /** The log and the background tasks get no further, until {@link #endHang}. */
+  public void hang() {
+    hangs++;
+  }
+
+  public void endHang() {
+    hangs--;
+  }
+
+  boolean hangs() {
+    return hangs > 0;
   }
 
   /** Background tasks take this much longer. */

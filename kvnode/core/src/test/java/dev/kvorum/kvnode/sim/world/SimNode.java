@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -24,7 +25,6 @@ import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.DurabilityChecker;
 import dev.kvorum.kvnode.sim.checkers.ShardTimeChecker;
 import dev.kvorum.kvnode.sim.checkers.SuspensionChecker;
-import dev.kvorum.kvnode.sim.faults.FlippedBit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -58,6 +58,7 @@ public final class SimNode {
   private final SimDisk disk;
   private final SimEngines engines;
   public final SimHeap heap = new SimHeap();
+  public final InjectedLogDamage logDamage = new InjectedLogDamage();
   private final DurabilityChecker durabilityChecker = new DurabilityChecker();
   private long id;
   private final List<Runnable> deathListeners = new ArrayList<>();
@@ -73,7 +74,6 @@ public final class SimNode {
   private ShardTimeChecker shardTimeChecker;
   private boolean oldCopy;
   private int level = FeatureLevel.NEWEST;
-  private Optional<FlippedBit> damage = Optional.empty();
 
   public SimNode(SimContext context, SimNetwork network, int ordinal, SplittableRandom random) {
     this.context = context;
@@ -196,6 +196,11 @@ public final class SimNode {
     return process.flatMap(SimProcess::map);
   }
 
+  /** Present on the node that coordinates operations. */
+  public Optional<ObservedCluster> clusterView() {
+    return process.flatMap(running -> running.core().reporter().clusterView());
+  }
+
   public List<RaftReplica> replicas() {
     return process.map(SimProcess::replicas).orElse(List.of());
   }
@@ -289,7 +294,7 @@ public final class SimNode {
     disk.wipe();
     engines.wipe();
     durabilityChecker.forget();
-    damage = Optional.empty();
+    logDamage.forget();
   }
 
   /** Whether the disk belongs to a node that the cluster has removed. */
@@ -315,19 +320,12 @@ public final class SimNode {
     return process.filter(SimProcess::isSuspended).isPresent();
   }
 
-  /** Flips a bit in the log of a stopped node; returns false if the log has no synced part. */
-  public boolean damage(SplittableRandom choice) {
-    if (damage.isEmpty()) {
-      damage = FlippedBit.choose(disk, choice);
-      damage.ifPresent(FlippedBit::flip);
-    }
-    return damage.isPresent();
-  }
-
-  /** Puts the bit back, and lets the node start again. */
+  /** Puts a flipped bit of the log back; the node has to start again. */
   public void mend() {
-    damage.ifPresent(FlippedBit::flip);
-    damage = Optional.empty();
+    if (logDamage.isPresent()) {
+      die(disk::kill);
+      logDamage.mend();
+    }
     state = state == State.REFUSED ? State.DOWN : state;
   }
 
@@ -341,6 +339,7 @@ public final class SimNode {
   }
 
   public void pause(long nanos) {
+    clock.paused(Math.max(0, context.now() + nanos - Math.max(pausedUntil, context.now())));
     pausedUntil = Math.max(pausedUntil, context.now() + nanos);
   }
 
@@ -460,7 +459,8 @@ public final class SimNode {
       shardTimeChecker = new ShardTimeChecker(context::now);
       var opened = new SimProcess(context, this, home.identity(), diskMembership, random.split());
       opened.start(joinAddresses);
-      SimFailure.check(damage.isEmpty(), "a damaged log is refused", ordinal, damage);
+      SimFailure.check(
+          opened.isLogDamaged() == logDamage.isPresent(), "a damaged log is refused", ordinal);
       process = Optional.of(opened);
       if (!joins && !opened.isSuspended()) {
         becameMember();
@@ -518,7 +518,7 @@ public final class SimNode {
    * disk.
    */
   private void checkVotes() throws IOException {
-    if (Wal.exists(disk)) {
+    if (Wal.exists(disk) && !logDamage.isPresent()) {
       durabilityChecker.checkVotes(
           Wal.open(disk.copy(ordinal), context.scenario().wal()).recovered());
       context.totals().count("starts without a part in the cluster");
@@ -564,8 +564,7 @@ public final class SimNode {
   }
 
   private void refused(WalDamagedException e) {
-    boolean rightly = damage.isPresent() && damage.get().isNamedBy(e);
-    if (!rightly) {
+    if (!logDamage.isNamedBy(e)) {
       throw new SimFailure("node " + ordinal + " has failed by itself", e);
     }
     note("refuse", e.getMessage());

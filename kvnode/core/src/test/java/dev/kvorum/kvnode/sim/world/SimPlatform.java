@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.NodeCommand;
@@ -57,7 +58,8 @@ final class SimPlatform implements NodePlatform {
     this.random = random;
     heap = node.heap.start();
     context.scenario().journalChunks().ifPresent(node.heap::limitJournals);
-    requestThreads = new SimRequestThreads(node, this::threadDelay);
+    var threads = new SimRequestThreads(node, this::threadDelay);
+    requestThreads = request -> threads.execute(() -> serve(request));
     ownThreads = new SimRequestThreads(node, node::shortly);
   }
 
@@ -120,6 +122,16 @@ final class SimPlatform implements NodePlatform {
   }
 
   @Override
+  public long pausedNanos() {
+    return node.clock().pausedNanos();
+  }
+
+  @Override
+  public String name() {
+    return "";
+  }
+
+  @Override
   public long compileNanos() {
     return 0;
   }
@@ -163,6 +175,18 @@ final class SimPlatform implements NodePlatform {
   @Override
   public Termination termination() {
     return host.termination();
+  }
+
+  /** HTTP answers with 500 if a shard's only replica is damaged. */
+  private static void serve(Runnable request) {
+    try {
+      request.run();
+    } catch (RuntimeException e) {
+      if (!((e instanceof EngineException ? e : e.getCause()) instanceof EngineException failed
+          && failed.isDamage())) {
+        throw e;
+      }
+    }
   }
 
   /**

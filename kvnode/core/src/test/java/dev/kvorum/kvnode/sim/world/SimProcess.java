@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.SimulatedAdmission;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.PendingRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -31,6 +32,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaTurns;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.SimFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -93,9 +95,15 @@ final class SimProcess implements SimPlatform.Host {
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());
     admission = new SimulatedAdmission(self, node.level(), new AdmissionEvents());
     platform = new SimPlatform(context, node, this, random);
-    log = NodeWal.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE);
-    membership.cluster().ifPresent(this::checkPromises);
-    core = new NodeComponents(self, platform, membership, log, context.scenario().nodeOptions());
+    var repairs =
+        new RepairPolicy(
+            context.scenario().repairs(node.logDamage.isRepairOn()), node.disk(), node.clock());
+    log =
+        NodeWal.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE, repairs);
+    membership.cluster().filter(_ -> !isLogDamaged()).ifPresent(this::checkPromises);
+    core =
+        new NodeComponents(
+            self, platform, membership, log, context.scenario().nodeOptions(repairs));
   }
 
   /**
@@ -172,10 +180,16 @@ final class SimProcess implements SimPlatform.Host {
   void stop() {
     try {
       log.wal().close();
-      membership.logClosed();
+      if (!isLogDamaged()) {
+        membership.logClosed();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  boolean isLogDamaged() {
+    return log.damage().isPresent();
   }
 
   boolean hasRoom() {
@@ -375,6 +389,8 @@ final class SimProcess implements SimPlatform.Host {
 
   @Override
   public void add(RaftReplica replica) {
+    SimFailure.check(
+        !isLogDamaged(), "a node without its log has no replica (safety rule D3)", replica.id());
     replicaTurns.add(replica);
     watched.put(replica, replica.status());
     wake(replica);
@@ -506,6 +522,10 @@ final class SimProcess implements SimPlatform.Host {
   }
 
   private void writeLog() {
+    if (node.disk().faults().hangs()) {
+      node.after(100 * MILLI, this::writeLog);
+      return;
+    }
     int work = log.wal().doWork(node.clock().nanos());
     walTurnScheduled = work > 0;
     if (walTurnScheduled) {

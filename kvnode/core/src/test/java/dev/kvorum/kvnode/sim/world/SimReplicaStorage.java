@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.sim.world;
 
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
@@ -14,6 +16,7 @@ import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.CheckedStateMachine;
 import dev.kvorum.kvnode.sim.clients.OwnReplicaRead;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -40,11 +43,49 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
   }
 
   @Override
-  public LocalReplicas.ReplicaEngine openEngine(
-      ClusterState map, ShardDescriptor shard, long replica) {
-    EngineKind kind = shard.isMeta() ? EngineKind.MEMORY : node.engines().kind();
-    return new LocalReplicas.ReplicaEngine(
-        node.engines().open(kind, replica), keeping(kind), random.nextLong());
+  public Engine openEngine(ClusterState map, ShardDescriptor shard, long replica) {
+    return node.engines().open(kindOf(shard), replica);
+  }
+
+  @Override
+  public Keeping keeping(ClusterState map, ShardDescriptor shard) {
+    return kindOf(shard) == EngineKind.MEMORY ? Keeping.IN_SNAPSHOTS : Keeping.IN_ENGINE;
+  }
+
+  @Override
+  public long nextSeed() {
+    return random.nextLong();
+  }
+
+  @Override
+  public Optional<StoreFailure> failure() {
+    return node.engines().stores().failure();
+  }
+
+  @Override
+  public boolean isDamagedOnItsNode(long node, long replica) {
+    return local
+        .health()
+        .of(node)
+        .damageOf(replica)
+        .filter(NodeHealth.DamagedReplica::isDamaged)
+        .isPresent();
+  }
+
+  @Override
+  public void closeFailedStores() {
+    node.engines().stores().closeFailed();
+  }
+
+  @Override
+  public void deleteDamagedEngine(ClusterState map, ShardDescriptor shard, long replica) {
+    context.totals().count("replicas rebuilt in place");
+    node.engines().stores().deleteDamaged(kindOf(shard), replica);
+  }
+
+  @Override
+  public void deleteStoresSetAside() {
+    node.engines().stores().deleteSetAside();
   }
 
   @Override
@@ -88,21 +129,18 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
 
   @Override
   public void deleteFiles(long replica) {
-    node.engines().drop(replica);
+    node.engines().stores().drop(replica);
     replicaContext.clearSnapshots(other -> other != replica);
     context.totals().count("replicas gone");
   }
 
   @Override
   public void deleteAllFilesExcept(Set<Long> replicas) {
-    node.engines().dropAllExcept(replicas);
+    node.engines().stores().dropAllExcept(replicas);
     replicaContext.clearSnapshots(replicas::contains);
   }
 
-  private static Keeping keeping(EngineKind kind) {
-    return switch (kind) {
-      case MEMORY -> Keeping.IN_SNAPSHOTS;
-      case ROCKSDB, LMDB, LEVELDB -> Keeping.IN_ENGINE;
-    };
+  private EngineKind kindOf(ShardDescriptor shard) {
+    return shard.isMeta() ? EngineKind.MEMORY : node.engines().kind();
   }
 }

@@ -61,6 +61,7 @@ final class SimRequestThreads implements Executor {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
+
         failure = Optional.of(e);
       }
     }

@@ -37,6 +37,13 @@ record SimTermination(
   }
 
   @Override
+  public void givenUp() {
+    SimFailure.check(
+        node.logDamage.isPresent(), "only a node with a damaged log gives up", node.id());
+    markDiskAndDie(DiskMembership::markGivenUp, "nodes that joined anew for a damaged log");
+  }
+
+  @Override
   public OptionalLong boot() {
     return membership.suspension().boot();
   }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.sim.world;
 
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -32,6 +34,10 @@ final class SimThread implements Executor {
   }
 
   private void first() {
+    if (node.disk().faults().hangs()) {
+      node.after(100 * MILLI, this::first);
+      return;
+    }
     tasks.getFirst().run();
     tasks.removeFirst();
     afterwards.run();

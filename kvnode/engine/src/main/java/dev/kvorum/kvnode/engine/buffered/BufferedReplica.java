@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one replica: a table on disk and the changes in memory that are not flushed yet. It
@@ -52,6 +53,9 @@ final class BufferedReplica {
   private volatile BufferedState bufferedState;
 
   private volatile boolean closed;
+
+  /** Why its changes can never be flushed. They no longer count against the limit then. */
+  private volatile @Nullable EngineException damage;
 
   BufferedReplica(
       Generation generation,
@@ -117,6 +121,7 @@ final class BufferedReplica {
   }
 
   boolean hasRoom() {
+    checkUndamaged();
     boolean hasRoom = buffers.hasRoom(this);
     isRoomPromised = hasRoom;
     return hasRoom;
@@ -131,6 +136,7 @@ final class BufferedReplica {
     long added;
     synchronized (this) {
       checkOpen();
+      checkUndamaged();
       BufferedState before = bufferedState;
       if (batch.appliedIndex() < before.position().appliedIndex()) {
         throw new IllegalArgumentException(
@@ -155,13 +161,33 @@ final class BufferedReplica {
     }
   }
 
+  /** Damage fails this replica only, and not the one that waits for the room. */
+  void flushToMakeRoom() {
+    commits.lock();
+    try {
+      var _ = flushUnlessClosed();
+    } catch (EngineException e) {
+      e.throwUnlessDamage();
+      boolean wasCounted = damage == null;
+      synchronized (this) {
+        damage = e;
+      }
+      if (wasCounted) {
+        leaveLimit();
+      }
+    } finally {
+      commits.unlock();
+    }
+  }
+
   /** Flushes unless the replica was closed or dropped meanwhile; returns whether it did. */
-  boolean flushUnlessClosed() {
+  private boolean flushUnlessClosed() {
     commits.lock();
     try {
       if (closed) {
         return false;
       }
+      checkUndamaged();
       Generation generation = acquire().generation();
       try {
         long target = bufferedState.position().sequence();
@@ -241,6 +267,7 @@ final class BufferedReplica {
   }
 
   private long measure(ToLongFunction<Table> tableBytes) {
+    checkUndamaged();
     BufferedState seen = acquire();
     try {
       return tableBytes.applyAsLong(seen.generation().table()) + seen.bufferedBytes();
@@ -274,8 +301,9 @@ final class BufferedReplica {
       synchronized (this) {
         closed = true;
       }
-      buffers.remove(this);
-      buffers.changed(-bufferedState.bufferedBytes());
+      if (damage == null) {
+        leaveLimit();
+      }
       return true;
     } finally {
       commits.unlock();
@@ -362,6 +390,18 @@ final class BufferedReplica {
       seen = bufferedState;
     }
     return seen;
+  }
+
+  private void leaveLimit() {
+    buffers.remove(this);
+    buffers.changed(-bufferedState.bufferedBytes());
+  }
+
+  private void checkUndamaged() {
+    EngineException found = damage;
+    if (found != null) {
+      throw found.again();
+    }
   }
 
   private void checkOpen() {

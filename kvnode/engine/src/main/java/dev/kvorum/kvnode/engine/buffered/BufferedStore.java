@@ -5,12 +5,14 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.MemoryShare;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 
@@ -101,6 +103,17 @@ public final class BufferedStore implements EngineStore {
   public void maintain(long keptFreeBytes) {
     buffers.maintain();
     tableLibrary.trim();
+  }
+
+  /** Somebody has deleted the directory. */
+  @Override
+  public Optional<Set<Long>> failure() {
+    return Files.isDirectory(storeDirectory.root()) ? Optional.empty() : Optional.of(replicas());
+  }
+
+  @Override
+  public boolean isInUse() {
+    return storeDirectory.isInUse();
   }
 
   /** Flushes all buffered changes, so that the next start has little to replay from the log. */

@@ -71,6 +71,10 @@ final class StoreDirectory {
     referenceCount.release();
   }
 
+  boolean isInUse() {
+    return referenceCount.isUsed();
+  }
+
   /** The replicas in this directory, each with its current generation. */
   Map<Long, GenerationDirectory> currentGenerations() {
     Map<Long, GenerationDirectory> newest = new HashMap<>();

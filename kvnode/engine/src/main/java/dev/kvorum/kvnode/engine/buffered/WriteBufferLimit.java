@@ -69,7 +69,7 @@ final class WriteBufferLimit implements AutoCloseable {
   synchronized void awaitRoom(BufferedReplica replica) {
     while (!hasRoom(replica)) {
       if (!flushing) {
-        throw again(failure.orElseThrow());
+        throw failure.orElseThrow().again();
       }
       try {
         wait();
@@ -120,14 +120,10 @@ final class WriteBufferLimit implements AutoCloseable {
     if (failure.isPresent() && !isDiskFull()) {
       EngineException why = failure.get();
       failure = Optional.empty();
-      throw again(why);
+      throw why.again();
     }
     flushSoon();
     return false;
-  }
-
-  private static EngineException again(EngineException why) {
-    return new EngineException(why.reason(), String.valueOf(why.getMessage()), why);
   }
 
   private synchronized void flushSoon() {
@@ -149,7 +145,7 @@ final class WriteBufferLimit implements AutoCloseable {
           .max(Comparator.comparingDouble(BufferedReplica::commitLoad))
           .filter(replica -> replica.commitLoad() >= FLUSH_LOAD)
           .or(() -> replicas.stream().max(Comparator.comparingLong(BufferedReplica::bufferedBytes)))
-          .ifPresent(BufferedReplica::flushUnlessClosed);
+          .ifPresent(BufferedReplica::flushToMakeRoom);
     } catch (EngineException e) {
       if (!e.isDiskFull() || !isDiskFull()) {
         LOG.log(System.Logger.Level.WARNING, "a write buffer can't be flushed: " + e.getMessage());

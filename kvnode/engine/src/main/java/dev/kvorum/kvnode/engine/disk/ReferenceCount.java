@@ -35,4 +35,8 @@ public final class ReferenceCount {
       whenUnused.run();
     }
   }
+
+  public boolean isUsed() {
+    return users.get() > 0;
+  }
 }

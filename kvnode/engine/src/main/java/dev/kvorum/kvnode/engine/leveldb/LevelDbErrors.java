@@ -23,8 +23,7 @@ final class LevelDbErrors {
     if (FileErrors.isNoSpace(e) || isOfFileSystem(e)) {
       return FileErrors.of(deed, e);
     }
-    return new EngineException(
-        Reason.DAMAGED, deed + ": " + FileErrors.firstCause(e) + Reason.DAMAGED.advice(), e);
+    return new EngineException(Reason.DAMAGED, deed + ": " + FileErrors.firstCause(e), e);
   }
 
   private static boolean isOfFileSystem(Throwable failure) {

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Batch.Change;
 import dev.kvorum.kvnode.engine.Batch.Delete;
 import dev.kvorum.kvnode.engine.Batch.Put;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.GarbageEstimate;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
@@ -49,6 +50,9 @@ final class ColumnFamily {
 
   private boolean dropped;
 
+  /** The damage that has kept it from being opened. Then it can only be discarded or released. */
+  private final Optional<EngineException> damage;
+
   /**
    * Takes over the handle. The family must be new or just opened, so that all its content is
    * durable.
@@ -57,10 +61,19 @@ final class ColumnFamily {
     this.name = name;
     this.sharedDatabase = sharedDatabase;
     this.handle = handle;
-    appliedIndex = storedIndex(sharedDatabase.reads()).orElse(0L);
+    long bytes = 0;
+    Optional<EngineException> found = Optional.empty();
+    try {
+      appliedIndex = storedIndex(sharedDatabase.reads()).orElse(0L);
+      bytes = rawBytes();
+    } catch (EngineException e) {
+      e.throwUnlessDamage();
+      found = Optional.of(e);
+    }
+    damage = found;
     durableIndex = appliedIndex;
     compaction = new FamilyCompaction(sharedDatabase, handle);
-    garbage = new GarbageEstimate(rawBytes());
+    garbage = new GarbageEstimate(bytes);
     sharedDatabase.acquire();
   }
 
@@ -97,6 +110,16 @@ final class ColumnFamily {
       return Optional.ofNullable(sharedDatabase.db().get(handle, options, storedKey));
     } catch (RocksDBException e) {
       throw failure("reading from", e);
+    }
+  }
+
+  void notePausedCompactions() {
+    compaction.notePaused();
+  }
+
+  void throwIfDamaged() {
+    if (damage.isPresent()) {
+      throw damage.get().again();
     }
   }
 
@@ -174,6 +197,7 @@ final class ColumnFamily {
     try {
       sharedDatabase.db().flush(sharedDatabase.flushes(), handle);
     } catch (RocksDBException e) {
+      sharedDatabase.failure().note(e);
       throw failure("flushing", e);
     }
     durableIndex = index;

@@ -28,7 +28,7 @@ final class FamilyCompaction {
   private final ColumnFamilyHandle handle;
   private final ReentrantLock running = new ReentrantLock();
   private volatile boolean isEnded;
-  private boolean isPaused;
+  private volatile boolean isPaused;
 
   FamilyCompaction(SharedDatabase database, ColumnFamilyHandle handle) {
     this.database = database;
@@ -71,6 +71,11 @@ final class FamilyCompaction {
     } finally {
       running.unlock();
     }
+  }
+
+  /** The family was opened without background compactions. */
+  void notePaused() {
+    isPaused = true;
   }
 
   /** Cancels a running compaction and waits for it, so that the family can be dropped. */

@@ -28,8 +28,7 @@ final class RocksDbErrors {
 
   /** Damage that was found before RocksDB opened the files. */
   static EngineException damaged(String deed, RuntimeException e) {
-    return new EngineException(
-        Reason.DAMAGED, deed + ": " + e.getMessage() + Reason.DAMAGED.advice(), e);
+    return new EngineException(Reason.DAMAGED, deed + ": " + e.getMessage(), e);
   }
 
   private static Reason reason(RocksDBException e) {

@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -39,6 +41,17 @@ public final class RocksDbStore implements EngineStore {
   private final SharedDatabase sharedDatabase;
   private final Map<Long, ColumnFamily> families = new HashMap<>();
   private final Map<Long, Engine> open = new HashMap<>();
+
+  /**
+   * The families of replicas that can't be opened, by replica. They stay until they are dropped.
+   */
+  private final Map<Long, List<Unreadable>> unreadable = new HashMap<>();
+
+  private record Unreadable(ColumnFamily family, EngineException why) {}
+
+  /** Replicas whose families were opened without compactions. */
+  private final Set<Long> uncompacted = new HashSet<>();
+
   private final IndexUpgrade indexUpgrade;
   private boolean closed;
 
@@ -52,13 +65,21 @@ public final class RocksDbStore implements EngineStore {
    * have left. The parent of the directory must exist.
    */
   public static RocksDbStore open(Path directory, RocksDbOptions options) {
+    return open(directory, options, Set.of());
+  }
+
+  /**
+   * @param damaged replicas whose files are not compacted
+   */
+  public static RocksDbStore open(Path directory, RocksDbOptions options, Set<Long> damaged) {
     make(directory);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     RocksDbStore store =
-        new RocksDbStore(SharedDatabase.open(directory, options, handles), options);
+        new RocksDbStore(SharedDatabase.open(directory, options, damaged, handles), options);
+    store.uncompacted.addAll(damaged);
     try {
       for (ColumnFamilyHandle handle : handles.subList(1, handles.size())) {
-        store.keepNewest(new ColumnFamily(nameOf(handle, directory), store.sharedDatabase, handle));
+        store.add(new ColumnFamily(nameOf(handle, directory), store.sharedDatabase, handle));
       }
       return store;
     } catch (Throwable e) {
@@ -77,9 +98,15 @@ public final class RocksDbStore implements EngineStore {
       throw new IllegalStateException(
           "the RocksDB engine of replica " + replica + " is open already");
     }
+    if (unreadable.containsKey(replica)) {
+      throw unreadable.get(replica).getFirst().why().again();
+    }
     ColumnFamily columnFamily =
         families.computeIfAbsent(
             replica, id -> ColumnFamily.create(new ReplicaName(id, 0), sharedDatabase));
+    if (uncompacted.remove(replica)) {
+      columnFamily.notePausedCompactions(); // maintenance resumes them
+    }
     Engine engine = new BacklogEngine(new RocksDbEngine(this, columnFamily));
     open.put(replica, engine);
     return engine;
@@ -87,7 +114,9 @@ public final class RocksDbStore implements EngineStore {
 
   @Override
   public synchronized Set<Long> replicas() {
-    return Set.copyOf(families.keySet());
+    Set<Long> all = new HashSet<>(families.keySet());
+    all.addAll(unreadable.keySet());
+    return all;
   }
 
   @Override
@@ -100,15 +129,25 @@ public final class RocksDbStore implements EngineStore {
     if (columnFamily != null) {
       columnFamily.discard();
     }
+    unreadable.getOrDefault(replica, List.of()).forEach(each -> each.family().discard());
+    unreadable.remove(replica);
   }
 
   @Override
   public void maintain(long keptFreeBytes) {
+    sharedDatabase.failure().check();
+    if (sharedDatabase.failure().hasHappened()) {
+      return;
+    }
     var _ = sharedDatabase.dropDiscarded();
     long roomBytes = sharedDatabase.freeBytes() - FamilyCompaction.SPARE_BYTES;
     List<ColumnFamily> used;
     synchronized (this) {
-      used = families.values().stream().filter(ColumnFamily::tryAcquire).toList();
+      used =
+          families.values().stream()
+              .filter(family -> open.containsKey(family.name().replica()))
+              .filter(ColumnFamily::tryAcquire)
+              .toList();
     }
     try {
       used.forEach(family -> family.adaptCompactions(roomBytes, keptFreeBytes));
@@ -116,6 +155,19 @@ public final class RocksDbStore implements EngineStore {
     } finally {
       used.forEach(ColumnFamily::release);
     }
+  }
+
+  @Override
+  public synchronized Optional<Set<Long>> failure() {
+    BackgroundFailure failure = sharedDatabase.failure();
+    return closed || !failure.hasHappened()
+        ? Optional.empty()
+        : Optional.of(failure.damagedReplica().map(Set::of).orElseGet(this::replicas));
+  }
+
+  @Override
+  public boolean isInUse() {
+    return sharedDatabase.isInUse();
   }
 
   public RocksDbStats stats() {
@@ -134,6 +186,8 @@ public final class RocksDbStore implements EngineStore {
     sharedDatabase.releaseDiscarded();
     families.values().forEach(ColumnFamily::release);
     families.clear();
+    unreadable.values().stream().flatMap(List::stream).forEach(each -> each.family().release());
+    unreadable.clear();
     sharedDatabase.release();
   }
 
@@ -155,13 +209,16 @@ public final class RocksDbStore implements EngineStore {
     open.remove(replica);
   }
 
-  /** Releases a family that can't be read, so that it doesn't keep the database open. */
-  private static boolean isUnfinished(ColumnFamily found) {
+  /** A family that can't be read costs only its own replica. */
+  private void add(ColumnFamily found) {
     try {
-      return found.isUnfinished();
+      found.throwIfDamaged();
+      keepNewest(found);
     } catch (EngineException e) {
-      found.release();
-      throw e;
+      unreadable
+          .computeIfAbsent(found.name().replica(), _ -> new ArrayList<>())
+          .add(new Unreadable(found, e));
+      e.throwUnlessDamage();
     }
   }
 
@@ -170,7 +227,7 @@ public final class RocksDbStore implements EngineStore {
    * before it dropped the old one.
    */
   private void keepNewest(ColumnFamily found) {
-    if (isUnfinished(found)) {
+    if (found.isUnfinished()) {
       found.discard();
       return;
     }

@@ -72,6 +72,7 @@ final class RocksDbTuning implements AutoCloseable {
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
   private final DBOptions dbOptions;
   private final ColumnFamilyOptions familyOptions;
+  private final ColumnFamilyOptions damagedFamilyOptions;
 
   RocksDbTuning(RocksDbOptions options) {
     cache = cache(options.blockCacheBytes(), options.writeBufferBytes());
@@ -79,6 +80,7 @@ final class RocksDbTuning implements AutoCloseable {
     memtableBytesMax = options.writeBufferBytes() + options.blockCacheBytes() / 2;
     dbOptions = dbOptions(options);
     familyOptions = familyOptions(options);
+    damagedFamilyOptions = familyOptions(options).setDisableAutoCompactions(true);
   }
 
   /** Options to list the column families before the database is open. */
@@ -103,9 +105,15 @@ final class RocksDbTuning implements AutoCloseable {
     return familyOptions;
   }
 
+  /** A compaction that reads the damage would stop the writes of all families. */
+  ColumnFamilyOptions damagedFamilyOptions() {
+    return damagedFamilyOptions;
+  }
+
   @Override
   public void close() {
     familyOptions.close();
+    damagedFamilyOptions.close();
     compaction.close();
     dbOptions.close();
     bloom.close();

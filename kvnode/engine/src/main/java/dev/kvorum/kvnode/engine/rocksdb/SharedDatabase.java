@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -35,6 +36,7 @@ final class SharedDatabase {
   private final Path path;
   private final RocksDbTuning rocksDbTuning;
   private final RocksDB db;
+  private final BackgroundFailure failure;
   private final ReadOptions reads = new ReadOptions();
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
@@ -48,20 +50,27 @@ final class SharedDatabase {
     this.path = path;
     this.rocksDbTuning = rocksDbTuning;
     this.db = db;
+    failure = new BackgroundFailure(db, path);
   }
 
   /**
    * Opens the database and adds the handles of all its families to {@code handles}, the default
    * family first.
    */
-  static SharedDatabase open(Path path, RocksDbOptions options, List<ColumnFamilyHandle> handles) {
+  static SharedDatabase open(
+      Path path, RocksDbOptions options, Set<Long> damaged, List<ColumnFamilyHandle> handles) {
     RocksDbLibrary.load();
     checkManifest(path);
     RocksDbTuning rocksDbTuning = new RocksDbTuning(options);
     try {
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       for (byte[] name : names(path, rocksDbTuning)) {
-        families.add(new ColumnFamilyDescriptor(name, rocksDbTuning.familyOptions()));
+        boolean isDamaged =
+            ReplicaName.parse(name).filter(found -> damaged.contains(found.replica())).isPresent();
+        families.add(
+            new ColumnFamilyDescriptor(
+                name,
+                isDamaged ? rocksDbTuning.damagedFamilyOptions() : rocksDbTuning.familyOptions()));
       }
       return new SharedDatabase(
           path,
@@ -97,13 +106,26 @@ final class SharedDatabase {
     return db;
   }
 
+  BackgroundFailure failure() {
+    return failure;
+  }
+
+  boolean isInUse() {
+    return referenceCount.isUsed();
+  }
+
   /** Options that read the newest state. */
   ReadOptions reads() {
     return reads;
   }
 
   void write(WriteBatch batch) throws RocksDBException {
-    db.write(writes, batch);
+    try {
+      db.write(writes, batch);
+    } catch (RocksDBException e) {
+      failure.note(e);
+      throw e;
+    }
     unmeasuredBytes.addAndGet(batch.getDataSize());
   }
 
@@ -180,6 +202,7 @@ final class SharedDatabase {
    * soon as it delays writes, because the next write may fill the last memtable and then block.
    */
   boolean hasRoom() {
+    failure.throwIfHappened();
     try {
       return db.getLongProperty("rocksdb.actual-delayed-write-rate") == 0
           && db.getLongProperty("rocksdb.is-write-stopped") == 0

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +115,7 @@ class LargeFilesTest {
         SharedDatabase.open(
             directory,
             RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes),
+            Set.of(),
             handles);
     family = new ColumnFamily(NAME, database, handles.get(1));
   }

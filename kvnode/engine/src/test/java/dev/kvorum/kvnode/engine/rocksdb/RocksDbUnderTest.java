@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.rocksdb.ColumnFamilyHandle;
 
 /** Gives the tests of other packages access to this one. */
@@ -20,7 +21,7 @@ public final class RocksDbUnderTest {
 
   /** Opens the database without the cleanup of a store. */
   static SharedDatabase database(Path directory, List<ColumnFamilyHandle> handles) {
-    return SharedDatabase.open(directory, SMALL, handles);
+    return SharedDatabase.open(directory, SMALL, Set.of(), handles);
   }
 
   public static void crash(RocksDbStore store) {

@@ -80,7 +80,10 @@ final class ClusterJson {
     state.nodes().forEach(node -> nodes.add(node(node)));
     state.leaderZones().forEach(json.putArray("leaderZones")::add);
     json.set("topology", TopologyJson.of(state));
-    Survival survival = Survival.of(state, this::isReachable, onKubernetes);
+    Survival survival =
+        observed
+            .map(seen -> Survival.of(state, this::isReachable, seen::isCaughtUp, onKubernetes))
+            .orElseGet(() -> Survival.withoutCoordinator(state, this::isReachable));
     json.putObject("survives")
         .put("failure", Labels.word(survival.failure()))
         .put("limit", survival.limit());

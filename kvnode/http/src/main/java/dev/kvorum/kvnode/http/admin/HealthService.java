@@ -71,7 +71,7 @@ public final class HealthService implements Service {
     NodeStatus status = node.status();
     return switch (status.phase()) {
       case STARTING -> notYet(status);
-      case WAITING_TO_JOIN, WARMING_UP, READY, DRAINING -> up("started");
+      case WAITING_TO_JOIN, WARMING_UP, READY, UNHEALTHY, DRAINING -> up("started");
     };
   }
 
@@ -83,7 +83,7 @@ public final class HealthService implements Service {
     NodeStatus status = node.status();
     return switch (status.phase()) {
       case READY -> up("ready");
-      case WAITING_TO_JOIN, STARTING, WARMING_UP, DRAINING -> notYet(status);
+      case WAITING_TO_JOIN, STARTING, WARMING_UP, UNHEALTHY, DRAINING -> notYet(status);
     };
   }
 

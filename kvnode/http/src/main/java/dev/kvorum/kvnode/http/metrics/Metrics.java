@@ -141,6 +141,7 @@ public final class Metrics {
     new NodeCollector(node, cluster).register(registry);
     new ClusterCollector(cluster).register(registry);
     new ComparisonCollector(cluster).register(registry);
+    new HealthCollector(cluster.health()).register(registry);
   }
 
   public SampleRing samples() {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record EventText(String kind, String line, String node, Map<String, String> names) {
 
   private static final Set<String> TROUBLE =
-      Set.of("slow-disk", "slow-request", "node-silent", "replicas-differ");
+      Set.of("slow-disk", "slow-request", "node-silent", "replicas-differ", "replica-damaged");
 
   boolean isTrouble() {
     return TROUBLE.contains(kind) || field("reason").equals(Optional.of("lost-quorum"));
@@ -38,6 +38,8 @@ record EventText(String kind, String line, String node, Map<String, String> name
           "%s leads %s after %s."
               .formatted(
                   node, shard, text("reason").equals("transfer") ? "a transfer" : "an election");
+      case "replica-damaged" -> "The replica of %s on %s is damaged.".formatted(shard, node);
+      case "replica-rebuilt" -> "%s has rebuilt its replica of %s.".formatted(node, shard);
       case "leader-stepped-down" ->
           "%s no longer leads %s: %s.".formatted(node, shard, whyNoLeader());
       case "membership-changed" -> Wording.sentence(shard + " " + membershipChange());

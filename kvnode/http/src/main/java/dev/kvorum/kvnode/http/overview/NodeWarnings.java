@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.overview;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.text.SizeText;
 import java.time.Duration;
@@ -26,7 +27,7 @@ record NodeWarnings(Overview overview, Runbook runbook) {
   /** Silent nodes come first. */
   Stream<Warning> all() {
     return Stream.concat(
-        overview.nodes().stream().filter(OverviewNode::isSilent).map(this::down),
+        overview.nodes().stream().filter(overview::isDown).map(this::down),
         overview.nodes().stream()
             .flatMap(
                 node ->
@@ -105,12 +106,16 @@ record NodeWarnings(Overview overview, Runbook runbook) {
     int[] syncs = status.lastMinute().syncs();
     double millis = LoadSample.quantileMillis(syncs, 0.99).orElse(0);
     boolean isFew = status.lastMinute().syncCount() < SYNCS_MIN;
-    if ((isFew ? LoadSample.quantileMillis(syncs, 0.5).orElse(0) : millis) <= SYNC_P99_MILLIS_MAX) {
+    NodeHealth health = node.healthOrSound();
+    boolean isSlow =
+        (isFew ? LoadSample.quantileMillis(syncs, 0.5).orElse(0) : millis) > SYNC_P99_MILLIS_MAX
+            && !health.isStarved();
+    if (health.disk() == NodeHealth.Disk.HUNG || (!isSlow && health.disk() == NodeHealth.Disk.OK)) {
       return Optional.empty();
     }
     String text =
         "The disk of %s is slow: one in a hundred syncs takes %s."
-            .formatted(node.name(), Wording.duration((long) millis));
+            .formatted(node.name(), Wording.duration(isSlow ? (long) millis : health.syncMillis()));
     return Optional.of(
         warning(
             "KvorumDiskSlow",

@@ -55,6 +55,14 @@ record Overview(
             .toList());
   }
 
+  /** Whether a node is silent, and no other one knows that it runs. */
+  boolean isDown(OverviewNode node) {
+    return node.isSilent()
+        && !node.healthOrSound().isStarved()
+        && nodes.stream()
+            .noneMatch(other -> other.healthOrSound().cutOffFrom().contains(node.id()));
+  }
+
   /** Those that own keys, and meta. */
   List<OverviewShard> servingShards() {
     return shards.stream().filter(shard -> shard.descriptor().phase().owns()).toList();

@@ -196,7 +196,8 @@ final class OverviewCollector {
         told.map(NodeOverview::uptimeMillis).orElse(0L),
         state == OverviewNode.State.SILENT
             ? silentMillis(info.id(), answers)
-            : OptionalLong.empty());
+            : OptionalLong.empty(),
+        Optional.ofNullable(cluster.health().byNode().get(info.id())));
   }
 
   private static OptionalLong silentMillis(long node, Map<Long, Answer> answers) {

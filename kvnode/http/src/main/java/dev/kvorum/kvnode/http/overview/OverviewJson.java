@@ -139,6 +139,6 @@ final class OverviewJson {
     if (replica.isSuspect()) {
       return "suspect";
     }
-    return replica.isLagging() ? "lagging" : Labels.word(replica.role());
+    return replica.isLagging() || replica.isSick() ? "lagging" : Labels.word(replica.role());
   }
 }

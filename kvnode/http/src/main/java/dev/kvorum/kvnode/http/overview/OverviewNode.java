@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.overview;
 
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.OptionalLong;
  * @param version the last one heard, as is {@code level}
  * @param status empty if it is silent or old
  * @param silentMillis empty unless it is silent, and some node has heard it before
+ * @param health empty unless it answers the pings of this node, and tells
  */
 record OverviewNode(
     NodeInfo info,
@@ -21,12 +23,14 @@ record OverviewNode(
     OptionalInt level,
     Optional<NodeOverview.Status> status,
     long uptimeMillis,
-    OptionalLong silentMillis) {
+    OptionalLong silentMillis,
+    Optional<NodeHealth> health) {
 
   enum State {
     READY,
     STARTING,
     WARMING_UP,
+    UNHEALTHY,
     STOPPING,
     SILENT,
     /** Connected, but of a version that has no overview. */
@@ -37,6 +41,7 @@ record OverviewNode(
         case READY -> READY;
         case WAITING_TO_JOIN, STARTING -> STARTING;
         case WARMING_UP -> WARMING_UP;
+        case UNHEALTHY -> UNHEALTHY;
         case DRAINING -> STOPPING;
       };
     }
@@ -48,6 +53,10 @@ record OverviewNode(
 
   boolean isSilent() {
     return state == State.SILENT;
+  }
+
+  NodeHealth healthOrSound() {
+    return health.orElse(NodeHealth.SOUND);
   }
 
   Optional<NodeOverview.Replica> replica(long shard) {

@@ -37,6 +37,7 @@ record OverviewShard(
   record Leader(long node, Optional<Long> term) {}
 
   /**
+   * @param isSick whether it is damaged, or its disk hangs
    * @param lag committed or proposed entries that it has not applied
    */
   record Replica(
@@ -45,6 +46,7 @@ record OverviewShard(
       boolean isSilent,
       boolean isSuspect,
       boolean isLagging,
+      boolean isSick,
       Optional<Long> lag,
       Optional<Long> bytes,
       Optional<Long> sweepAgeMillis) {

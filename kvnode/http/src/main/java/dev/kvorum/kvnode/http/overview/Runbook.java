@@ -13,8 +13,11 @@ import dev.kvorum.kvnode.text.ShellWord;
  */
 record Runbook(Deployment deployment, OverviewNode self) {
 
-  /** The name of a node that was never heard: the map has none. */
+  /** The name of a node that was never heard; below feature level 4 the map has none. */
   static String likelyName(Deployment deployment, NodeInfo node) {
+    if (!node.name().isEmpty()) {
+      return node.name();
+    }
     return switch (deployment) {
       case Deployment.Kubernetes kubernetes -> kubernetes.cluster() + "-" + node.ordinal();
       case Deployment.Local local -> "node" + number(local, node);

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Leader;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Replica;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Role;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
@@ -27,12 +28,13 @@ record ShardReports(
     Optional<ObservedCluster.ShardSummary> observed) {
 
   OverviewShard merge() {
-    Optional<Leader> leader = isLeaderless ? Optional.empty() : leader();
+    Optional<Leader> leader = isLeaderless ? Optional.empty() : leader().filter(this::hasState);
     List<Replica> replicas =
         shard.replicas().stream().map(place -> replica(place, leader)).toList();
     long ready =
         replicas.stream()
-            .filter(each -> each.isVoter() && !each.isSilent() && !each.isLagging())
+            .filter(
+                each -> each.isVoter() && !each.isSilent() && !each.isLagging() && !each.isSick())
             .count();
     int spare = (int) ready - shard.majority();
     // A leader has a majority, also where this node doesn't reach it.
@@ -71,6 +73,7 @@ record ShardReports(
     Optional<NodeOverview.Replica> led = leader.flatMap(known -> report(known.node()));
     Optional<Long> lag = led.filter(_ -> !isSilent).flatMap(ofLeader -> lag(node, ofLeader));
     Role role = role(place, leader);
+    boolean isSick = health(node).rulesOut(place.replica());
     boolean isMissing = status(node).isPresent() && own.isEmpty();
     boolean isUnheard = led.isPresent() && lag.isEmpty();
     boolean isBehind = lag.filter(entries -> entries > TransferChoice.LAG_ENTRIES_MAX).isPresent();
@@ -82,7 +85,9 @@ record ShardReports(
         role == Role.FOLLOWER
             && shard.phase().owns()
             && !isSilent
+            && !isSick
             && (isMissing || isUnheard || isBehind),
+        isSick,
         lag,
         own.map(NodeOverview.Replica::bytes).or(() -> bytesOnOldNode(place)),
         status(node).map(told -> told.sweepAgeMillis().get(shard.id())));
@@ -119,6 +124,17 @@ record ShardReports(
         .filter(_ -> isOld(place.node()))
         .map(seen -> seen.replicas().get(place.replica()))
         .map(ObservedCluster.ReplicaSummary::bytes);
+  }
+
+  private boolean hasState(Leader leader) {
+    return health(leader.node())
+        .damageOf(shard.replicaOn(leader.node()).orElse(0))
+        .filter(damage -> !damage.hasState())
+        .isEmpty();
+  }
+
+  private NodeHealth health(long node) {
+    return node(node).map(OverviewNode::healthOrSound).orElse(NodeHealth.SOUND);
   }
 
   private boolean hears(long node, long other) {

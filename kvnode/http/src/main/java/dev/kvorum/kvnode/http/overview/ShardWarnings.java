@@ -60,13 +60,15 @@ record ShardWarnings(Overview overview, Runbook runbook) {
       return Optional.empty();
     }
     List<OverviewNode> nodes =
-        overview.nodesOf(shards, each -> each.isVoter() && (each.isSilent() || each.isLagging()));
+        overview.nodesOf(
+            shards,
+            each -> each.isVoter() && (each.isSilent() || each.isLagging() || each.isSick()));
     String text =
         "%d of %d shards %s %s."
             .formatted(shards.size(), serving.size(), shards.size() == 1 ? "has" : "have", lack);
     Step next =
         nodes.stream()
-            .filter(OverviewNode::isSilent)
+            .filter(overview::isDown)
             .findFirst()
             .map(runbook::bringBack)
             .orElseGet(() -> Step.of(advice));

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ final class ReportedCluster {
     double heapUsed = 0.8;
     List<NodeOverview.Certificate> certificate = List.of();
     boolean plainCuts;
+    NodeHealth health = NodeHealth.SOUND;
     LoadSample lastMinute = LoadSample.EMPTY;
     Map<Long, Long> silentMillis = Map.of();
     final Map<Long, NodeOverview.Replica> replicas = new HashMap<>();
@@ -102,6 +104,7 @@ final class ReportedCluster {
         OptionalInt.empty(),
         answers ? Optional.of(report.status()) : Optional.empty(),
         0,
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        Optional.of(report.health));
   }
 }

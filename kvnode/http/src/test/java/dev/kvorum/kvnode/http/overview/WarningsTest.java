@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.ComparisonSummary;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.overview.Deployment;
@@ -96,6 +97,39 @@ class WarningsTest {
   }
 
   @Test
+  void aSickNodeIsNamedWithItsCauseAndNobodyIsToldToStartIt() throws IOException {
+    long replica = cluster.state.shard(1).orElseThrow().replicaOn(3).orElseThrow();
+    var damaged =
+        new NodeHealth.DamagedReplica(replica, 1, false, NodeHealth.Repair.TOO_OFTEN, "a bit");
+    cluster.node(3).health =
+        new NodeHealth(
+            1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damaged), "", List.of());
+    assertEquals(
+        List.of(
+            "WARNING KvorumDataDamaged [1] [3] node3 has 1 damaged replica.",
+            "WARNING KvorumShardAtRisk [1] [3] 1 of 2 shards has no replica to spare."),
+        lines());
+    assertEquals("kubectl -n shop exec node2 -- kv shards replace 1 --node 3", command());
+    cluster.node(1).health =
+        new NodeHealth(
+            1, NodeHealth.Disk.HUNG, 9_000, 80, List.of(), List.of(), List.of(), "", List.of());
+    cluster.node(2).health =
+        new NodeHealth(
+            1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(3L), List.of(), "", List.of());
+    cluster.node(3).state = State.SILENT;
+    assertTrue(
+        lines()
+            .containsAll(
+                List.of(
+                    "WARNING KvorumDiskHung [] [1] The disk of node1 hangs: a write has not returned for 9 s.",
+                    "WARNING KvorumNodeStarved [] [1] node1 gets no processor for 80 % of the time.",
+                    "WARNING KvorumLinkBroken [] [2, 3] node2 can't reach node3.")),
+        lines()::toString);
+    assertTrue(lines().stream().noneMatch(line -> line.contains("KvorumNodeDown")));
+    assertAllAreAlerts();
+  }
+
+  @Test
   void oneSlowSyncOfAFewIsNoSlowDisk() {
     int[] syncs = {20, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
     cluster.node(2).lastMinute =
@@ -133,7 +167,8 @@ class WarningsTest {
   void aBlockedChangeIsNoTroubleWhileOthersAreUnderWay() {
     var blocked = List.of(new BlockedOperation("a node is needed", List.of(1L)));
     cluster.observed =
-        Optional.of(new ObservedCluster(blocked, Map.of(), Map.of(), Map.of(), List.of()));
+        Optional.of(
+            new ObservedCluster(blocked, Map.of(), Map.of(), Map.of(), List.of(), List.of()));
     assertEquals(
         List.of("WARNING KvorumOperationBlocked [1] [] A change waits: a node is needed."),
         lines());
@@ -142,7 +177,8 @@ class WarningsTest {
             1, Map.of(4L, new ObservedCluster.ReplicaSummary(true, 0, true, 0)));
     cluster.observed =
         Optional.of(
-            new ObservedCluster(blocked, Map.of(), Map.of(1L, copying), Map.of(), List.of()));
+            new ObservedCluster(
+                blocked, Map.of(), Map.of(1L, copying), Map.of(), List.of(), List.of()));
     assertEquals(Warning.Severity.INFO, warnings().all().getFirst().severity());
   }
 

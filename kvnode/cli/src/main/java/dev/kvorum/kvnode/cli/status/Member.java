@@ -1,0 +1,30 @@
+package dev.kvorum.kvnode.cli.status;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.text.PrintableText;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** A node of the cluster as the overview shows it, whether or not its own admin port was asked. */
+public record Member(String id, String name, String state, String sync, OptionalLong freeBytes) {
+
+  public static List<Member> allOf(JsonNode overview) {
+    return overview.path("nodes").valueStream().map(Member::of).toList();
+  }
+
+  private static Member of(JsonNode node) {
+    String state = node.path("state").asText();
+    boolean isDead = state.equals("silent") && node.path("membership").asText().startsWith("dead");
+    JsonNode free = node.at("/disk/freeBytes");
+    return new Member(
+        node.path("id").asText(),
+        PrintableText.escaped(node.path("name").asText()),
+        isDead ? "dead" : state.replace('-', ' '),
+        node.path("sync").asText(),
+        free.isNumber() ? OptionalLong.of(free.asLong()) : OptionalLong.empty());
+  }
+
+  boolean answers() {
+    return !state.equals("silent") && !state.equals("dead");
+  }
+}

@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.sim.mutants;
+
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.Opcode;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
+import java.util.function.Supplier;
+
+/** The changes by which mutants break the repair of damaged data. */
+final class RepairMutations {
+  private static final String REBUILT = "shard.hosting.RebuiltEngine";
+
+  private RepairMutations() {}
+
+  static Mutation appliesWithoutState() {
+    return Mutation.skips(
+        "raft.RaftCore", "nextApply", "raft.RaftCore.hasState", CodeBuilder::iconst_1);
+  }
+
+  /** The first use of the stand-in replaces the files. */
+  static Mutation deletesAtOnce() {
+    ClassDesc engine = Mutation.type("engine.Engine");
+    ClassDesc supplier = ClassDesc.of(Supplier.class.getName());
+    return new Mutation(
+        REBUILT,
+        "delegate",
+        new Mutation.Change.Body(
+            code -> {
+              Mutation.field(code.aload(0), REBUILT, "rebuilt", engine);
+              code.ifThen(
+                  Opcode.IFNULL,
+                  first -> {
+                    Mutation.field(first.aload(0).dup(), REBUILT, "replaceFiles", supplier);
+                    first
+                        .invokeinterface(
+                            supplier, "get", MethodTypeDesc.of(ConstantDescs.CD_Object))
+                        .checkcast(engine)
+                        .putfield(Mutation.type(REBUILT), "rebuilt", engine);
+                  });
+              Mutation.field(code.aload(0), REBUILT, "rebuilt", engine);
+              code.areturn();
+            }));
+  }
+
+  static Mutation givesUpUnasked() {
+    return Mutation.returns("meta.balance.DamagePlanner", "canSpare", true);
+  }
+}

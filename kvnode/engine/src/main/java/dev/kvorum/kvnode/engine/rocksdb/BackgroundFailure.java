@@ -1,0 +1,78 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * The error with which RocksDB has stopped all writes, as when a compaction has read a damaged
+ * table. Only opening the database again ends it. Thread-safe.
+ */
+final class BackgroundFailure {
+  private static final Pattern TABLE = Pattern.compile("/\\d+\\.sst");
+
+  private final RocksDB db;
+  private final Path path;
+  private volatile @Nullable EngineException failure;
+
+  BackgroundFailure(RocksDB db, Path path) {
+    this.db = db;
+    this.path = path;
+  }
+
+  /** Takes the error of a write or flush. */
+  void note(RocksDBException refusal) {
+    EngineException translated =
+        RocksDbErrors.of("RocksDB in " + path + " takes no more writes", refusal);
+    if (failure == null && translated.isDamage()) {
+      failure = translated;
+    }
+  }
+
+  /** Asks by an empty write: replicas that wait for room would never write, and never learn it. */
+  void check() {
+    try {
+      if (failure == null && db.getLongProperty("rocksdb.background-errors") > 0) {
+        try (var options = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+            var nothing = new WriteBatch()) {
+          db.write(options, nothing);
+        }
+      }
+    } catch (RocksDBException e) {
+      note(e);
+    }
+  }
+
+  boolean hasHappened() {
+    return failure != null;
+  }
+
+  void throwIfHappened() {
+    EngineException found = failure;
+    if (found != null) {
+      throw found.again();
+    }
+  }
+
+  /** The replica whose table the error names. */
+  Optional<Long> damagedReplica() {
+    EngineException found = failure;
+    Matcher table = TABLE.matcher(found == null ? "" : String.valueOf(found.getMessage()));
+    if (!table.find()) {
+      return Optional.empty();
+    }
+    return db.getLiveFilesMetaData().stream()
+        .filter(file -> file.fileName().equals(table.group()))
+        .flatMap(file -> ReplicaName.parse(file.columnFamilyName()).stream())
+        .map(ReplicaName::replica)
+        .findFirst();
+  }
+}

@@ -1,0 +1,171 @@
+package dev.kvorum.kvnode.http.overview;
+
+import dev.kvorum.kvnode.http.common.Labels;
+import dev.kvorum.kvnode.http.overview.Warning.Severity;
+import dev.kvorum.kvnode.http.overview.Warning.Step;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.NodeHealth.DamagedReplica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The {@link Warnings} about nodes that run and are sick, by what they say of themselves. Pure. */
+record SicknessWarnings(Overview overview, Runbook runbook) {
+
+  Stream<Warning> all() {
+    return overview.nodes().stream()
+        .flatMap(node -> node.health().stream().flatMap(health -> of(node, health)));
+  }
+
+  private Stream<Warning> of(OverviewNode node, NodeHealth health) {
+    return Stream.of(
+            damagedLog(node, health).stream(),
+            damagedReplicas(node, health).stream(),
+            hungDisk(node, health).stream(),
+            brokenLinks(node, health),
+            starved(node, health).stream())
+        .flatMap(some -> some);
+  }
+
+  private Optional<Warning> damagedLog(OverviewNode node, NodeHealth health) {
+    if (!health.isLogDamaged()) {
+      return Optional.empty();
+    }
+    String advice =
+        "It joins as a new node as soon as the others have all its data. Check its disk.";
+    return Optional.of(
+        warning(
+            "KvorumDataDamaged",
+            node,
+            "The log of " + node.name() + " is damaged.",
+            runbook.readLog(advice, node)));
+  }
+
+  /** One for the node, with the advice for a replica that is not being rebuilt, if there is one. */
+  private Optional<Warning> damagedReplicas(OverviewNode node, NodeHealth health) {
+    List<DamagedReplica> damaged =
+        health.damaged().stream().filter(DamagedReplica::isDamaged).toList();
+    return damaged.stream()
+        .max(
+            Comparator.comparing((DamagedReplica each) -> isLastCopy(node, each))
+                .thenComparing(DamagedReplica::repair))
+        .map(
+            worst ->
+                new Warning(
+                    "KvorumDataDamaged",
+                    isLastCopy(node, worst) ? Severity.CRITICAL : Severity.WARNING,
+                    "%s has %s."
+                        .formatted(node.name(), Wording.count(damaged.size(), "damaged replica")),
+                    damaged.stream().map(DamagedReplica::shard).toList(),
+                    List.of(node.id()),
+                    repair(node, worst)));
+  }
+
+  private Step repair(OverviewNode node, DamagedReplica damaged) {
+    if (isLastCopy(node, damaged)) {
+      return runbook.readLog(
+          "Too few sound replicas of shard %d answer, so its files stay as they are. Start the other nodes, or restore a backup."
+              .formatted(damaged.shard()),
+          node);
+    }
+    return switch (damaged.repair()) {
+      case AUTOMATIC, REQUESTED ->
+          runbook.readLog("The node rebuilds its data from the others. Check its disk.", node);
+      case UPGRADE_UNFINISHED ->
+          Step.of(
+              "Finish the upgrade, so that the node can rebuild its data.",
+              runbook.kv("upgrade finish"));
+      case TURNED_OFF -> byHand("Its setting auto-repair is off.", node, damaged);
+      case TOO_OFTEN ->
+          byHand(
+              "Its disk has damaged data again and again today: replace the disk.", node, damaged);
+    };
+  }
+
+  private Step byHand(String why, OverviewNode node, DamagedReplica damaged) {
+    boolean isReplaceable =
+        overview
+            .state()
+            .shard(damaged.shard())
+            .filter(shard -> !shard.isMeta() && !overview.state().isLeaderless(shard))
+            .isPresent();
+    return isReplaceable
+        ? Step.of(
+            why + " To rebuild a replica all the same:",
+            runbook.kv(
+                "shards replace %d --node %s".formatted(damaged.shard(), Labels.id(node.id()))))
+        : Step.of(why + " With an empty disk the node gets all its data from the others.");
+  }
+
+  /** A Raft shard needs one sound replica for a repair, and a leaderless one a majority. */
+  private boolean isLastCopy(OverviewNode node, DamagedReplica damaged) {
+    long sound =
+        overview.shards().stream()
+            .filter(shard -> shard.id() == damaged.shard())
+            .flatMap(shard -> shard.replicas().stream())
+            .filter(
+                other ->
+                    other.node() != node.id()
+                        && other.isVoter()
+                        && !other.isSilent()
+                        && !other.isSick())
+            .count();
+    return overview
+        .state()
+        .shard(damaged.shard())
+        .filter(shard -> sound < (overview.state().isLeaderless(shard) ? shard.majority() : 1))
+        .isPresent();
+  }
+
+  private Optional<Warning> hungDisk(OverviewNode node, NodeHealth health) {
+    if (health.disk() != NodeHealth.Disk.HUNG) {
+      return Optional.empty();
+    }
+    String text =
+        "The disk of %s hangs: a write has not returned for %s."
+            .formatted(node.name(), Wording.duration(health.syncMillis()));
+    return Optional.of(
+        warning(
+            "KvorumDiskHung",
+            node,
+            text,
+            Step.of(
+                "Check its volume, and the kernel's log on its machine. Restart no other node meanwhile.")));
+  }
+
+  private Stream<Warning> brokenLinks(OverviewNode node, NodeHealth health) {
+    return overview.nodes().stream()
+        .filter(other -> health.cutOffFrom().contains(other.id()))
+        .map(
+            other ->
+                new Warning(
+                    "KvorumLinkBroken",
+                    Severity.WARNING,
+                    "%s can't reach %s.".formatted(node.name(), other.name()),
+                    List.of(),
+                    List.of(node.id(), other.id()),
+                    Step.of(
+                        "Both run. Check firewalls, network policies and routes for the peer ports between them.")));
+  }
+
+  private Optional<Warning> starved(OverviewNode node, NodeHealth health) {
+    if (!health.isStarved()) {
+      return Optional.empty();
+    }
+    String text =
+        "%s gets no processor for %d %% of the time."
+            .formatted(node.name(), Math.min(100, health.pausedPercent()));
+    return Optional.of(
+        warning(
+            "KvorumNodeStarved",
+            node,
+            text,
+            runbook.edit(
+                "Check its CPU limit, what else runs on its machine, and its garbage collection.")));
+  }
+
+  private static Warning warning(String name, OverviewNode node, String text, Step next) {
+    return new Warning(name, Severity.WARNING, text, List.of(), List.of(node.id()), next);
+  }
+}

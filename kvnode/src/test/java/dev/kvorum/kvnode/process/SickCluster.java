@@ -1,0 +1,128 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.powerloss.Preload;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three real nodes, named node0 to node2, which {@code sickness.c} can make sick. */
+final class SickCluster implements AutoCloseable {
+  final ProcessCluster nodes;
+  private final Path folder;
+  private volatile List<String> flags = List.of();
+
+  SickCluster(Path folder) throws IOException, InterruptedException {
+    this.folder = folder;
+    Path library = Preload.library("sickness");
+    nodes = ProcessCluster.of(arguments -> program(arguments, library), folder, 3);
+    nodes.startAll();
+    nodes.awaitReady();
+    nodes.awaitNewestLevel();
+  }
+
+  /** For the nodes that start from now on. */
+  void setFlags(String... more) {
+    flags = List.of(more);
+  }
+
+  /** Returns the cure. */
+  Closeable infect(int node, String fault, String text) throws IOException {
+    Path file = Files.writeString(folder.resolve(nodes.pid(node) + "." + fault), text);
+    return () -> Files.delete(file);
+  }
+
+  /** As a node sees them: name and text of each, the next step and its command. */
+  String warnings(int asked) {
+    return nodes
+        .admin(asked, "GET", "/admin/overview")
+        .path("warnings")
+        .valueStream()
+        .map(
+            each ->
+                Stream.of("text", "next", "command")
+                    .map(member -> each.path(member).asText())
+                    .collect(Collectors.joining(" ", each.path("name").asText() + ": ", "\n")))
+        .collect(Collectors.joining());
+  }
+
+  void awaitWarning(int asked, String part) {
+    ProcessCluster.await("the warning " + part, () -> warnings(asked).contains(part));
+  }
+
+  /** The shards that a node leads, as it says itself. */
+  long leaderships(int node) {
+    JsonNode status = nodes.awaitStatus(node);
+    return status
+        .path("shards")
+        .valueStream()
+        .filter(shard -> shard.path("leaderNode").equals(status.path("nodeId")))
+        .count();
+  }
+
+  /** Sends one request, and no second one. */
+  RawHttp.Answer send(int node, String method, String path, String body) {
+    try (var http = new RawHttp(nodes.clientPort(node), 15_000)) {
+      return http.send(method, path, Map.of(), body);
+    } catch (IOException e) {
+      throw new OutOfTime("%s %s through node%d: %s".formatted(method, path, node, e));
+    }
+  }
+
+  /** The body of an answer that has to be a success. */
+  String succeed(int node, String method, String path, String body) {
+    RawHttp.Answer answer = send(node, method, path, body);
+    String request = "%s %s through node%d: %s".formatted(method, path, node, answer);
+    if (answer.status() == 503 || answer.status() == 504) {
+      throw new OutOfTime(request);
+    }
+    assertTrue(answer.status() < 300, request);
+    return answer.body();
+  }
+
+  /** Runs {@code kv}, which has to succeed. */
+  String kv(int node, String command) {
+    Typed typed = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + nodes.adminPort(node));
+    int exit = typed.run(command.split(" "));
+    if (exit == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
+      throw new OutOfTime(typed.err());
+    }
+    assertEquals(0, exit, () -> typed.out() + typed.err());
+    return typed.out();
+  }
+
+  String log(int node) {
+    try {
+      return Files.readString(folder.resolve("node" + node + ".log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+
+  private ProcessBuilder program(List<String> arguments, Path library) {
+    List<String> all = new ArrayList<>(arguments);
+    all.add("--name=" + Path.of(arguments.get(1)).getFileName());
+    all.addAll(flags);
+    ProcessBuilder builder = PackagedNode.command(all);
+    builder.environment().put("LD_PRELOAD", library.toString());
+    builder.environment().put("SICKNESS_DIR", folder.toString());
+    return builder;
+  }
+}

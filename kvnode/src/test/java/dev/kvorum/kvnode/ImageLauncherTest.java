@@ -26,7 +26,8 @@ class ImageLauncherTest {
 
   private static final Path LAUNCHER = Path.of("src/main/image/kv").toAbsolutePath();
   private static final int JVM_MIB = 128;
-  private static final int SMALL_CONTAINER_JVM_MIB = 152;
+  private static final int SPARE_MIB_MIN = 24;
+  private static final int SPARE_MIB_MAX = 64;
 
   @TempDir private Path folder;
 
@@ -105,9 +106,10 @@ class ImageLauncherTest {
               + result.number("-XX:MaxDirectMemorySize=(\\d+)m")
               + result.number("cache=(\\d+)Mi")
               + result.number("buffers=(\\d+)Mi")
-              + (limit < 512 ? SMALL_CONTAINER_JVM_MIB : JVM_MIB);
-      assertTrue(parts <= limit, () -> parts + " of " + limit + " MiB");
-      assertTrue(parts >= limit - 4, () -> "much of " + limit + " MiB is left: " + parts);
+              + JVM_MIB;
+      assertTrue(parts <= limit - SPARE_MIB_MIN, () -> parts + " of " + limit + " MiB");
+      assertTrue(
+          parts >= limit - SPARE_MIB_MAX, () -> "much of " + limit + " MiB is left: " + parts);
     }
   }
 

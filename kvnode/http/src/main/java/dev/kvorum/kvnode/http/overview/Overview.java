@@ -55,12 +55,16 @@ record Overview(
             .toList());
   }
 
-  /** Whether a node is silent, and no other one knows that it runs. */
+  /** Whether a node is silent, and no other one knows that it runs or has taken its place. */
   boolean isDown(OverviewNode node) {
     return node.isSilent()
         && !node.healthOrSound().isStarved()
         && nodes.stream()
-            .noneMatch(other -> other.healthOrSound().cutOffFrom().contains(node.id()));
+            .noneMatch(
+                other ->
+                    other.healthOrSound().cutOffFrom().contains(node.id())
+                        || !other.isSilent()
+                            && other.info().address().equals(node.info().address()));
   }
 
   /** Those that own keys, and meta. */

@@ -33,7 +33,7 @@ record ShardWarnings(Overview overview, Runbook runbook) {
         Severity.CRITICAL,
         shard -> shard.health() == Health.UNAVAILABLE && shard.isLeaderless(),
         "no majority",
-        "Start the nodes that are down.");
+        "Their nodes run, but too few replicas are sound and caught up: see the other warnings.");
   }
 
   private Optional<Warning> atRisk() {

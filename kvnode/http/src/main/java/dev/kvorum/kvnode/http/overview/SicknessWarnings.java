@@ -65,8 +65,8 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
   private Step repair(OverviewNode node, DamagedReplica damaged) {
     if (isLastCopy(node, damaged)) {
       return runbook.readLog(
-          "Too few sound replicas of shard %d answer, so its files stay as they are. Start the other nodes, or restore a backup."
-              .formatted(damaged.shard()),
+          "Too few sound replicas of shard %d answer, so its files stay as they are. %s"
+              .formatted(damaged.shard(), wayOut(damaged)),
           node);
     }
     return switch (damaged.repair()) {
@@ -81,6 +81,18 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
           byHand(
               "Its disk has damaged data again and again today: replace the disk.", node, damaged);
     };
+  }
+
+  private String wayOut(DamagedReplica damaged) {
+    List<OverviewShard> shard =
+        overview.shards().stream().filter(each -> each.id() == damaged.shard()).toList();
+    if (overview.nodesOf(shard, OverviewShard.Replica::isSilent).stream()
+        .anyMatch(overview::isDown)) {
+      return "Start the other nodes, or restore a backup.";
+    }
+    return shard.stream().anyMatch(OverviewShard::isLeaderless)
+        ? "Copy its keyspace to a new one with kv export --r one and kv import, or restore a backup."
+        : "Restore a backup.";
   }
 
   private Step byHand(String why, OverviewNode node, DamagedReplica damaged) {
@@ -137,6 +149,8 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
   private Stream<Warning> brokenLinks(OverviewNode node, NodeHealth health) {
     return overview.nodes().stream()
         .filter(other -> health.cutOffFrom().contains(other.id()))
+        // It counts as cut off for some seconds more, so that leaders don't move to and fro.
+        .filter(other -> !health.reached().contains(other.id()))
         .map(
             other ->
                 new Warning(

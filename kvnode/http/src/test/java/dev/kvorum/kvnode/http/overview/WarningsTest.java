@@ -130,6 +130,33 @@ class WarningsTest {
   }
 
   @Test
+  void aLinkThatWorksAgainIsNotBroken() {
+    cluster.node(2).health =
+        new NodeHealth(
+            1, NodeHealth.Disk.OK, 0, 0, List.of(3L), List.of(3L), List.of(), "", List.of());
+
+    assertEquals(List.of(), lines());
+  }
+
+  @Test
+  void nobodyIsToldToStartNodesThatRunWithDamagedReplicas() {
+    for (int node = 1; node <= 3; node++) {
+      long replica = cluster.state.shard(1).orElseThrow().replicaOn(node).orElseThrow();
+      var damaged =
+          new NodeHealth.DamagedReplica(replica, 1, false, NodeHealth.Repair.AUTOMATIC, "a bit");
+      cluster.node(node).health =
+          new NodeHealth(
+              1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damaged), "", List.of());
+    }
+
+    List<String> steps = warnings().all().stream().map(each -> each.next().text()).toList();
+
+    assertTrue(
+        steps.stream().anyMatch(step -> step.endsWith("Restore a backup.")), steps::toString);
+    assertTrue(steps.stream().noneMatch(step -> step.contains("Start")), steps::toString);
+  }
+
+  @Test
   void oneSlowSyncOfAFewIsNoSlowDisk() {
     int[] syncs = {20, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
     cluster.node(2).lastMinute =

@@ -93,8 +93,11 @@ public final class DamageDrill {
   private void findAndRepair(Placement victim, DamagedRow row) {
     long round = request();
     drill.until("the shard is compared", () -> comparison().round() >= round);
+    if (shard().suspects().isEmpty()) {
+      drill.until("the shard has converged", () -> convergence.missing(shardId).isEmpty());
+    }
     if (convergence.isEqual(shardId)) {
-      return; // the row has expired meanwhile
+      return; // the row has expired or was written again meanwhile
     }
     SimFailure.check(
         shard().suspects().equals(List.of(victim)),

@@ -103,6 +103,9 @@ public final class ZoneDrill {
     ClusterState map = map();
     return map.nodes().stream().allMatch(node -> node.state().isUsable())
         && ConvergenceChecker.unfinished(map).isEmpty()
+        // On its way from three voters to five meta has four, and no operation shows that.
+        && map.shard(ShardDescriptor.META).orElseThrow().voters().size()
+            == ClusterState.META_VOTERS_MAX
         && coordinatorsView()
             .filter(
                 seen ->

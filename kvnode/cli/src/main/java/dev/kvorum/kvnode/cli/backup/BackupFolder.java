@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /** The files of one backup. It encrypts and decrypts them, and checks each against its digest. */
@@ -144,12 +145,26 @@ final class BackupFolder {
     target.put(name.path(VERIFIED), (mark + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Deletes the manifest first, so that nobody takes the rest for a backup (safety rule B5). */
+  /**
+   * Deletes the manifest first, so that nobody takes the rest for a backup (safety rule B5). Files
+   * of others stay.
+   */
   void delete() throws IOException {
     target.delete(name.path(MANIFEST));
-    for (String path : target.list(name.path(""))) {
+    for (String path : ownFiles()) {
       target.delete(path);
     }
+  }
+
+  /** A file that is a symbolic link. What it points to may belong to another backup, too. */
+  Optional<String> linkedFile() throws IOException {
+    return ownFiles().stream().filter(target::isLink).findFirst();
+  }
+
+  private List<String> ownFiles() throws IOException {
+    return target.list(name.path("")).stream()
+        .filter(path -> BackupName.ofFile(path).isPresent())
+        .toList();
   }
 
   DamagedBackupException damaged(String what) {

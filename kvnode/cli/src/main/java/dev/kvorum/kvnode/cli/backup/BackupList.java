@@ -56,6 +56,9 @@ final class BackupList implements Callable<Integer> {
         addUnreadable(backup.name(), state, e.getMessage(), all, table);
       }
     }
+    repository
+        .brokenLinks()
+        .forEach(link -> commandEnvironment.err().println(link + BackupRepository.BROKEN_LINK));
     if (all.isEmpty()) {
       commandEnvironment
           .err()

@@ -21,8 +21,15 @@ record BackupName(String cluster, String id) {
 
   private static final int IDS_PER_MILLI = 65;
   private static final String CLUSTER = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
+  private static final String ID = "\\d{8}T\\d{6}Z-[0-9a-f]{4}";
+
+  /** The files that kv writes: manifest, mark and parts, and one of them while it is unfinished. */
+  private static final String OWN_FILE =
+      "manifest\\.json|verified\\.json|[^/.]+/\\d{6,}\\.ndjson\\.gz|(?:[^/.]+/)?\\.\\d+\\.part";
+
   private static final Pattern FILE =
-      Pattern.compile("(" + CLUSTER + ")/(\\d{8}T\\d{6}Z-[0-9a-f]{4})/.+");
+      Pattern.compile("(" + CLUSTER + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -39,7 +46,7 @@ record BackupName(String cluster, String id) {
         moment(Instant.ofEpochMilli(atMillis)) + "-" + HexFormat.of().toHexDigits((short) digits));
   }
 
-  /** Empty for a path that belongs to no backup. */
+  /** Empty for a file that is no part of a backup, also if it lies in one's folder. */
   static Optional<BackupName> ofFile(String path) {
     Matcher parts = FILE.matcher(path);
     return parts.matches()
@@ -49,6 +56,11 @@ record BackupName(String cluster, String id) {
 
   static boolean isCluster(String folder) {
     return folder.matches(CLUSTER);
+  }
+
+  /** Whether the path is that of the folder of a cluster or a backup. */
+  static boolean isFolder(String path) {
+    return path.matches(CLUSTER + "(/" + ID + ")?");
   }
 
   boolean isBefore(Instant time) {

@@ -22,6 +22,8 @@ final class BackupRepository implements AutoCloseable {
   static final String LAYOUT =
       "A backup is a folder CLUSTER-ID/BACKUP-ID below it, with a manifest.json.";
 
+  static final String BROKEN_LINK = " is a symbolic link to a folder that doesn't exist";
+
   private final String url;
   private final BackupTarget target;
   private final Optional<BackupKey> key;
@@ -112,12 +114,30 @@ final class BackupRepository implements AutoCloseable {
           url + " has backups of several clusters, so 'latest' may be the wrong one",
           "Name one of the ids that 'kv backup list' shows.");
     }
+    Optional<BackupFolder> found = Optional.empty();
     for (BackupFolder backup : all.reversed()) {
       if (backup.isVerified()) {
-        return Optional.of(backup);
+        found = Optional.of(backup);
+        break;
       }
     }
-    return Optional.empty();
+    String id = found.map(backup -> backup.name().id()).orElse("");
+    for (String link : brokenLinks()) {
+      if (BackupName.isCluster(link) || link.substring(link.indexOf('/') + 1).compareTo(id) > 0) {
+        throw BackupFailures.failed(
+            url + ": " + link + BROKEN_LINK,
+            "It may have the latest backup: mount its disk, remove the link, or name an id.");
+      }
+    }
+    return found;
+  }
+
+  /** The paths of links that stand for the folder of a cluster or a backup, and lead to none. */
+  List<String> brokenLinks() throws IOException {
+    return target.list("").stream()
+        .filter(path -> BackupName.isFolder(path) && target.isLink(path))
+        .sorted()
+        .toList();
   }
 
   /**

@@ -27,6 +27,11 @@ public interface BackupTarget extends AutoCloseable {
   /** Does nothing if there is no such file. */
   void delete(String path) throws IOException;
 
+  /** Whether somebody has put a symbolic link in the place of this file. */
+  default boolean isLink(String path) {
+    return false;
+  }
+
   @Override
   void close();
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Stores backups in a folder of this machine. Only their owner may read the files. */
+/**
+ * Stores backups in a folder of this machine. Only their owner may read the files. It follows
+ * symbolic links at any depth, and neither replaces nor deletes one.
+ */
 final class FolderTarget implements BackupTarget {
 
   /** Of a backup's files, from the folder that has the clusters. */
@@ -24,12 +27,12 @@ final class FolderTarget implements BackupTarget {
   private final Path root;
 
   FolderTarget(Path root) {
-    this.root = root.toAbsolutePath().normalize();
+    this.root = root.toAbsolutePath();
   }
 
   @Override
   public void put(String path, byte[] content) throws IOException {
-    Path file = root.resolve(path);
+    Path file = isLink(path) ? root.resolve(path).toRealPath() : root.resolve(path);
     Path folder = makeFolder(Objects.requireNonNull(file.getParent()));
     Path unfinished = Files.createTempFile(folder, ".", ".part");
     try {
@@ -46,6 +49,7 @@ final class FolderTarget implements BackupTarget {
 
   private static Path makeFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
+      refuseBrokenLink(folder);
       Path parent = makeFolder(Objects.requireNonNull(folder.getParent()));
       Files.createDirectories(folder);
       Directories.force(parent);
@@ -64,6 +68,7 @@ final class FolderTarget implements BackupTarget {
 
   @Override
   public List<String> list(String folder) throws IOException {
+    refuseBrokenLink(root);
     if (Files.isRegularFile(root)) {
       throw new NotDirectoryException(root.toString());
     }
@@ -72,6 +77,15 @@ final class FolderTarget implements BackupTarget {
       collect(root.resolve(folder), paths);
     }
     return paths;
+  }
+
+  /** As when its disk is not mounted. */
+  private static void refuseBrokenLink(Path folder) throws IOException {
+    if (Files.isSymbolicLink(folder) && Files.notExists(folder)) {
+      throw new IOException(
+          "%s is a symbolic link to %s, which doesn't exist"
+              .formatted(folder, Files.readSymbolicLink(folder)));
+    }
   }
 
   /** Enters only the folders of clusters: others, such as {@code lost+found}, may be unreadable. */
@@ -93,7 +107,7 @@ final class FolderTarget implements BackupTarget {
   public void delete(String path) throws IOException {
     try {
       for (Path each = root.resolve(path);
-          !each.equals(root);
+          !each.equals(root) && !Files.isSymbolicLink(each);
           each = Objects.requireNonNull(each.getParent())) {
         Files.deleteIfExists(each);
         Directories.force(Objects.requireNonNull(each.getParent()));
@@ -101,6 +115,11 @@ final class FolderTarget implements BackupTarget {
     } catch (DirectoryNotEmptyException | NoSuchFileException e) {
       // A folder goes with its last file.
     }
+  }
+
+  @Override
+  public boolean isLink(String path) {
+    return Files.isSymbolicLink(root.resolve(path));
   }
 
   @Override

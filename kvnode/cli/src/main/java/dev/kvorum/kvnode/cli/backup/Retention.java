@@ -82,6 +82,13 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
   }
 
   private void delete(BackupFolder folder, String what) throws IOException {
+    Optional<String> link = folder.linkedFile();
+    if (link.isPresent()) {
+      err.println(
+          "--keep leaves %s %s: %s is a symbolic link"
+              .formatted(what, folder.name().id(), link.get()));
+      return;
+    }
     folder.delete();
     err.println("deleted " + what + " " + folder.name().id());
   }

@@ -39,7 +39,7 @@
     <leveldb.version>1.2</leveldb.version>
     <prometheus.version>0.16.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <aws.version>2.59.7</aws.version>
     <lit-html.version>3.3.1</lit-html.version>
     <picocli.version>4.7.7</picocli.version>
@@ -189,7 +189,7 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
-        <version>1.82</version>
+        <version>1.87</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -35,6 +35,25 @@
             <!-- Otherwise the JVM makes classes for each "+" when it first runs, which a short program notices. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
+          <useModulePath>false</useModulePath>
+        </configuration>
+        <executions>
+          <execution>
+            <!-- The descriptor has a folder of its own, as tests and linters use the class path. -->
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.sourceDirectory}</root>
+                <root>${project.basedir}/src/main/module</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
       <plugin>
@@ -44,10 +63,10 @@
             <id>default-jar</id>
             <configuration>
               <archive>
-                <manifestEntries>
-                  <!-- Otherwise programs with modules require a name that comes from the jar's file. -->
-                  <Automatic-Module-Name>dev.kvorum.client</Automatic-Module-Name>
-                </manifestEntries>
+                <manifest>
+                  <!-- The version is for the User-Agent. -->
+                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                </manifest>
               </archive>
             </configuration>
           </execution>
@@ -72,6 +91,7 @@
         <configuration>
           <!-- The packages below the top one are internal. -->
           <excludePackageNames>dev.kvorum.client.*</excludePackageNames>
+          <legacyMode>true</legacyMode>
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <quiet>true</quiet>

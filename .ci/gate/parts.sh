@@ -1,7 +1,7 @@
 # The parts of the gate: what each uses, needs and runs. .ci/run sources this file.
 
 # In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
-parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients examples processes long-processes browser
+parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients spring-boot examples processes long-processes browser
   live on-kubernetes e2e)
 always=(verify)
 with_shares=(simulation long-processes live e2e)
@@ -18,6 +18,7 @@ describe_parts() {
   try-it            the README's "Try it" where nothing was built
   backup-drill      the commands of docs/backup.md
   watch-clients     JavaScript clients of watches
+  spring-boot       the Spring Boot example of docs/clients.md, from its jar
   examples          tests that run examples of the docs, and the archive
   processes         short tests with real nodes, and the data of all releases
   long-processes *  long tests with real nodes, on RocksDB and the share's other engine
@@ -47,6 +48,7 @@ inputs() {
     try-it) echo "$program" .ci/readme ;;
     backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
     watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/watch.md .ci/watch-clients' ;;
+    spring-boot) echo "$program" .ci/openapi; echo kvnode/src/test/openapi ;;
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
     live) echo "$operator $deployment" .ci/k3s ;;
@@ -61,6 +63,7 @@ example_pages() {
   case $1 in
     try-it) echo 'README.md#Try it' ;;
     backup-drill) echo docs/backup.md ;;
+    spring-boot) echo 'docs/clients.md#Spring Boot' ;;
     examples) printf '%s\n' README.md docs/{http,java-client,locks,proxies,watch}.md ;;
     on-kubernetes) echo 'README.md#On Kubernetes' ;;
   esac
@@ -76,7 +79,7 @@ toolchain() {
 tree_of() {
   case $1 in
     simulation) echo simulation ;;
-    try-it | backup-drill | watch-clients) echo user ;;
+    try-it | backup-drill | watch-clients | spring-boot) echo user ;;
     *) echo maven ;;
   esac
 }
@@ -228,6 +231,8 @@ part_try_it() {
 part_backup_drill() { use_minio; .ci/backup-drill; }
 
 part_watch_clients() { .ci/watch-clients; }
+
+part_spring_boot() { .ci/openapi java; }
 
 part_examples() {
   with_second_tries maven verify -pl kvnode -am -Dlint.skip -Dspotless.check.skip -Dmaven.javadoc.skip -Dtest.groups=example

@@ -21,6 +21,7 @@ final class AsyncCall<T> extends QueuedCall {
 
   final CompletableFuture<T> future = new CompletableFuture<>();
   private final Function<Reply, T> result;
+  private final ContextLoader loader;
 
   AsyncCall(
       KeyspaceCalls calls,
@@ -30,6 +31,7 @@ final class AsyncCall<T> extends QueuedCall {
       Function<Reply, T> result) {
     super(calls, operation, begun, route);
     this.result = result;
+    loader = calls.settings().callerLoader();
   }
 
   @Override
@@ -46,7 +48,8 @@ final class AsyncCall<T> extends QueuedCall {
   void complete() {
     Runnable completion = completion();
     try {
-      calls.settings().executor().orElse(SHARED_POOL).execute(completion);
+      Optional<Executor> own = calls.settings().executor();
+      own.orElse(SHARED_POOL).execute(own.isPresent() ? completion : loader.around(completion));
     } catch (RejectedExecutionException shutDown) {
       completion.run();
     }

@@ -128,4 +128,16 @@ public final class AsyncKeyspace {
   public CompletableFuture<OptionalLong> tryAdd(byte[] key, long by, Option... options) {
     return dispatcher.submit(Operation.add(key, by, always(), options), Reply::numberInRange);
   }
+
+  /** As {@link Keyspace#tryAddWithTtl(String, long, Duration, Option...)}. */
+  public CompletableFuture<AddResult> tryAddWithTtl(
+      String key, long by, Duration ttl, Option... options) {
+    return tryAddWithTtl(utf8(key), by, ttl, options);
+  }
+
+  /** As {@link Keyspace#tryAddWithTtl(byte[], long, Duration, Option...)}. */
+  public CompletableFuture<AddResult> tryAddWithTtl(
+      byte[] key, long by, Duration ttl, Option... options) {
+    return dispatcher.submit(Operation.addWithTtl(key, by, ttl, options), Reply::addResult);
+  }
 }

@@ -103,7 +103,8 @@ public final class AtomicBatch {
   /**
    * Adds to a counter. The batch is aborted if the value is no number, or the result out of range.
    *
-   * @param options {@link Option#min}, {@link Option#max}, {@link Option#ttl}, {@link Option#noTtl}
+   * @param options {@link Option#min}, {@link Option#max}, {@link Option#ttl}, {@link
+   *     Option#ttlIfNone}, {@link Option#noTtl}
    */
   public AtomicBatch add(String key, long by, Option... options) {
     return add(utf8(key), by, options);

@@ -56,7 +56,10 @@ final class BatchLines {
     }
     for (Option option : operation.options().all()) {
       if (CallOptions.OF_LINE.contains(option.kind)) {
-        appendText(lines, option.kind.parameter, option.text);
+        appendText(
+            lines,
+            option.kind == Option.Kind.TTL_IF_NONE ? "ttlIfNone" : option.kind.parameter,
+            option.text);
       }
     }
     lines.append("}\n");
@@ -117,6 +120,8 @@ final class BatchLines {
             type + " (" + status + ")",
             row.optional("detail").orElse(""),
             AnswerJudge.outcomeOf(status));
-    return Reply.of(new Failure.Answered(endpoint, problem, row.optional("etag"), NOTHING));
+    return Reply.of(
+        new Failure.Answered(
+            endpoint, problem, row.optional("etag"), row.optional("ttlMs"), NOTHING));
   }
 }

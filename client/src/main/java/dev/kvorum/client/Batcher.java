@@ -47,7 +47,10 @@ final class Batcher {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> Daemons.create("kvorum-sender-" + calls.keyspace(), task));
+            task ->
+                Daemons.create(
+                    "kvorum-sender-" + calls.keyspace(),
+                    calls.settings().loader().or(ContextLoader.current()).around(task)));
   }
 
   /** A call that has nothing to wait for leaves at once, on this thread. */

@@ -17,7 +17,7 @@ final class CallOptions {
       List.of(Kind.TIMEOUT, Kind.CONSISTENCY, Kind.MAX_STALENESS, Kind.R);
 
   /** Those that a line of a batch has as members. */
-  static final List<Kind> OF_LINE = List.of(Kind.TTL, Kind.MIN, Kind.MAX);
+  static final List<Kind> OF_LINE = List.of(Kind.TTL, Kind.TTL_IF_NONE, Kind.MIN, Kind.MAX);
 
   static final Duration TTL_MIN = Duration.ofSeconds(1);
   static final Duration TTL_MAX = Duration.ofDays(3650);
@@ -103,7 +103,7 @@ final class CallOptions {
           switch (option.kind) {
             case TIMEOUT, AT_LEAST_ONCE, MAX -> true;
             case MIN -> option.number <= number(Kind.MAX, Long.MAX_VALUE);
-            case TTL ->
+            case TTL, TTL_IF_NONE ->
                 option.text.equals("none")
                     || (option.number >= TTL_MIN.toMillis() && option.number <= TTL_MAX.toMillis());
             case CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, IDEMPOTENCY_KEY -> false;

@@ -17,13 +17,14 @@ import java.util.stream.Stream;
  *
  * <p>Each call blocks until a node has its result, and is repeated at other nodes meanwhile without
  * being applied twice. A call that fails throws {@link NotDoneException}; a write may throw {@link
- * OutcomeUnknownException} instead. An interrupt ends a call after its present attempt, and leaves
- * the thread's flag set.
+ * OutcomeUnknownException} instead. An interrupt ends a call after its present attempt, which on a
+ * virtual thread it may cut off, and leaves the thread's flag set.
  *
  * <p>The calls of many threads for one shard travel together, and each keeps its own outcome.
  *
- * <p>A key has 1 to 1024 bytes, and a value up to 1 MiB. Conditions, TTLs, adds and atomic batches
- * need a keyspace with Raft, as {@code default} is.
+ * <p>A key has 1 to 1024 bytes, and a value up to 1 MiB. A {@code String} with half a surrogate
+ * pair has no UTF-8, and is refused with {@link IllegalArgumentException}. Conditions, TTLs, adds
+ * and atomic batches need a keyspace with Raft, as {@code default} is.
  */
 public final class Keyspace {
   private final KeyspaceCalls calls;
@@ -111,9 +112,11 @@ public final class Keyspace {
    * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#timeout}. As with a put,
    *     an earlier TTL doesn't stay.
    * @return what was written, without its TTL
+   * @throws NotDoneException also if the value is no UTF-8, and the result keeps a U+FFFD that
+   *     stands for its bytes
    */
   public Entry update(String key, Function<Optional<String>, String> next, Option... options) {
-    return updates.run(utf8(key), old -> utf8(next.apply(old.map(Entry::text))), options);
+    return updates.run(utf8(key), old -> UpdateLoop.nextText(old, next), options);
   }
 
   /** As {@link #update(String, Function, Option...)}. */
@@ -182,7 +185,8 @@ public final class Keyspace {
    *
    * @param by may be negative
    * @param options {@link Option#min}, {@link Option#max}, {@link Option#ttl}, {@link
-   *     Option#noTtl}, {@link Option#timeout}, {@link Option#idempotencyKey}
+   *     Option#ttlIfNone}, {@link Option#noTtl}, {@link Option#timeout}, {@link
+   *     Option#idempotencyKey}
    * @return the new number
    * @throws NotDoneException also with the problem {@code not-a-number}, and with {@code
    *     out-of-range} if the result would be beyond a bound or beyond 64 bits
@@ -197,8 +201,8 @@ public final class Keyspace {
   }
 
   /**
-   * Does an {@link #add(String, long, Option...) add} whose bounds are expected to stop it, as in a
-   * rate limit.
+   * Does an {@link #add(String, long, Option...) add} whose bounds are expected to stop it, as for
+   * a stock.
    *
    * @return the new number; empty if it would be out of range, and nothing was changed
    */
@@ -209,6 +213,19 @@ public final class Keyspace {
   /** As {@link #tryAdd(String, long, Option...)}. */
   public OptionalLong tryAdd(byte[] key, long by, Option... options) {
     return dispatcher.run(Operation.add(key, by, always(), options)).numberInRange();
+  }
+
+  /**
+   * Does a {@link #tryAdd(String, long, Option...) tryAdd} with {@link Option#ttlIfNone}, and also
+   * returns how long the counter still lives. With {@link Option#max} it is a rate limit.
+   */
+  public AddResult tryAddWithTtl(String key, long by, Duration ttl, Option... options) {
+    return tryAddWithTtl(utf8(key), by, ttl, options);
+  }
+
+  /** As {@link #tryAddWithTtl(String, long, Duration, Option...)}. */
+  public AddResult tryAddWithTtl(byte[] key, long by, Duration ttl, Option... options) {
+    return dispatcher.run(Operation.addWithTtl(key, by, ttl, options)).addResult();
   }
 
   /**
@@ -358,7 +375,9 @@ public final class Keyspace {
 
   /**
    * Takes a lock, which only one can hold at a time. It is neither reentrant nor fair. While it is
-   * held by another or no node answers, this tries again at least once a second.
+   * held by another or no node answers, this tries again at least once a second. An interrupt ends
+   * the wait. A request that is under way goes on until its outcome is known, at most for the
+   * timeout, and a lock that it has taken is released.
    *
    * @param name the key of the lock
    * @param ttl how long the lock outlives a program that dies, from 1 s. Below 10 s an election may

@@ -14,6 +14,7 @@ import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /** Sends the requests of a keyspace, tells the listener, and throws the public exceptions. */
@@ -22,17 +23,29 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
    * A call that has begun.
    *
    * @param operation its name for the listener and for messages
+   * @param headers that the application has given it
    */
-  record Begun(String operation, boolean isWrite, long startNanos, long deadlineNanos) {
+  record Begun(
+      String operation,
+      boolean isWrite,
+      long startNanos,
+      long deadlineNanos,
+      Map<String, String> headers) {
     /** A request that begins now, with a deadline that its caller has chosen. */
-    static Begun until(long deadlineNanos, Operation request) {
-      return new Begun(request.type().word, request.isWrite(), System.nanoTime(), deadlineNanos);
+    static Begun until(long deadlineNanos, Operation request, Map<String, String> headers) {
+      return new Begun(
+          request.type().word, request.isWrite(), System.nanoTime(), deadlineNanos, headers);
     }
   }
 
   Begun begin(String operation, boolean isWrite, CallOptions options) {
     long now = System.nanoTime();
-    return new Begun(operation, isWrite, now, now + options.timeoutNanos(settings.timeout()));
+    return new Begun(
+        operation,
+        isWrite,
+        now,
+        now + options.timeoutNanos(settings.timeout()),
+        settings.callHeaders());
   }
 
   Begun begin(Operation operation) {
@@ -81,7 +94,7 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       call.tell(listener);
       call.follow(route);
       try {
-        result = call.send(keyspace, request, repetition, reader);
+        result = call.send(keyspace, request.with(begun.headers()), repetition, reader);
       } finally {
         attempts = call.attempts();
       }

@@ -41,7 +41,11 @@ public final class Kvorum implements AutoCloseable {
       throw new IllegalArgumentException("the name of a keyspace can't be empty");
     }
     return keyspaces.computeIfAbsent(
-        name, unused -> new Keyspace(new KeyspaceCalls(name, transport, settings)));
+        name,
+        unused -> {
+          Operation.utf8(name); // refuses half a surrogate pair
+          return new Keyspace(new KeyspaceCalls(name, transport, settings));
+        });
   }
 
   /**

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,8 @@ public final class KvorumBuilder {
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   private final Map<String, String> variables = new HashMap<>();
+  private final Map<String, String> headers = new LinkedHashMap<>();
+  private Optional<Supplier<Map<String, String>>> callHeaders = Optional.empty();
   private Optional<Supplier<String>> token = Optional.empty();
   private Duration timeout = Duration.ofSeconds(10);
   private int connectionsMax = 64;
@@ -140,6 +143,29 @@ public final class KvorumBuilder {
     return this;
   }
 
+  /**
+   * Adds a header to each request, such as the key of a gateway or another {@code User-Agent}.
+   *
+   * @throws IllegalArgumentException for a header that the client sets itself, such as {@code
+   *     Authorization}, and for characters beyond printable ASCII
+   */
+  public KvorumBuilder header(String name, String value) {
+    headers.putAll(ApplicationHeaders.check(Map.of(name, value)));
+    return this;
+  }
+
+  /**
+   * Sets a source of further headers for each call, such as a {@code traceparent}. A call that gets
+   * any is not joined with others. Watches and locks have only those of {@link #header}.
+   *
+   * @param source is asked on the caller's thread, before anything is sent. An exception of it ends
+   *     the call
+   */
+  public KvorumBuilder callHeaders(Supplier<Map<String, String>> source) {
+    callHeaders = Optional.of(source);
+    return this;
+  }
+
   /** Sets the listener that is told of each call, for metrics. */
   public KvorumBuilder listener(CallListener listener) {
     this.listener = Optional.of(listener);
@@ -175,7 +201,8 @@ public final class KvorumBuilder {
         new CredentialFiles(Map.copyOf(variables)).load(endpoints, RELOAD_INTERVAL, warnings);
     List<Endpoint> withTls = new ArrayList<>();
     for (Endpoint endpoint : endpoints) {
-      withTls.add(endpoint.with(new Credentials(files.tls(), Optional.empty())));
+      withTls.add(
+          endpoint.with(new Credentials(files.tls(), Optional.empty(), Map.copyOf(headers))));
     }
     return new Kvorum(
         new Transport(
@@ -185,7 +212,7 @@ public final class KvorumBuilder {
                 connectionsMax,
                 TransportSettings.ATTEMPT_TIME,
                 failsWhenUnreachable)),
-        new CallSettings(timeout, listener, executor));
+        new CallSettings(timeout, listener, executor, callHeaders, ContextLoader.current()));
   }
 
   private KvorumBuilder set(String variable, String value) {

@@ -2,11 +2,12 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.call.ClientLog;
 import dev.kvorum.client.call.Daemons;
+import dev.kvorum.client.http.Alarms;
 import dev.kvorum.client.lock.LeaseTimer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,7 +22,7 @@ final class Lease {
   private final LockRequests requests;
   private final Version token;
   private final LeaseTimer timer;
-  private final Thread renewer = new Thread(this::renew, "kvorum-lock-renewal");
+  private final Thread renewer;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
 
   /** Invariant: it leaves {@code HELD} once, and then stays. */
@@ -42,10 +43,11 @@ final class Lease {
     this.requests = requests;
     this.token = token;
     this.timer = timer;
+    renewer = Daemons.create("kvorum-lock-renewal", requests.loader().around(this::renew));
   }
 
   void startRenewals() {
-    renewer.setDaemon(true);
+
     renewer.start();
   }
 
@@ -71,8 +73,8 @@ final class Lease {
 
   void lose(String reason) {
     if (state.compareAndSet(State.HELD, State.LOST)) {
-      // What the holder has chained to it must hold up neither a caller nor the JDK's timer.
-      Daemons.start("kvorum-lock-lost", () -> lost.complete(reason));
+      // What the holder has chained to it must hold up neither a caller nor the alarms.
+      Daemons.start("kvorum-lock-lost", requests.loader().around(() -> lost.complete(reason)));
     }
   }
 
@@ -111,16 +113,7 @@ final class Lease {
     if (problem.equals(TOO_SLOW)) {
       problem = UNANSWERED;
     }
-    var alarm = new CompletableFuture<Boolean>();
-    var unused =
-        alarm
-            .completeOnTimeout(true, timer.nanosToRisk(), TimeUnit.NANOSECONDS)
-            .thenAccept(
-                isLate -> {
-                  if (isLate) {
-                    lose(problem);
-                  }
-                });
+    Future<?> alarm = Alarms.after(Duration.ofNanos(timer.nanosToRisk()), () -> lose(problem));
     try {
       renewOnce();
       return true;
@@ -131,7 +124,7 @@ final class Lease {
       problem = broken.toString();
       return false;
     } finally {
-      alarm.complete(false);
+      alarm.cancel(false);
     }
   }
 

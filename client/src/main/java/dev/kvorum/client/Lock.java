@@ -91,13 +91,8 @@ public final class Lock implements AutoCloseable {
     }
     shared.forget(closeAction);
     boolean wasLost = lease.end();
-    boolean isInterrupted = Thread.interrupted(); // an interrupted job must free its lock, too
     try (requests) {
       return !lease.isKeyGone() && requests.release(token) && !wasLost;
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

@@ -1,12 +1,16 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.KeyspaceCalls.Begun;
+import dev.kvorum.client.call.Daemons;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.Transport;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /** The requests for one lock, over a connection that other calls can't hold up. */
 final class LockRequests implements AutoCloseable {
@@ -17,10 +21,12 @@ final class LockRequests implements AutoCloseable {
   private final byte[] key;
   private final Duration ttl;
   private final Duration timeout;
+  private final ContextLoader loader;
 
   LockRequests(KeyspaceCalls shared, byte[] key, Duration ttl) {
     this.key = key.clone();
     this.ttl = ttl;
+    loader = shared.settings().callerLoader();
     // So that a renewal that begins after a fifth of the TTL ends before the lock is lost.
     timeout =
         Collections.min(List.of(shared.settings().timeout(), ttl.multipliedBy(2).dividedBy(5)));
@@ -36,18 +42,29 @@ final class LockRequests implements AutoCloseable {
     return key;
   }
 
+  /** That of the thread that has asked for the lock. */
+  ContextLoader loader() {
+    return loader;
+  }
+
   Duration ttl() {
     return ttl;
   }
 
   /**
-   * Takes the lock if it is free.
+   * Takes the lock if it is free. An interrupt ends this only while it is certain that the lock was
+   * not taken.
    *
    * @param holder what others may read while it is held
    */
   Reply acquire(byte[] holder) {
-    return send(
-        Operation.put(key, holder, Condition.absent(), Option.ttl(ttl)), Repetition.WRITER_OR_KEY);
+    return sendUninterruptibly(
+        Operation.put(key, holder, Condition.absent(), Option.ttl(ttl)), this::stopWaiting);
+  }
+
+  /** From now on, a request other than a release is repeated only to learn its outcome. */
+  void stopWaiting() {
+    calls.transport().setRetriesOnlyInDoubt(true);
   }
 
   /** Returns nothing if the lock is free or no node answers. */
@@ -68,13 +85,44 @@ final class LockRequests implements AutoCloseable {
         .isSuccess();
   }
 
-  /** Frees the lock, and returns false if it was lost. */
+  /**
+   * Frees the lock, and returns false if it was lost. An interrupted job must free its lock, too.
+   */
   boolean release(Version token) {
-    return send(Operation.delete(key, Condition.is(token)), Repetition.WRITER_OR_KEY).isSuccess();
+    calls.transport().setRetriesOnlyInDoubt(false);
+    return sendUninterruptibly(Operation.delete(key, Condition.is(token)), () -> {}).isSuccess();
+  }
+
+  /**
+   * Sends on another thread, as the interrupt of a virtual thread would close the socket. The
+   * caller's flag stays set.
+   */
+  private Reply sendUninterruptibly(Operation write, Runnable onInterrupt) {
+    var request = new FutureTask<>(() -> send(write, Repetition.WRITER_OR_KEY));
+    Daemons.start("kvorum-lock-request", loader.around(request));
+    boolean isInterrupted = false;
+    try {
+      while (true) {
+        try {
+          return request.get();
+        } catch (InterruptedException interrupted) {
+          isInterrupted = true;
+          onInterrupt.run();
+        }
+      }
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(failed.getCause());
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private Reply send(Operation operation, Repetition repetition) {
-    var begun = Begun.until(System.nanoTime() + timeout.toNanos(), operation);
+    var begun = Begun.until(System.nanoTime() + timeout.toNanos(), operation, Map.of());
     return calls.run(operation, begun, repetition, Optional.empty());
   }
 

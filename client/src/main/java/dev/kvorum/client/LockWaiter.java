@@ -29,6 +29,8 @@ final class LockWaiter {
   /** Whether a request may have taken the lock, and no node has said since who holds it. */
   private boolean isInDoubt;
 
+  private volatile boolean isClientClosed;
+
   private LockWaiter(KeyspaceCalls calls, byte[] key, Duration ttl) {
     shared = calls.transport();
     requests = new LockRequests(calls, key, ttl);
@@ -45,17 +47,22 @@ final class LockWaiter {
       throw new IllegalArgumentException("the TTL of a lock is from 1 s to 3650 days, not " + ttl);
     }
     var waiter = new LockWaiter(calls, key, ttl);
-    Runnable disconnect = waiter.requests::close;
-    if (!calls.transport().onClose(disconnect)) {
-      disconnect.run(); // the first request then says that the client is closed
+    // The connection stays: a request that is under way may take the lock, which must be released.
+    Runnable stop =
+        () -> {
+          waiter.isClientClosed = true;
+          waiter.requests.stopWaiting();
+        };
+    if (!calls.transport().onClose(stop)) {
+      stop.run();
     }
     try {
       return waiter.await(TimeUnit.NANOSECONDS.convert(wait), onWait);
     } catch (RuntimeException failed) {
-      disconnect.run();
+      waiter.requests.close();
       throw failed;
     } finally {
-      calls.transport().forget(disconnect);
+      calls.transport().forget(stop);
     }
   }
 
@@ -78,8 +85,8 @@ final class LockWaiter {
           isTold = true;
           onWait.accept(obstacle);
         }
-        if (!backoff.pause()) {
-          throw failure(new CallFailedException("the thread is interrupted"));
+        if (!backoff.pause() || isStopped()) {
+          throw stopped();
         }
       } while (requests.holder().isPresent());
     }
@@ -87,6 +94,9 @@ final class LockWaiter {
 
   /** Returns the token. */
   private Version take() {
+    if (isStopped()) {
+      throw stopped();
+    }
     timer.sending();
     Reply reply = requests.acquire(SELF);
     if (reply.problem().isPresent()) {
@@ -97,8 +107,23 @@ final class LockWaiter {
       String reason = "the answer has no ETag, which a lock needs: a proxy must keep that header";
       throw new OutcomeUnknownException(name(), new CallFailedException(reason));
     }
+    if (isStopped()) { // nobody may look at the result of a cancelled task
+      isInDoubt = true;
+      requests.release(reply.version().get());
+      isInDoubt = false;
+      throw stopped();
+    }
     timer.granted();
     return reply.version().get();
+  }
+
+  private boolean isStopped() {
+    return isClientClosed || Thread.currentThread().isInterrupted();
+  }
+
+  private KvorumException stopped() {
+    return failure(
+        new CallFailedException(isClientClosed ? Transport.CLOSED : Transport.INTERRUPTED));
   }
 
   private NotDoneException held(Failure.Answered answer) {

@@ -10,12 +10,14 @@ import static dev.kvorum.client.Option.Kind.MIN;
 import static dev.kvorum.client.Option.Kind.R;
 import static dev.kvorum.client.Option.Kind.TIMEOUT;
 import static dev.kvorum.client.Option.Kind.TTL;
+import static dev.kvorum.client.Option.Kind.TTL_IF_NONE;
 import static dev.kvorum.client.Option.Kind.W;
 
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -34,7 +36,7 @@ record Operation(
     PUT("put", "PUT", List.of(TTL, W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     DELETE("delete", "DELETE", List.of(W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     TOUCH("touch", "PATCH", List.of(TTL, W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
-    ADD("add", "PATCH", List.of(TTL, MIN, MAX, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY)),
+    ADD("add", "PATCH", List.of(TTL, TTL_IF_NONE, MIN, MAX, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY)),
     /** Only in a batch. */
     CHECK("check", "", List.of());
 
@@ -56,6 +58,9 @@ record Operation(
     if (options.has(AT_LEAST_ONCE) && condition != Condition.always()) {
       throw new IllegalArgumentException("a write with a condition can't be 'at least once'");
     }
+    if (options.has(TTL) && options.has(TTL_IF_NONE)) {
+      throw new IllegalArgumentException("an add takes either 'ttl' or 'ttl if none'");
+    }
   }
 
   static Operation get(byte[] key, Option... options) {
@@ -71,9 +76,17 @@ record Operation(
   }
 
   static Operation touch(byte[] key, Option ttl, Condition condition, Option... options) {
+    return of(Type.TOUCH, key, NO_VALUE, 0, condition, append(options, ttl));
+  }
+
+  static Operation addWithTtl(byte[] key, long by, Duration ttl, Option... options) {
+    return add(key, by, Condition.always(), append(options, Option.ttlIfNone(ttl)));
+  }
+
+  private static Option[] append(Option[] options, Option last) {
     Option[] all = Arrays.copyOf(options, options.length + 1);
-    all[options.length] = ttl;
-    return of(Type.TOUCH, key, NO_VALUE, 0, condition, all);
+    all[options.length] = last;
+    return all;
   }
 
   static Operation add(byte[] key, long by, Condition condition, Option... options) {
@@ -96,7 +109,20 @@ record Operation(
         CallOptions.of(type.word, type.options, options));
   }
 
+  /**
+   * Half a surrogate pair has no UTF-8. {@link String#getBytes} would give a question mark, and so
+   * another key.
+   */
   static byte[] utf8(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))
+          && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
+        throw new IllegalArgumentException(
+            "the text has half a surrogate pair at index "
+                + (i - 1)
+                + ", as when a substring cuts an emoji in two; nothing was sent");
+      }
+    }
     return text.getBytes(StandardCharsets.UTF_8);
   }
 

@@ -28,6 +28,7 @@ public final class Option {
   /** Those with a parameter are sent as one. */
   enum Kind {
     TTL("ttl"),
+    TTL_IF_NONE("ttl-if-none"),
     MIN("min"),
     MAX("max"),
     CONSISTENCY("consistency"),
@@ -67,6 +68,15 @@ public final class Option {
    */
   public static Option ttl(Duration ttl) {
     return new Option(Kind.TTL, millis(ttl) + "ms", millis(ttl));
+  }
+
+  /**
+   * For an add, in place of {@link #ttl}: the key expires after this time, unless it has a TTL
+   * already. That holds for an existing key too, and outside an atomic batch even if the result is
+   * out of range. So the window of a rate limit always ends. Nodes before 0.4.0 refuse the call.
+   */
+  public static Option ttlIfNone(Duration ttl) {
+    return new Option(Kind.TTL_IF_NONE, millis(ttl) + "ms", millis(ttl));
   }
 
   /** For a put or an add: the key never expires, even if its keyspace has a default TTL. */

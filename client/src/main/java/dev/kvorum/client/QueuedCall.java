@@ -42,7 +42,8 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
     key = ByteBuffer.wrap(operation.key());
     bytes = BatchLines.bytesMax(operation);
     isJoinable =
-        operation.key().length > 0
+        begun.headers().isEmpty()
+            && operation.key().length > 0
             && operation.key().length <= KEY_BYTES_MAX
             && operation.value().length <= JOINED_VALUE_BYTES_MAX
             && operation.condition().isSimple()

@@ -44,7 +44,7 @@ record Reply(
         problem.detail().status(),
         version(problem.version()),
         new byte[0],
-        Optional.empty(),
+        millis(problem.ttlMillis()),
         Optional.empty(),
         Optional.of(problem));
   }
@@ -107,6 +107,10 @@ record Reply(
     return problem.isPresent() && problem.get().detail().is("out-of-range")
         ? OptionalLong.empty()
         : OptionalLong.of(number());
+  }
+
+  AddResult addResult() {
+    return new AddResult(numberInRange(), ttl);
   }
 
   NotDoneException notDone(String call) {

@@ -3,6 +3,7 @@ package dev.kvorum.client;
 import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,6 +21,21 @@ final class UpdateLoop {
   UpdateLoop(KeyspaceCalls calls, Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.calls = calls;
+  }
+
+  /**
+   * Applies a function of text, unless that would write U+FFFD in place of bytes of the old value.
+   */
+  static byte[] nextText(Optional<Entry> old, Function<Optional<String>, String> next) {
+    Optional<String> before = old.map(Entry::text);
+    String after = next.apply(before);
+    if (after.indexOf('\ufffd') >= 0
+        && old.isPresent()
+        && !Arrays.equals(old.get().value(), Operation.utf8(before.orElseThrow()))) {
+      throw new NotDoneException(
+          "update", new CallFailedException("the value is not UTF-8: update it as bytes"));
+    }
+    return Operation.utf8(after);
   }
 
   Entry run(byte[] key, Function<Optional<Entry>, byte[]> next, Option... options) {
@@ -61,6 +77,7 @@ final class UpdateLoop {
   }
 
   private Reply send(Operation operation, long deadlineNanos) {
-    return dispatcher.run(operation, Begun.until(deadlineNanos, operation));
+    return dispatcher.run(
+        operation, Begun.until(deadlineNanos, operation, calls.settings().callHeaders()));
   }
 }

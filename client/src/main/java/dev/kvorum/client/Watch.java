@@ -33,7 +33,7 @@ public final class Watch implements AutoCloseable {
     if (!calls.transport().onClose(watch.closeAction)) {
       throw WatchStream.notDone(calls, new CallFailedException(Transport.CLOSED));
     }
-    Daemons.start("kvorum-watch", watch::run);
+    Daemons.start("kvorum-watch", calls.settings().callerLoader().around(watch::run));
     String reason;
     try {
       begun.get(calls.settings().timeout().toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);

@@ -41,7 +41,7 @@ class AsyncKeyspaceTest {
     return assertThrows(CompletionException.class, future::join).getCause();
   }
 
-  @Test
+  @OnBothKindsOfThread
   void waitingCallsAreJoinedAndCloseWaitsForThem() throws IOException {
     try (var node = new ScriptedNode(this::answer)) {
       Kvorum kvorum = node.client().executor(Runnable::run).build();
@@ -125,7 +125,7 @@ class AsyncKeyspaceTest {
   }
 
   /** Waiting for its own thread would take 70 s. */
-  @Test
+  @OnBothKindsOfThread
   void aCallbackOnTheSendingThreadMayCloseTheClient() throws Exception {
     try (var node = new ScriptedNode(this::answer)) {
       Kvorum kvorum = node.client().executor(Runnable::run).build();

@@ -82,7 +82,12 @@ class BulkCallTest {
           new KeyspaceCalls(
               "shop",
               transport,
-              new CallSettings(minute, Optional.empty(), Optional.of(Runnable::run)));
+              new CallSettings(
+                  minute,
+                  Optional.empty(),
+                  Optional.of(Runnable::run),
+                  Optional.empty(),
+                  ContextLoader.current()));
       List<AsyncCall<Boolean>> batch =
           Stream.of("a", "b", "c", "r")
               .map(Operation::utf8)

@@ -9,6 +9,7 @@ import dev.kvorum.client.call.Route;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -20,16 +21,24 @@ class CallQueueTest {
 
   private static AsyncCall<?> call(Operation operation, long start) {
     return new AsyncCall<>(
-        null,
+        new KeyspaceCalls(
+            "shop",
+            null,
+            new CallSettings(
+                Duration.ZERO,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                ContextLoader.current())),
         operation,
-        new Begun("", true, start, start + TIMEOUT),
+        new Begun("", true, start, start + TIMEOUT, Map.of()),
         Optional.empty(),
         Reply::isSuccess);
   }
 
   private static BlockingCall blocking(Operation operation, long shard) {
     return new BlockingCall(
-        null, operation, new Begun("", true, 0, TIMEOUT), new Route(null, 0, shard));
+        null, operation, new Begun("", true, 0, TIMEOUT, Map.of()), new Route(null, 0, shard));
   }
 
   /** The next batch, whose request ends at once. */

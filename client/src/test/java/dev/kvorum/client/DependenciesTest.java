@@ -68,7 +68,7 @@ class DependenciesTest {
     }
   }
 
-  private static URL location(Class<?> type) {
+  static URL location(Class<?> type) {
     return type.getProtectionDomain().getCodeSource().getLocation();
   }
 

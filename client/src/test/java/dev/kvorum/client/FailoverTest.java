@@ -95,7 +95,7 @@ class FailoverTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void anInterruptAfterALostAnswerLeavesTheOutcomeUnknown() throws IOException {
     Thread caller = Thread.currentThread();
     try (var node =

@@ -110,7 +110,7 @@ class JoinedCallsTest {
     assertEquals(List.of(1L), batchSizes());
   }
 
-  @Test
+  @OnBothKindsOfThread
   void aWaitingCallEndsAtItsInterruptOrDeadlineAndOtherShardsGoOn() {
     connect(2);
     List<Caller> callers =
@@ -128,7 +128,7 @@ class JoinedCallsTest {
     assertTrue(one.requests.stream().noneMatch(sent -> sent.body().contains(LOW + "a")));
   }
 
-  @Test
+  @OnBothKindsOfThread
   void anInterruptEndsTheRepeatsOfItsOwnLineOnly() {
     connect(2);
     List<Caller> callers =
@@ -204,7 +204,12 @@ class JoinedCallsTest {
             new KeyspaceCalls(
                 "shop",
                 transport,
-                new CallSettings(MINUTE, Optional.of(listener), Optional.empty())));
+                new CallSettings(
+                    MINUTE,
+                    Optional.of(listener),
+                    Optional.empty(),
+                    Optional.empty(),
+                    ContextLoader.current())));
     for (int i = 0; i < Leaders.CALLS_PER_REFRESH; i++) {
       shop.put("a", "x");
     }
@@ -283,8 +288,8 @@ class JoinedCallsTest {
 
   private static Caller start(Supplier<Object> call) {
     var outcome = new CompletableFuture<String>();
-    var thread =
-        new Thread(
+    Thread thread =
+        OnBothKindsOfThread.Threads.likeThisOne(
             () -> {
               String text;
               try {

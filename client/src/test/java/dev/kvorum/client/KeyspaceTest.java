@@ -197,4 +197,23 @@ class KeyspaceTest {
       assertEquals(List.of("delete RESULT 2", "put UNKNOWN 1", "get NOT_DONE 0"), heard);
     }
   }
+
+  @Test
+  void anAddWithATtlTellsTheTimeLeftAlsoIfItIsOutOfRange() throws IOException {
+    try (var node =
+        new ScriptedNode(
+            ScriptedNode.answer(200, "1", "ETag: \"7\"", "Kvorum-Ttl-Ms: 60000"),
+            ScriptedNode.problem(409, "out-of-range", "Kvorum-Ttl-Ms: 1500"))) {
+      Keyspace shop = node.keyspace();
+      Duration minute = Duration.ofMinutes(1);
+
+      assertEquals(
+          new AddResult(OptionalLong.of(1), Optional.of(minute)),
+          shop.tryAddWithTtl("a", 1, minute, Option.max(1)));
+      assertEquals(
+          new AddResult(OptionalLong.empty(), Optional.of(Duration.ofMillis(1500))),
+          shop.async().tryAddWithTtl("a", 1, minute, Option.max(1)).join());
+      assertEquals("PATCH /kv/shop/a?add=1&max=1&ttl-if-none=60000ms", node.requests.get(0).line());
+    }
+  }
 }

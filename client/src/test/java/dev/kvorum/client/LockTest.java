@@ -6,6 +6,7 @@ import static java.time.Duration.ZERO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.call.Transport;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -44,9 +46,19 @@ class LockTest {
   }
 
   private Lock lockOfAge(double part, ScriptedServer node, Optional<Supplier<String>> token) {
-    var transport =
-        new Transport(new TransportSettings(Endpoint.parseList(node.url()), token, 1, TTL, false));
-    var settings = new CallSettings(Duration.ofSeconds(60), Optional.empty(), Optional.empty());
+    return lockOfAge(
+        part,
+        new Transport(new TransportSettings(Endpoint.parseList(node.url()), token, 1, TTL, false)));
+  }
+
+  private Lock lockOfAge(double part, Transport transport) {
+    var settings =
+        new CallSettings(
+            Duration.ofSeconds(60),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            ContextLoader.current());
     var requests =
         new LockRequests(new KeyspaceCalls("default", transport, settings), new byte[] {'a'}, TTL);
     var timer = new LeaseTimer(TTL, nanos::get);
@@ -167,7 +179,99 @@ class LockTest {
     }
   }
 
+  @OnBothKindsOfThread
+  void anInterruptWhileTheLockIsTakenLeavesItFreeAlsoIfTheAnswerIsLost() throws Exception {
+    for (String first : List.of(TAKEN, ScriptedNode.BREAK)) {
+      try (var node = interruptingNode(first, TAKEN, FREED);
+          Kvorum client = node.client().build()) {
+        assertThrows(NotDoneException.class, () -> client.keyspace("shop").lock("a", TTL, TTL));
+
+        assertTrue(Thread.interrupted());
+        assertEquals("\"7\"", node.requests.get(node.requests.size() - 1).header("If-Match"));
+      }
+    }
+  }
+
+  @OnBothKindsOfThread
+  void aLockThatIsTakenWhileTheClientClosesIsReleased() throws Exception {
+    var client = new CompletableFuture<Kvorum>();
+    try (var node =
+        new ScriptedNode(
+            request -> {
+              client.join().close();
+              return request.line().startsWith("PUT") ? TAKEN : FREED;
+            })) {
+      client.complete(node.client().build());
+
+      assertThrows(
+          NotDoneException.class, () -> client.join().keyspace("shop").lock("a", TTL, TTL));
+
+      assertEquals("DELETE /kv/shop/a", node.requests.get(1).line());
+    }
+  }
+
   @Test
+  void aReleaseAndAWatchBeginOverNewConnectionsIfANatHasForgottenTheirs() throws Exception {
+    String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\nid: 1\n\n";
+    try (var node =
+            new ScriptedNode(ScriptedNode.ok(6, ""), ScriptedNode.ok(7, ""), FREED, events);
+        Kvorum client = node.client().build()) {
+      Keyspace shop = client.keyspace("shop");
+      shop.put("b", "x");
+      Lock lock = shop.lock("a", TTL, ZERO);
+      node.forgotten.addAll(node.connections);
+      Thread.sleep(1000);
+
+      assertTrue(lock.release());
+      shop.watch("", From.NOW, change -> {}).close();
+
+      assertEquals(List.of("HEAD /health/live", "HEAD /health/live"), node.unanswered);
+    }
+  }
+
+  @OnBothKindsOfThread
+  void anInterruptEndsTheWaitForANodeThatRefuses() throws Exception {
+    try (var node = interruptingNode(problem(503, "no-leader"), problem(503, "no-leader"), FREED);
+        Kvorum client = node.client().build()) {
+      assertTimeout(
+          Duration.ofSeconds(30),
+          () ->
+              assertThrows(
+                  NotDoneException.class, () -> client.keyspace("shop").lock("a", TTL, TTL)));
+
+      assertTrue(Thread.interrupted());
+    }
+  }
+
+  @OnBothKindsOfThread
+  void anInterruptDoesNotEndARelease() throws Exception {
+    try (var node = interruptingNode(problem(503, "no-leader"), TAKEN, FREED)) {
+      var transport =
+          new Transport(
+              new TransportSettings(
+                  Endpoint.parseList(node.url()), Optional.empty(), 1, TTL, false));
+      assertTrue(lockOfAge(0, transport).release());
+
+      assertTrue(Thread.interrupted());
+    }
+  }
+
+  /** Interrupts this thread when the first request has arrived. */
+  private static ScriptedNode interruptingNode(String first, String toPuts, String toDeletes)
+      throws IOException {
+    Thread caller = Thread.currentThread();
+    var isFirst = new AtomicBoolean(true);
+    return new ScriptedNode(
+        request -> {
+          if (isFirst.getAndSet(false)) {
+            caller.interrupt();
+            return first;
+          }
+          return request.line().startsWith("PUT") ? toPuts : toDeletes;
+        });
+  }
+
+  @OnBothKindsOfThread
   void anInterruptedThreadFreesItsLockButAClosingClientLeavesItToItsHolder() throws Exception {
     try (var node = new ScriptedNode(TAKEN, TAKEN, FREED)) {
       Kvorum client = node.client().build();

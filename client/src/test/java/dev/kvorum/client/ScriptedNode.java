@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -33,6 +35,12 @@ public final class ScriptedNode implements AutoCloseable {
   public volatile String routes = problem(400, "bad-parameter");
 
   public final AtomicInteger routeQuestions = new AtomicInteger();
+
+  /** Connections on which nothing arrives any more, as after a NAT has forgotten them. */
+  public final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+
+  /** The requests on those. */
+  public final List<String> unanswered = new CopyOnWriteArrayList<>();
 
   private final ServerSocket socket = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
   private final Function<Received, String> script;
@@ -138,6 +146,14 @@ public final class ScriptedNode implements AutoCloseable {
       var in = new BufferedInputStream(client.getInputStream());
       while (true) {
         Received request = read(in);
+        if (forgotten.contains(client)) {
+          unanswered.add(request.line());
+          continue;
+        }
+        if (request.head().startsWith("HEAD /health/live ")) {
+          client.getOutputStream().write(answer(200, "").getBytes(StandardCharsets.ISO_8859_1));
+          continue;
+        }
         boolean isForRoutes = request.parameter("routes").equals("true");
         if (isForRoutes) {
           routeQuestions.incrementAndGet();

@@ -83,7 +83,7 @@ class WatchTest {
       assertEquals(List.of("now", "two", "two", "two", "three", "four"), node.parameters("from"));
       assertEquals(Optional.of("four"), watch.cursor());
       assertTrue(node.requests.get(0).head().contains("prefix=a%2F%C3%BC"));
-      assertFalse(node.requests.get(0).head().contains("Accept"));
+      assertFalse(node.requests.get(0).head().contains("Accept:"));
     }
   }
 
@@ -153,7 +153,7 @@ class WatchTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void closingTheClientEndsAWatchWithoutAnError() throws Exception {
     var thread = new CompletableFuture<Thread>();
     var noting =
@@ -209,7 +209,7 @@ class WatchTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void aListenerThatFailsBecauseItsClientIsClosedGetsNoError() throws Exception {
     var thread = new CompletableFuture<Thread>();
     try (var node = new ScriptedNode(stream(LISTED))) {

@@ -11,6 +11,13 @@ export function encode(/** @type {string} */ text) {
   return new TextEncoder().encode(text);
 }
 
+/** Why text can't be stored as it is: `encode` replaces half a surrogate pair by U+FFFD. */
+export function encodingError(/** @type {string} */ text) {
+  return /\p{Surrogate}/u.test(text)
+    ? "The text has half a surrogate pair, as of an emoji that was cut in two."
+    : undefined;
+}
+
 /** Undefined unless the bytes are UTF-8. */
 export function decode(/** @type {Uint8Array} */ bytes) {
   try {

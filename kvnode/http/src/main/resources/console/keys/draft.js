@@ -1,7 +1,7 @@
 // What the user has entered for a key, and how it is saved.
 import { live } from "../app/live.js";
 import { printable } from "../ui/format.js";
-import { encode } from "./bytes.js";
+import { encode, encodingError } from "./bytes.js";
 import { Change } from "./change.js";
 import { read } from "./store.js";
 import { ttlUntil } from "./ttl.js";
@@ -18,6 +18,8 @@ export class Draft {
   fileError = "";
   /** Empty keeps the life of an edited key, and gives a new one the keyspace's default. */
   ttl = "";
+  /** As it is typed. */
+  keyText = "";
 
   /**
    * @param {import('./store.js').Target} target
@@ -36,6 +38,10 @@ export class Draft {
     return (
       this.file?.value ?? (this.obstacle && this.original ? this.original.value : encode(this.text))
     );
+  }
+
+  get textError() {
+    return encodingError(this.keyText) ?? (this.file ? undefined : encodingError(this.text));
   }
 
   /** A key that has expired has no time left to keep. */

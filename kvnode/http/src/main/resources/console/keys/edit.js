@@ -3,7 +3,7 @@ import { go } from "../app/route.js";
 import { html, nothing } from "../lit.js";
 import { openDialog } from "../ui/dialog.js";
 import { field } from "../ui/field.js";
-import { keyOf, plainTextOf, shown } from "./bytes.js";
+import { encodingError, keyOf, plainTextOf, shown } from "./bytes.js";
 import { Change } from "./change.js";
 import { reload, place as shownPlace } from "./data.js";
 import { Draft } from "./draft.js";
@@ -22,18 +22,18 @@ export function openNewKey(/** @type {Place} */ place) {
   const draft = new Draft({ keyspace, key: prefixOf(place) });
   // A field can't hold every folder's name.
   const fixed = plainTextOf(folder) === undefined ? folder : "";
-  let typed = (fixed ? "" : plainTextOf(folder)) + place.search;
+  draft.keyText = (fixed ? "" : plainTextOf(folder)) + place.search;
   const keyField = () =>
     field({
       label: "Key",
-      value: typed,
+      value: draft.keyText,
       hint: fixed ? `In the folder ${shown(fixed)}` : "Slashes make folders, as in users/eu/ada.",
-      error: typed && keyError(draft.change),
+      error: draft.keyText && (encodingError(draft.keyText) ?? keyError(draft.change)),
       mono: true,
       required: true,
       autofocus: true,
       onInput: (text) => {
-        typed = text;
+        draft.keyText = text;
         draft.change = new Change({ keyspace, key: fixed + keyOf(text) }, undefined);
       },
     });
@@ -76,7 +76,10 @@ function open(title, draft, keyView, onSaved) {
       return draft.original ? "Save" : "Create";
     },
     disabled: () =>
-      (draft.change.key && keyError(draft.change)) || draft.fileError || draft.ttlError,
+      (draft.change.key && keyError(draft.change)) ||
+      draft.textError ||
+      draft.fileError ||
+      draft.ttlError,
     submit: async () => {
       const outcome = await draft.save().finally(reload);
       if (outcome === "open") return false;

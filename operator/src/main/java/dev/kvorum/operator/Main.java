@@ -58,6 +58,14 @@ public final class Main implements Runnable {
       description = "FINE also logs which nodes don't answer.")
   private String logLevel;
 
+  static {
+    // A NAT or load balancer forgets idle connections in silence, and the JDK's HTTP client can't
+    // tell. It reads this once.
+    System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "1");
+    System.getProperties()
+        .putIfAbsent("jdk.httpclient.keepalive.timeout.h2", "20"); // the API server
+  }
+
   public static void main(String[] arguments) {
     int exit = new CommandLine(new Main()).execute(arguments);
     if (exit != 0) {

@@ -67,7 +67,8 @@ public final class Call implements AutoCloseable {
       return step == Step.RESULT;
     }
     Failure failure = attempt.failure().orElseThrow();
-    if (step == Step.AGAIN && pauseAfter(failure)) {
+    boolean goesOn = rules.giveUp() == Step.UNKNOWN || !transport.retriesOnlyInDoubt();
+    if (step == Step.AGAIN && goesOn && pauseAfter(failure)) {
       return false;
     }
     throw new CallFailedException(failure, rules.giveUp());

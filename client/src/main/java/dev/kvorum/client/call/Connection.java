@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /** A connection of the pool, with its age. One thread has it at a time. */
 final class Connection {
-  private static final long PROBE_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final long LIFE_NANOS_MIN = Duration.ofSeconds(270).toNanos();
   private static final long LIFE_SPREAD_NANOS = Duration.ofSeconds(60).toNanos();
 
@@ -26,6 +26,7 @@ final class Connection {
   Connection(HttpConnection http, InetSocketAddress address, long nowNanos) {
     this.http = http;
     this.address = address;
+    idleSinceNanos = nowNanos;
     // Connections that were opened together are replaced one by one.
     long spread = Math.floorMod(nowNanos * 0x9E3779B97F4A7C15L, LIFE_SPREAD_NANOS);
     expiresAtNanos = nowNanos + LIFE_NANOS_MIN + spread;
@@ -44,8 +45,7 @@ final class Connection {
     return nowNanos - expiresAtNanos > 0;
   }
 
-  /** A request on a connection that the node has closed would have an unknown outcome. */
-  boolean isUsable(long nowNanos) {
-    return !isExpired(nowNanos) && (nowNanos - idleSinceNanos < PROBE_AFTER_NANOS || http.probe());
+  boolean needsPing(long nowNanos) {
+    return nowNanos - idleSinceNanos >= HttpConnection.PING_AFTER_NANOS;
   }
 }

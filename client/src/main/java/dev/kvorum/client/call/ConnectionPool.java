@@ -146,6 +146,28 @@ final class ConnectionPool {
     }
   }
 
+  /**
+   * Checks a borrowed connection that has been idle: a request over a dead one would wait in vain,
+   * and have an unknown outcome. If it is dead, its loan ends. The others that were idle go with
+   * it, as they are likely to be dead too.
+   */
+  boolean isAlive(Connection connection, long deadlineNanos) {
+    long now = clock.getAsLong();
+    if (!connection.needsPing(now)) {
+      return true;
+    }
+    // A call that is short of time only finds out whether the connection was closed.
+    boolean hasTime = deadlineNanos - System.nanoTime() > HttpConnection.PING_NANOS_MAX * 3 / 2;
+    if (hasTime ? connection.http.ping() : connection.http.probe()) {
+      return true;
+    }
+    discard(connection);
+    if (!Thread.currentThread().isInterrupted()) {
+      idle.discardAll(other -> other.needsPing(now));
+    }
+    return false;
+  }
+
   void giveBack(Connection connection) {
     idle.add(connection, clock.getAsLong());
   }
@@ -162,7 +184,7 @@ final class ConnectionPool {
   /** The other connections to an address that has lost a request are likely to lose theirs. */
   void lostAt(InetSocketAddress address) {
     avoid(address, AVOID_BROKEN);
-    idle.discardAllTo(address);
+    idle.discardAll(connection -> connection.address.equals(address));
   }
 
   void avoid(InetSocketAddress address, Duration time) {

@@ -2,7 +2,6 @@ package dev.kvorum.client.call;
 
 import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.ConnectFailedException;
-import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
@@ -10,6 +9,7 @@ import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
 import dev.kvorum.client.route.Routes;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -88,9 +88,16 @@ final class Exchanges {
     try {
       while (true) {
         Connection connection = borrow();
+        if (!pool.isAlive(connection, deadlineNanos)) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw notSent(connection, new InterruptedIOException(Transport.INTERRUPTED));
+          }
+          continue;
+        }
         if (deadlineNanos - System.nanoTime() <= 0) {
           pool.giveBack(connection);
-          throw tooLate(connection.http.endpoint());
+          // A request that is sent without time for its answer would have an unknown outcome.
+          throw notSent(connection, new SocketTimeoutException());
         }
         Hold hold = holds.remove(connection.address);
         if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
@@ -116,10 +123,9 @@ final class Exchanges {
     return toLeader != null ? toLeader : pool.borrow(deadlineNanos);
   }
 
-  /** A request that is sent without time for its answer would have an unknown outcome. */
-  private static Endpoints.NoneReachable tooLate(Endpoint endpoint) {
+  private static Endpoints.NoneReachable notSent(Connection connection, IOException why) {
     return new Endpoints.NoneReachable(
-        List.of(new ConnectFailedException(endpoint, new SocketTimeoutException())));
+        List.of(new ConnectFailedException(connection.http.endpoint(), why)));
   }
 
   /** Ends the loan of the connection. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections that wait for a request, the last used one first, and the addresses to avoid.
- * Thread-safe; it probes and closes connections outside its lock.
+ * Thread-safe; it closes connections outside its lock.
  */
 final class IdleConnections {
   private final int openMax;
@@ -54,7 +54,7 @@ final class IdleConnections {
         next =
             !idle.isEmpty() && idle.getLast().isExpired(nowNanos) ? idle.removeLast() : poll.get();
       }
-      if (next == null || next.isUsable(nowNanos)) {
+      if (next == null || !next.isExpired(nowNanos)) {
         return next;
       }
       discard(next);
@@ -108,9 +108,9 @@ final class IdleConnections {
     connection.http.abort();
   }
 
-  void discardAllTo(InetSocketAddress address) {
+  void discardAll(Predicate<Connection> isSuspect) {
     for (Connection next : snapshot()) {
-      if (next.address.equals(address) && remove(next)) {
+      if (isSuspect.test(next) && remove(next)) {
         discard(next);
       }
     }
@@ -132,11 +132,7 @@ final class IdleConnections {
     synchronized (this) {
       isClosed = true;
     }
-    for (Connection next : snapshot()) {
-      if (remove(next)) {
-        discard(next);
-      }
-    }
+    discardAll(connection -> true);
   }
 
   private synchronized Connection[] snapshot() {

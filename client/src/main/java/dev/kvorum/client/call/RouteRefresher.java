@@ -142,7 +142,8 @@ final class RouteRefresher implements Runnable {
   private void refresh(Call call, long deadlineNanos, Set<String> silent)
       throws Endpoints.NoneReachable {
     Connection oldest = pool.borrowOldest(idle -> !silent.contains(idle.node));
-    Connection connection = oldest != null ? oldest : pool.open(deadlineNanos);
+    Connection connection =
+        oldest != null && pool.isAlive(oldest, deadlineNanos) ? oldest : pool.open(deadlineNanos);
     AttemptEnd end =
         call.attemptOver(connection, question, answer -> learn(answer, connection)).end();
     if (leaders.routes == null && end != AttemptEnd.LOST && end != AttemptEnd.REFUSED) {

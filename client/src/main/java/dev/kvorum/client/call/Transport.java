@@ -29,6 +29,7 @@ public final class Transport implements AutoCloseable {
   private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private volatile boolean isClosed;
+  private volatile boolean retriesOnlyInDoubt;
 
   public Transport(TransportSettings settings) {
     this(settings, new WriterPool(), System::nanoTime);
@@ -136,6 +137,15 @@ public final class Transport implements AutoCloseable {
   /** Takes back {@link #onClose}. */
   public void forget(Runnable action) {
     closeActions.remove(action);
+  }
+
+  /** While this is set, a request is repeated only if an attempt may have been carried out. */
+  public void setRetriesOnlyInDoubt(boolean only) {
+    retriesOnlyInDoubt = only;
+  }
+
+  boolean retriesOnlyInDoubt() {
+    return retriesOnlyInDoubt;
   }
 
   boolean isClosed() {

@@ -57,7 +57,11 @@ public final class AnswerJudge {
     String type = document.getOrDefault("type", "");
     String title = document.getOrDefault("title", "");
     if (status < 400 || !type.startsWith(TYPE_PREFIX) || title.isEmpty()) {
-      return foreign(head, shortened(new String(body, StandardCharsets.UTF_8)));
+      return foreign(
+          head,
+          head.contentEncoding().isPresent()
+              ? ""
+              : shortened(new String(body, StandardCharsets.UTF_8)));
     }
     return new ProblemDetail(
         status,
@@ -89,11 +93,21 @@ public final class AnswerJudge {
         status,
         "",
         summary + " and is not that of a Kvorum node",
-        "Check the address. A proxy must forward requests without a login page, and keep the ETag,"
-            + " Content-Type and body of answers."
-            + (text.isEmpty() ? "" : "\nThe answer begins: " + text),
+        advice(head, text),
         // A proxy may have rewritten a node's success.
         status < 300 ? WriteOutcome.UNKNOWN : outcomeOf(status));
+  }
+
+  private static String advice(ResponseHead head, String text) {
+    Optional<String> coding = head.contentEncoding();
+    if (coding.isPresent()) {
+      return "It has Content-Encoding: "
+          + shortened(coding.get())
+          + ". A proxy must not compress the answer to a request with Accept-Encoding: identity.";
+    }
+    return "Check the address. A proxy must forward requests without a login page, and keep the ETag,"
+        + " Content-Type and body of answers."
+        + (text.isEmpty() ? "" : "\nThe answer begins: " + text);
   }
 
   private static String shortened(String text) {

@@ -40,6 +40,11 @@ final class Connections {
   /** Sends the request at most once, over a kept connection or a new one. */
   <T> Attempt<T> attempt(Endpoints order, Request request, AnswerReader<T> reader) {
     HttpConnection kept = idle.poll();
+    if (kept != null && !kept.isAlive()) {
+      kept.abort();
+      kept = null;
+      closeIdle();
+    }
     try {
       return exchange(kept != null ? kept : open(order), request, reader);
     } catch (Endpoints.NoneReachable nothingSent) {
@@ -100,7 +105,7 @@ final class Connections {
 
   void closeIdle() {
     for (HttpConnection connection = idle.poll(); connection != null; connection = idle.poll()) {
-      connection.close();
+      connection.abort();
     }
   }
 }

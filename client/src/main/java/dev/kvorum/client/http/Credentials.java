@@ -1,6 +1,7 @@
 package dev.kvorum.client.http;
 
 import dev.kvorum.client.tls.ClientTls;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -9,10 +10,18 @@ import java.util.function.Supplier;
  *
  * @param tls is asked for each connection to an endpoint with {@code https://}
  * @param token is asked for each request
+ * @param headers that an application sends with each request, as for a gateway
  */
-public record Credentials(Optional<Supplier<ClientTls>> tls, Optional<Supplier<String>> token) {
+public record Credentials(
+    Optional<Supplier<ClientTls>> tls,
+    Optional<Supplier<String>> token,
+    Map<String, String> headers) {
 
   public static final Credentials NONE = new Credentials(Optional.empty(), Optional.empty());
+
+  public Credentials(Optional<Supplier<ClientTls>> tls, Optional<Supplier<String>> token) {
+    this(tls, token, Map.of());
+  }
 
   /** Without the token. */
   @Override

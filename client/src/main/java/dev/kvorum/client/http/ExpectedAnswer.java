@@ -106,6 +106,9 @@ public enum ExpectedAnswer {
 
   boolean matches(ResponseHead head, byte[] body) {
     int status = head.status();
+    if (status != 204 && this != KEY_WRITTEN && head.contentEncoding().isPresent()) {
+      return false;
+    }
     return switch (this) {
       case VALUE -> status == 200 && isAboutKey(head) && hasTypeOfValue(head);
       // Not by its type: Apache httpd guesses one from a key such as index.html.

@@ -53,10 +53,20 @@ public sealed interface Failure {
    * A node or another server has answered.
    *
    * @param version of the key, after a failed condition
+   * @param ttlMillis how long the key still lives, after an add that was out of range
    * @param body or its start, if it is longer than any problem document
    */
-  record Answered(Endpoint endpoint, ProblemDetail detail, Optional<String> version, byte[] body)
+  record Answered(
+      Endpoint endpoint,
+      ProblemDetail detail,
+      Optional<String> version,
+      Optional<String> ttlMillis,
+      byte[] body)
       implements Failure {
+    public Answered(
+        Endpoint endpoint, ProblemDetail detail, Optional<String> version, byte[] body) {
+      this(endpoint, detail, version, Optional.empty(), body);
+    }
 
     @Override
     public String reason() {

@@ -13,11 +13,18 @@ import java.time.Duration;
  * the next request. It never repeats one.
  */
 public final class HttpConnection implements Closeable {
+  /** A connection that has been idle for so long gets a {@link #ping} before its next request. */
+  public static final long PING_AFTER_NANOS = 1_000_000_000;
+
+  /** It leaves the request the time to succeed over a new connection within a second. */
+  public static final long PING_NANOS_MAX = 500_000_000;
+
   private static final int CONTINUES_BELOW = 200;
 
   private final Endpoint endpoint;
   private final TimedSocket socket;
   private final SocketInput input;
+  private long answeredAtNanos = System.nanoTime();
 
   private HttpConnection(Endpoint endpoint, TimedSocket socket) {
     this.endpoint = endpoint;
@@ -122,6 +129,7 @@ public final class HttpConnection implements Closeable {
       while (head.status() < CONTINUES_BELOW) {
         head = input.readHead();
       }
+      answeredAtNanos = System.nanoTime();
       return new Response(this, request, head, ResponseBody.of(request.method(), head, input));
     } catch (IOException broken) {
       throw new NoResponseException(endpoint, broken);
@@ -145,6 +153,27 @@ public final class HttpConnection implements Closeable {
     } catch (IOException silentOrBroken) {
       return silentOrBroken instanceof SocketTimeoutException;
     }
+  }
+
+  /**
+   * Whether the other side answers over this idle connection. Only a request can tell: a NAT or a
+   * load balancer forgets connections without closing them. Any status will do.
+   */
+  public boolean ping() {
+    Duration silence = socket.silence();
+    try {
+      limit(Duration.ofNanos(PING_NANOS_MAX));
+      return reusableAfter(exchange(Request.of("HEAD", "/health/live")));
+    } catch (NoResponseException lost) {
+      return false;
+    } finally {
+      limit(silence);
+    }
+  }
+
+  /** Whether it has had an answer just now, or has one to a {@link #ping}. */
+  public boolean isAlive() {
+    return System.nanoTime() - answeredAtNanos < PING_AFTER_NANOS || ping();
   }
 
   /** Closes without blocking. Any thread may call it; a blocked read or send then fails. */

@@ -14,6 +14,8 @@ import java.util.Map;
  */
 public record Request(String method, String target, Map<String, String> headers, byte[] body) {
 
+  private static final String USER_AGENT = "kvorum/".concat(version());
+
   public static Request get(String target) {
     return of("GET", target);
   }
@@ -46,6 +48,18 @@ public record Request(String method, String target, Map<String, String> headers,
   }
 
   /**
+   * @param more whose values are checked
+   */
+  public Request with(Map<String, String> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
+    Map<String, String> all = new LinkedHashMap<>(headers);
+    all.putAll(more);
+    return new Request(method, target, all, body);
+  }
+
+  /**
    * @param parameter {@code name=value}, encoded
    */
   public Request withParameter(String parameter) {
@@ -64,13 +78,45 @@ public record Request(String method, String target, Map<String, String> headers,
         .credentials()
         .token()
         .ifPresent(token -> head.append("\r\nAuthorization: Bearer ").append(token.get()));
-    headers.forEach((name, value) -> head.append("\r\n").append(name).append(": ").append(value));
-    if (body.length > 0 || method.equals("PUT")) {
+    Map<String, String> fixed = endpoint.credentials().headers();
+    headers.forEach((name, value) -> append(head, name, value));
+    for (Map.Entry<String, String> header : fixed.entrySet()) {
+      appendDefault(head, header.getKey(), header.getValue());
+    }
+    if (!fixed.containsKey("User-Agent")) {
+      appendDefault(head, "User-Agent", USER_AGENT);
+    }
+    appendDefault(head, "Accept-Encoding", "identity"); // without it a proxy may choose any coding
+
+    if (body.length > 0
+        || method.equals("PUT")
+        || method.equals("POST")
+        || method.equals("PATCH")) {
       head.append("\r\nContent-Length: ").append(body.length);
     }
     byte[] headBytes = head.append("\r\n\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
     byte[] all = Arrays.copyOf(headBytes, headBytes.length + body.length);
     System.arraycopy(body, 0, all, headBytes.length, body.length);
     return all;
+  }
+
+  private void appendDefault(StringBuilder head, String name, String value) {
+    if (!headers.containsKey(name)) {
+      append(head, name, value);
+    }
+  }
+
+  private static void append(StringBuilder head, String name, String value) {
+    head.append("\r\n").append(name).append(": ").append(value);
+  }
+
+  /** On the class path the jar's manifest has it, and on the module path the descriptor. */
+  private static String version() {
+    Module module = Request.class.getModule();
+    String version =
+        module.isNamed()
+            ? module.getDescriptor().rawVersion().orElse(null)
+            : Request.class.getPackage().getImplementationVersion();
+    return version != null ? version : "unknown";
   }
 }

@@ -32,7 +32,12 @@ public final class Response {
 
   /** The failure that a response with this problem is. */
   public Failure.Answered failure(ProblemDetail problem) throws NoResponseException {
-    return new Failure.Answered(endpoint, problem, version(), start(AnswerJudge.PROBLEM_BYTES_MAX));
+    return new Failure.Answered(
+        endpoint,
+        problem,
+        version(),
+        header("Kvorum-Ttl-Ms").filter(text -> text.matches("[0-9]{1,18}")),
+        start(AnswerJudge.PROBLEM_BYTES_MAX));
   }
 
   /** The version of the key, from the ETag. */

@@ -38,12 +38,20 @@ final class ResponseBody extends InputStream {
       return new ResponseBody(input, Framing.LENGTH, 0);
     }
     Optional<String> length = head.header("Content-Length");
-    if (length.isPresent()) {
-      return new ResponseBody(input, Framing.LENGTH, number(length.get(), 10));
+    if (head.header("Transfer-Encoding").isPresent()) {
+      if (length.isPresent() || head.headerOtherThan("Transfer-Encoding", "chunked").isPresent()) {
+        throw new IOException(
+            "a proxy has sent a Transfer-Encoding beside a Content-Length, or another one than chunked");
+      }
+      return new ResponseBody(input, Framing.CHUNKED, 0);
     }
-    boolean chunked =
-        head.header("Transfer-Encoding").filter("chunked"::equalsIgnoreCase).isPresent();
-    return new ResponseBody(input, chunked ? Framing.CHUNKED : Framing.UNTIL_CLOSED, 0);
+    if (length.isEmpty()) {
+      return new ResponseBody(input, Framing.UNTIL_CLOSED, 0);
+    }
+    if (head.headerOtherThan("Content-Length", length.get()).isPresent()) {
+      throw new IOException("a proxy has sent different Content-Length headers");
+    }
+    return new ResponseBody(input, Framing.LENGTH, number(length.get(), 10));
   }
 
   /** Whether the connection can carry another request once this body has been read. */

@@ -32,14 +32,37 @@ public final class ResponseHead {
 
   /** The first header of that name. */
   public Optional<String> header(String name) {
-    for (int line = nextLine(0); line < end; line = nextLine(line)) {
-      if (isNamed(line, name)) {
-        int from = line + name.length() + 1;
-        String value = new String(bytes, from, nextLine(line) - from, StandardCharsets.ISO_8859_1);
-        return Optional.of(value.strip());
+    int line = find(name, 0);
+    return line < end ? Optional.of(value(line, name)) : Optional.empty();
+  }
+
+  /** The first header of that name with another value than this, in any case. */
+  Optional<String> headerOtherThan(String name, String expected) {
+    for (int line = find(name, 0); line < end; line = find(name, line)) {
+      if (!value(line, name).equalsIgnoreCase(expected)) {
+        return Optional.of(value(line, name));
       }
     }
     return Optional.empty();
+  }
+
+  /** How the body is compressed, if it is. */
+  Optional<String> contentEncoding() {
+    return headerOtherThan("Content-Encoding", "identity").filter(coding -> !coding.isEmpty());
+  }
+
+  /** The start of the next line with that name, or the end. */
+  private int find(String name, int after) {
+    int line = nextLine(after);
+    while (line < end && !isNamed(line, name)) {
+      line = nextLine(line);
+    }
+    return line;
+  }
+
+  private String value(int line, String name) {
+    int from = line + name.length() + 1;
+    return new String(bytes, from, nextLine(line) - from, StandardCharsets.ISO_8859_1).strip();
   }
 
   /** The version of a key; empty without an ETag, or with one that no node sends. */

@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A socket whose reads and writes end at a deadline, and after a time without progress. */
 final class TimedSocket extends InputStream {
@@ -35,6 +35,10 @@ final class TimedSocket extends InputStream {
     limit(silence);
   }
 
+  Duration silence() {
+    return Duration.ofNanos(silenceNanos);
+  }
+
   void limit(Duration silence) {
     silenceNanos = silence.toNanos();
     hasDeadline = false;
@@ -58,22 +62,20 @@ final class TimedSocket extends InputStream {
 
   /** Sockets have no timeout for writes: only closing one ends a blocked write. */
   private void writeWithTimer(byte[] bytes, int from, int length) throws IOException {
-    var written = new CompletableFuture<Boolean>();
-    var unused =
-        written
-            .completeOnTimeout(false, waitMillis(), TimeUnit.MILLISECONDS)
-            .thenAccept(
-                isInTime -> {
-                  if (!isInTime) {
-                    abort();
-                  }
-                });
+    var isLate = new AtomicBoolean();
+    Future<?> alarm =
+        Alarms.after(
+            Duration.ofMillis(waitMillis()),
+            () -> {
+              isLate.set(true);
+              abort();
+            });
     try {
       out.write(bytes, from, length);
     } catch (IOException broken) {
-      throw written.isDone() ? new SocketTimeoutException("the send is blocked") : broken;
+      throw isLate.get() ? new SocketTimeoutException("the send is blocked") : broken;
     } finally {
-      written.complete(true);
+      alarm.cancel(false);
     }
   }
 

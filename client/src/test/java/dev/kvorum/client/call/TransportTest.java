@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.OnBothKindsOfThread;
 import dev.kvorum.client.ScriptedNode;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Request;
@@ -16,9 +17,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,6 +75,62 @@ class TransportTest {
   }
 
   @Test
+  void idleConnectionsThatANatHasForgottenGetNoWriteAndCostOneWait() throws Exception {
+    var together = new CountDownLatch(8);
+    try (var node =
+            new ScriptedNode(
+                request -> {
+                  together.countDown();
+                  assertDoesNotThrow(() -> together.await());
+                  return ok(1, "");
+                });
+        var transport =
+            new Transport(
+                new TransportSettings(
+                    Endpoint.parseList(node.url()), Optional.empty(), 8, MINUTE, false),
+                new WriterPool(),
+                nanos::get)) {
+      IntStream.range(0, 8)
+          .mapToObj(
+              i ->
+                  CompletableFuture.runAsync(
+                      () -> assertDoesNotThrow(() -> put(transport, Repetition.NEVER)),
+                      task -> new Thread(task).start()))
+          .toList()
+          .forEach(CompletableFuture::join);
+      node.forgotten.addAll(node.connections);
+      nanos.set(Duration.ofSeconds(1).toNanos());
+
+      put(transport, Repetition.NEVER);
+
+      assertEquals(List.of(9, 9), List.of(node.requests.size(), node.connections.size()));
+      assertEquals(List.of("HEAD /health/live"), node.unanswered);
+    }
+  }
+
+  @OnBothKindsOfThread
+  void aWriteIsNotSentAfterAnInterruptDuringThePing() throws Exception {
+    try (var node = new ScriptedNode(ok(1, ""));
+        var transport = transport(node);
+        Call call = transport.dedicated(MINUTE).begin(System.nanoTime() + MINUTE.toNanos())) {
+      Request put = Request.of("PUT", "/kv/shop/a");
+      call.send("shop", put, Repetition.NEVER, Response::bytes);
+      node.forgotten.addAll(node.connections);
+      Thread.sleep(1000);
+      Thread.currentThread().interrupt();
+
+      var failed =
+          assertThrows(
+              CallFailedException.class,
+              () -> call.send("shop", put, Repetition.NEVER, Response::bytes));
+
+      assertTrue(Thread.interrupted());
+      assertFalse(failed.isOutcomeUnknown());
+      assertEquals(1, node.requests.size());
+    }
+  }
+
+  @Test
   void aSilentNodeIsGivenUpForTheNext() throws Exception {
     try (var silent = new ScriptedNode(ScriptedNode.SILENCE);
         var good = new ScriptedNode(ok(1, ""));
@@ -80,7 +140,7 @@ class TransportTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void aStreamLeavesThePoolAndAnyThreadMayCloseIt() throws Exception {
     String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n";
     try (var node = new ScriptedNode(ScriptedNode.problem(503, "busy"), events, ok(1, ""));
@@ -93,7 +153,7 @@ class TransportTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void aSecondCloseLeavesTheActionsOfTheFirstTheirCalls() throws Exception {
     try (var node = new ScriptedNode(ok(1, ""))) {
       Transport transport = transport(node);
@@ -107,7 +167,7 @@ class TransportTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void aNodeIsNotAvoidedForTheInterruptOfACaller() throws Exception {
     Thread caller = Thread.currentThread();
     var isFirst = new AtomicBoolean(true);

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpConnectionTest {
 
@@ -61,6 +63,19 @@ class HttpConnectionTest {
     assertEquals(
         NoResponseException.Kind.BROKEN,
         kindOf("HTTP/1.1 200 OK\r\nX: " + "y".repeat(50_000) + "\r\n\r\n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Content-Length: 5\r\nTransfer-Encoding: chunked",
+        "Transfer-Encoding: gzip, chunked",
+        "Content-Length: 5\r\nContent-Length: 6"
+      })
+  void aBodyWithAnUnclearEndIsNoAnswer(String headers) {
+    assertEquals(
+        NoResponseException.Kind.BROKEN,
+        kindOf("HTTP/1.1 200 OK\r\n" + headers + "\r\n\r\n5\r\nhello\r\n0\r\n\r\n"));
   }
 
   private static NoResponseException.Kind kindOf(String script) {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.OnBothKindsOfThread;
+import dev.kvorum.client.ScriptedNode;
 import dev.kvorum.client.http.RetryLoop.Reuse;
 import dev.kvorum.client.http.RetryPolicy.Decision;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,7 +151,7 @@ class RetryLoopTest {
     }
   }
 
-  @Test
+  @OnBothKindsOfThread
   void anInterruptEndsTheRequestAndItsDoubtStays() throws Exception {
     try (var proxy = new ScriptedServer(response(502, ""))) {
       var loop = new RetryLoop(at(proxy));
@@ -157,6 +160,21 @@ class RetryLoopTest {
       assertTrue(Thread.interrupted());
       assertTrue(failed.isOutcomeUnknown());
       assertEquals(1, proxy.requests.get());
+    }
+  }
+
+  @Test
+  void aKeptConnectionThatANatHasForgottenGetsNoRequest() throws Exception {
+    try (var node = new ScriptedNode(ScriptedNode.ok(1, ""));
+        var loop =
+            new RetryLoop(
+                new Endpoints(Endpoint.parseList(node.url()), Duration.ofSeconds(30)),
+                RetryLoop.Reuse.KEEP)) {
+      loop.send(Request.of("PUT", "/kv/shop/a"), RetryPolicies.once());
+      node.forgotten.addAll(node.connections);
+      TimeUnit.NANOSECONDS.sleep(HttpConnection.PING_AFTER_NANOS);
+
+      assertEquals(200, loop.send(Request.of("PUT", "/kv/shop/a"), RetryPolicies.once()).status());
     }
   }
 }

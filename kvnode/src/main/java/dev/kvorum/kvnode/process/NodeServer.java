@@ -71,7 +71,7 @@ public final class NodeServer {
     var metrics = new Metrics(node.control(), node.cluster());
     metrics.watch(node.wal());
     forces.report(metrics.walSyncNanos());
-    Optional<SpanExport> spans = exportSpans(config, metrics);
+    Optional<SpanExport> spans = exportSpans(config, node, metrics);
     var tracing = new HttpTracing(config.tracing().slowRequest(), node.events(), spans);
     HttpServers servers;
     try {
@@ -181,14 +181,17 @@ public final class NodeServer {
     }
   }
 
-  private static Optional<SpanExport> exportSpans(NodeConfig config, Metrics metrics) {
+  private static Optional<SpanExport> exportSpans(NodeConfig config, Node node, Metrics metrics) {
     return config
         .tracing()
         .endpoint()
         .map(
             endpoint ->
                 SpanExport.start(
-                    new SpanExport.Collector(endpoint, config.name()),
+                    new SpanExport.Collector(
+                        endpoint,
+                        config.name(),
+                        () -> node.cluster().state().map(state -> state.clusterId().toString())),
                     new SpanSampler(config.tracing().ratio(), Clock.SYSTEM),
                     metrics::spansDropped));
   }

@@ -67,6 +67,23 @@ class KeyEditorTest {
   }
 
   @Test
+  void textWithHalfASurrogatePairIsNotSaved() {
+    other.put("emoji", "first");
+    edit(other, "emoji", "second");
+    String enter =
+        "arguments[0].value = 'a' + String.fromCharCode(0xd83d); arguments[0].dispatchEvent(new Event('input', {bubbles: true}))";
+
+    browser.script(enter, browser.control("Value"));
+    browser.await("Save is disabled", () -> !browser.offers("Save"));
+    browser.click("Cancel");
+    browser.click("New key");
+    browser.script(enter, browser.control("Key"));
+
+    browser.awaitText("half a surrogate pair");
+    assertFalse(browser.offers("Create"));
+  }
+
+  @Test
   void aKeyKeepsItsTtlAlsoIfThatWasRenewedMeanwhileOrIsNone() {
     other.put("lease", "first");
     edit(other, "lease", "second");

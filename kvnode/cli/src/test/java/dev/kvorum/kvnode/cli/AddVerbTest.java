@@ -24,6 +24,7 @@ class AddVerbTest {
     "add a, /a?add=1",
     "add a -3 --min -10 --max -1, /a?add=-3&min=-10&max=-1",
     "add --ttl 1m a -9223372036854775808, /a?add=-9223372036854775808&ttl=60000ms",
+    "add a --ttl-if-none 1m, /a?add=1&ttl-if-none=60000ms",
     "add --key64 _w +5, ?key64=_w&add=5"
   })
   void numbersAreTakenAsTheyAreTyped(String words, String target) throws IOException {
@@ -45,6 +46,8 @@ class AddVerbTest {
     "add a 9223372036854775808, within 64 bits",
     "add a --max ten, --max is a whole number",
     "add a --ttl 5, --ttl takes",
+    "add a --ttl-if-none none, --ttl-if-none takes",
+    "add a --ttl-if-none 1m --ttl 1m, in place of --ttl",
     "add a 1 2, one argument too many",
     "add, a key is missing"
   })

@@ -52,6 +52,11 @@ public final class FakeKvServer implements AutoCloseable {
   }
 
   private synchronized void answer(HttpExchange exchange) throws IOException {
+    if (exchange.getRequestMethod().equals("HEAD")) { // the ping of an idle connection
+      exchange.sendResponseHeaders(200, -1);
+      exchange.close();
+      return;
+    }
     byte[] body = exchange.getRequestBody().readAllBytes();
     requests.add(
         withoutRetryParameters(exchange.getRequestMethod() + " " + exchange.getRequestURI()));

@@ -102,6 +102,9 @@ public final class FeatureLevel {
   /** The names of the nodes in the map. */
   public static final int NODE_NAMES = 4;
 
+  /** Adds that give a TTL to a key that has none, and tell the time that is left. */
+  public static final int TTL_IF_NONE = 4;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 4;
 

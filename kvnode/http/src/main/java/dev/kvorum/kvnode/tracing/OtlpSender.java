@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.tracing;
 
 import dev.kvorum.kvnode.shard.replica.Stage;
-import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
+import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.SpanContext;
@@ -40,8 +40,10 @@ final class OtlpSender implements AutoCloseable {
 
   private final SpanExport.Collector collector;
   private final SpanExporter exporter;
-  private final Tracer tracer;
+
   private final List<SpanData> ended = new ArrayList<>();
+  private Optional<String> cluster = Optional.empty();
+  private Tracer tracer;
 
   OtlpSender(SpanExport.Collector collector) {
     this.collector = collector;
@@ -54,22 +56,28 @@ final class OtlpSender implements AutoCloseable {
             .setRetryPolicy(null)
             .setMemoryMode(MemoryMode.IMMUTABLE_DATA)
             .build();
-    Attributes node =
-        Attributes.of(
-            AttributeKey.stringKey("service.name"),
-            "kvorum",
-            AttributeKey.stringKey("service.instance.id"),
-            collector.node());
-    tracer =
-        SdkTracerProvider.builder()
-            .addSpanProcessor(new Gatherer())
-            .addResource(Resource.create(node))
-            .build()
-            .get("kvorum");
+    tracer = tracer(cluster);
+  }
+
+  private Tracer tracer(Optional<String> clusterId) {
+    AttributesBuilder node =
+        Attributes.builder()
+            .put("service.name", "kvorum")
+            .put("service.instance.id", collector.node());
+    clusterId.ifPresent(id -> node.put("service.namespace", id));
+    return SdkTracerProvider.builder()
+        .addSpanProcessor(new Gatherer())
+        .addResource(Resource.create(node.build()))
+        .build()
+        .get("kvorum");
   }
 
   /** Returns why the collector hasn't taken them, if it hasn't. */
   Optional<String> send(List<TracedRequest> requests) throws InterruptedException {
+    if (cluster.isEmpty()) {
+      cluster = collector.cluster().get();
+      tracer = tracer(cluster);
+    }
     Instant origin = Instant.now().minusNanos(System.nanoTime());
     for (TracedRequest request : requests) {
       Span server = serverSpan(request, origin);

@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Queues traced requests, and sends their spans in batches. Spans that don't fit, or that the
@@ -28,11 +29,13 @@ public final class SpanExport implements AutoCloseable {
 
   /**
    * @param node its name, which each span has
+   * @param cluster its id, which tells nodes of the same name apart; empty while the node has none
    * @param timeout of one batch
    */
-  public record Collector(URI endpoint, String node, Duration timeout) {
-    public Collector(URI endpoint, String node) {
-      this(endpoint, node, Duration.ofSeconds(5));
+  public record Collector(
+      URI endpoint, String node, Supplier<Optional<String>> cluster, Duration timeout) {
+    public Collector(URI endpoint, String node, Supplier<Optional<String>> cluster) {
+      this(endpoint, node, cluster, Duration.ofSeconds(5));
     }
   }
 

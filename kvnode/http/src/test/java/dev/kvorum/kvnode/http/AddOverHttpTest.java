@@ -96,6 +96,33 @@ class AddOverHttpTest {
   }
 
   @Test
+  void ttlIfNoneTellsTheTimeLeftAlsoInARefusal() throws IOException {
+    Response added = patch("add=1&max=1&ttl-if-none=1m");
+    Response refused = patch("add=1&max=1&ttl-if-none=1m");
+
+    assertSays(409, "The key expires in 60 s.", refused);
+    assertEquals(
+        List.of("60000", "60000"),
+        List.of(added.header("kvorum-ttl-ms"), refused.header("kvorum-ttl-ms")));
+    assertSays(
+        200, "{\"status\":409,\"ttlMs\":60000,", batch(false, ",'by':1,'max':1,'ttlIfNone':'1m'"));
+    assertSays(400, "takes 1s to 3650d", patch("add=1&ttl-if-none=none"));
+    assertSays(400, "give one of them", patch("add=1&ttl-if-none=1m&ttl=1m"));
+    assertSays(400, "is an option of add", patch("ttl-if-none=1m&ttl=1m"));
+  }
+
+  @Test
+  void booleansAndWholeNumbersMayBeWrittenAsInPython() throws IOException {
+    assertSays(200, "\"value\":\"3000\"", batch(false, ",'by':3e3,'min':-0.0,'max':3000.00"));
+    assertSays(
+        200,
+        "\"status\":201",
+        SERVERS.client(
+            "POST /kv/default?atomic=True&explain=False",
+            "{\"key\":\"a\",\"value\":\"\",\"ttlMs\":3600000.0}"));
+  }
+
+  @Test
   void aRefusalSaysWhy() throws IOException {
     patch("add=5");
     String range = "The number is 5, and adding 2 would give 7, which is above the maximum 6.";
@@ -135,6 +162,9 @@ class AddOverHttpTest {
       value = {
         "``                         | An add needs by",
         ",'by':1.5                  | by must be a whole number",
+        ",'by':9007199254740992.0 | by must be a whole number",
+        ",'by':1e-999999999 | by must be a whole number",
+        ",'by':1e99999999999 | by must be a whole number",
         ",'by':'x'                  | by takes a whole number",
         ",'by':9223372036854775808  | by takes a whole number",
         ",'by':1,'min':3,'max':2    | min may not be above max",

@@ -172,7 +172,7 @@ public final class FakeStore implements KeyValueStore {
     }
     long sum = number(row) + add.by();
     return sum < add.min() || sum > add.max()
-        ? Optional.of(new Outcome.OutOfRange(number(row)))
+        ? Optional.of(new Outcome.OutOfRange(number(row), timeLeft(add)))
         : Optional.empty();
   }
 
@@ -211,7 +211,11 @@ public final class FakeStore implements KeyValueStore {
   private Outcome.OfWrite add(Command.Add add, Row row) {
     long sum = number(row) + add.by();
     rows.put(add.key(), new Row(Long.toString(sum).getBytes(StandardCharsets.UTF_8), ++version));
-    return new Outcome.Added(version, sum, row == null);
+    return new Outcome.Added(version, sum, row == null, timeLeft(add));
+  }
+
+  private static OptionalLong timeLeft(Command.Add add) {
+    return add.ttlIfNone() ? add.ttlMillis() : OptionalLong.empty();
   }
 
   @Override

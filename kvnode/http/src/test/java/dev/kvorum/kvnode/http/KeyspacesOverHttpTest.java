@@ -58,6 +58,24 @@ class KeyspacesOverHttpTest {
     assertEquals(6, servers.cluster.state().keyspace("orders").orElseThrow().quotaBytes());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "keyspaces/orders | {'shards':2.0,'engine':'memory','replicationFactor':3,'defaultTtl':'1h','history':'1h','quotaBytes':1e9}",
+        "keyspaces/carts | {'mode':'leaderless','shards':2,'replicationFactor':3,'defaultTtl':'0s','history':'0s','quotaBytes':0}",
+        "users/ada | {'grants':[{'keyspace':'default','may':['read']}]}",
+        "leader-zones | {'zones':[]}",
+        "topology | {'machines':{'m1':'a'},'spreadOverZones':false}"
+      })
+  void aRepeatedPutSucceeds(String resource, String body) throws IOException {
+    assertEquals(
+        2, servers.admin("PUT /admin/" + resource, body.replace('\'', '"')).status() / 100);
+
+    answered(200, servers.admin("PUT /admin/" + resource, body.replace('\'', '"')));
+  }
+
   @Test
   void theReplicationFactorOfARaftKeyspaceCanChange() throws IOException {
     put(201, "orders", "{\"shards\":2}");

@@ -176,7 +176,8 @@ class TracingOverHttpTest {
 
   private static SpanExport export(MockCollector collector, double ratio) {
     return SpanExport.start(
-        new SpanExport.Collector(collector.endpoint(), "node-1", Duration.ofMinutes(1)),
+        new SpanExport.Collector(
+            collector.endpoint(), "node-1", Optional::empty, Duration.ofMinutes(1)),
         new SpanSampler(ratio, Clock.SYSTEM),
         _ -> {});
   }

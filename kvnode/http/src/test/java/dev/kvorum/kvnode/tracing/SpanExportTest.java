@@ -46,6 +46,7 @@ class SpanExportTest {
       assertEquals(
           List.of("put shop", 2, ""), List.of(server.name(), server.kind(), server.parentId()));
       assertEquals("shop", server.attributes().get("db.namespace"));
+      assertTrue(collector.received.getFirst().matches("(?s).*service\\.namespace.{4}cluster-7.*"));
       assertEquals(900, server.endNanos() - server.startNanos());
       Instant start = Instant.EPOCH.plusNanos(server.startNanos());
       assertTrue(start.isAfter(before) && start.isBefore(Instant.now()), start::toString);
@@ -143,7 +144,7 @@ class SpanExportTest {
 
   private SpanExport start(URI endpoint, Duration timeout) {
     return SpanExport.start(
-        new SpanExport.Collector(endpoint, "node-1", timeout),
+        new SpanExport.Collector(endpoint, "node-1", () -> Optional.of("cluster-7"), timeout),
         new SpanSampler(0, Clock.SYSTEM),
         spans -> dropped.release((int) spans));
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.util.List;
 
 /** A grant as {@code KEYSPACE:PREFIX:RIGHTS}; the prefix may have colons of its own. */
@@ -25,7 +26,7 @@ final class GrantText {
         JsonNodeFactory.instance
             .objectNode()
             .put("keyspace", text.substring(0, first))
-            .put("prefix", text.substring(first + 1, last));
+            .put("prefix", TextArguments.checked("--grant", text.substring(first + 1, last)));
     ArrayNode may = grant.putArray("may");
     List.of(text.substring(last + 1).split(",", -1)).forEach(right -> may.add(right.strip()));
     return grant;

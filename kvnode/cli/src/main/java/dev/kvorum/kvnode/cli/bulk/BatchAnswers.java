@@ -80,7 +80,7 @@ final class BatchAnswers {
         type.equals("superseded") ? WriteOutcome.UNKNOWN : AnswerJudge.outcomeOf(status);
     return outcome == WriteOutcome.WRITTEN
         ? LineAnswer.WRITTEN
-        : new LineAnswer(outcome, "status " + status + ": " + detail);
+        : new LineAnswer(outcome, "status " + status + (detail.isEmpty() ? "" : ": " + detail));
   }
 
   private static List<LineAnswer> filled(List<LineAnswer> answers, int lines, LineAnswer missing) {

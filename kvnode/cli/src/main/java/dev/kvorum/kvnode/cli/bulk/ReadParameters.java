@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.kvnode.cli.format.HeaderChoice;
 import dev.kvorum.kvnode.cli.format.ImportFormat;
+import dev.kvorum.kvnode.cli.format.Quoting;
 import dev.kvorum.kvnode.cli.format.ReadOptions;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.nio.charset.Charset;
@@ -30,6 +31,13 @@ final class ReadParameters {
   private Optional<String> separator = Optional.empty();
 
   @Option(
+      names = "--quoting",
+      negatable = true,
+      description =
+          "Whether quotes enclose cells, or are text. Default: they enclose cells, unless that doesn't fit a file with tabs.")
+  private Optional<Boolean> quoting = Optional.empty();
+
+  @Option(
       names = "--header",
       paramLabel = "LINE",
       description = "Line with the names of the columns, or none. Else found.")
@@ -53,6 +61,7 @@ final class ReadParameters {
           format,
           encoding.map(ReadParameters::charset),
           separator.map(ReadParameters::character),
+          quoting.map(isOn -> isOn ? Quoting.ON : Quoting.OFF),
           header.map(HeaderChoice::parse).orElse(new HeaderChoice.Find()),
           keyColumn,
           valueColumn);

@@ -109,7 +109,8 @@ final class Upstream implements AutoCloseable {
     Endpoint node = nodes.get(at % nodes.size());
     // A change gets a new connection: on a kept one that has just ended its outcome is unknown.
     HttpConnection connection = isRead(request.method()) ? idle.poll() : null;
-    if (connection != null && !(connection.endpoint().equals(node) && connection.probe())) {
+    if (connection != null
+        && !(connection.endpoint().equals(node) && connection.probe() && connection.isAlive())) {
       connection.abort();
       connection = null;
     }

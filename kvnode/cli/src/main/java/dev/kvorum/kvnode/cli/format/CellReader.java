@@ -16,11 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Splits text into rows of cells, by RFC 4180 with any separator and any line end. */
+/**
+ * Splits text into rows of cells, by RFC 4180 with any separator and any line end, or without
+ * quoting.
+ */
 final class CellReader implements Closeable {
 
   /** A cell that is longer has a quote that isn't closed, or is too large for the store anyway. */
   private static final int CELL_CHARS_MAX = 2 * Content.VALUE_BYTES_MAX;
+
+  private static final String QUOTE_ADVICE =
+      "A quote inside a cell is written twice: \"5\"\" pipe\". With --no-quoting quotes are text.";
 
   private static final CsvFactory KEEPING = factory().build();
   private static final CsvFactory TRIMMING =
@@ -29,14 +35,15 @@ final class CellReader implements Closeable {
   private final char separator;
   private final CsvParser parser;
 
-  CellReader(Reader text, char separator, Blanks blanks) throws IOException {
+  CellReader(Reader text, char separator, Blanks blanks, Quoting quoting) throws IOException {
     this.separator = separator;
     parser =
         switch (blanks) {
           case KEPT -> KEEPING.createParser(text);
           case TRIMMED -> TRIMMING.createParser(text);
         };
-    parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+    CsvSchema schema = CsvSchema.emptySchema().withColumnSeparator(separator);
+    parser.setSchema(quoting == Quoting.ON ? schema : schema.withoutQuoteChar());
     parser.enable(CsvParser.Feature.WRAP_AS_ARRAY);
     try {
       parser.nextToken(); // the array of all rows
@@ -75,18 +82,15 @@ final class CellReader implements Closeable {
           new UnreadableFileException(
               begin,
               "a cell of this row has more than " + CELL_CHARS_MAX + " characters",
-              "Is a quote not closed? A quote inside a cell is written twice.");
+              "Is a quote not closed? " + QUOTE_ADVICE);
       case JsonProcessingException wrong
           when wrong.getOriginalMessage().contains("closing quote") ->
-          new UnreadableFileException(
-              begin,
-              "a quote in this row is not closed",
-              "A quote inside a cell is written twice: \"5\"\" pipe\".");
+          new UnreadableFileException(begin, "a quote in this row is not closed", QUOTE_ADVICE);
       case JsonProcessingException _ ->
           new UnreadableFileException(
               begin,
               "something stands between a closing quote and the next '" + separator + "'",
-              "A quote inside a cell is written twice: \"5\"\" pipe\".");
+              QUOTE_ADVICE);
       default -> broken;
     };
   }

@@ -20,6 +20,8 @@ final class HeaderFinder {
 
   private final ReadOptions options;
 
+  record Dialect(char separator, Quoting quoting) {}
+
   HeaderFinder(ReadOptions options) {
     this.options = options;
   }
@@ -27,15 +29,15 @@ final class HeaderFinder {
   /**
    * @param rows the first ones of the file, without blank ones; at least one
    */
-  Layout.Table find(char separator, List<Cells> rows) throws UnreadableFileException {
+  Layout.Table find(Dialect dialect, List<Cells> rows) throws UnreadableFileException {
     return switch (options.header()) {
       case HeaderChoice.Find _ -> {
         Optional<Cells> header = named(rows);
         yield header.isPresent()
-            ? below(separator, header.get(), rows)
-            : withoutHeader(separator, rows);
+            ? below(dialect, header.get(), rows)
+            : withoutHeader(dialect, rows);
       }
-      case HeaderChoice.None _ -> data(separator, rows.getFirst());
+      case HeaderChoice.None _ -> data(dialect, rows.getFirst());
       case HeaderChoice.At(long line) -> {
         Cells header =
             rows.stream()
@@ -43,7 +45,7 @@ final class HeaderFinder {
                 .findFirst()
                 .orElseThrow(
                     () -> new UnreadableFileException(line, "it is no header", "Is it blank?"));
-        yield table(separator, header);
+        yield table(dialect, header);
       }
     };
   }
@@ -53,7 +55,7 @@ final class HeaderFinder {
     return rows.stream().filter(row -> byName(row).isPresent()).findFirst();
   }
 
-  private Layout.Table below(char separator, Cells header, List<Cells> rows)
+  private Layout.Table below(Dialect dialect, Cells header, List<Cells> rows)
       throws UnreadableFileException {
     boolean data = rows.stream().anyMatch(row -> row.line() < header.line() && row.width() > 1);
     if (data) {
@@ -62,18 +64,25 @@ final class HeaderFinder {
           "it looks like a header, and lines above it like data",
           "Say what it is: --header " + header.line() + " or --header none.");
     }
-    return table(separator, header);
+    return table(dialect, header);
   }
 
-  private Layout.Table table(char separator, Cells header) throws UnreadableFileException {
+  private Layout.Table table(Dialect dialect, Cells header) throws UnreadableFileException {
     Columns columns = byName(header).or(() -> byNumber(header)).orElseThrow(() -> unnamed(header));
     return new Layout.Table(
-        separator,
+        dialect.separator(),
         blanks(header),
+        dialect.quoting(),
+        // Only kv export names such a column, and it quotes.
+        isGuessed(dialect) && index(header, "value" + Content.BASE64) == Column.NONE,
         "header in line " + header.line() + ": " + roles(header, columns),
         Optional.of(header),
         header.line() + 1,
         columns);
+  }
+
+  private boolean isGuessed(Dialect dialect) {
+    return options.quoting().isEmpty() && dialect.quoting() == Quoting.ON;
   }
 
   private static Blanks blanks(Cells header) {
@@ -97,7 +106,7 @@ final class HeaderFinder {
         .collect(Collectors.joining(", "));
   }
 
-  private Layout.Table withoutHeader(char separator, List<Cells> rows)
+  private Layout.Table withoutHeader(Dialect dialect, List<Cells> rows)
       throws UnreadableFileException {
     Cells first = rows.stream().filter(row -> row.width() > 1).findFirst().orElse(rows.getFirst());
     Optional<String> missing = missingColumn(first);
@@ -121,7 +130,7 @@ final class HeaderFinder {
               + first.cell(1)
               + "'. For data: --header none.");
     }
-    return data(separator, first);
+    return data(dialect, first);
   }
 
   /** Whether the first column has a name, and below it only something else, such as numbers. */
@@ -132,11 +141,13 @@ final class HeaderFinder {
         && rows.stream().skip(1).noneMatch(hasName);
   }
 
-  private Layout.Table data(char separator, Cells first) throws UnreadableFileException {
+  private Layout.Table data(Dialect dialect, Cells first) throws UnreadableFileException {
     Columns columns = byNumber(first).orElseThrow(() -> unnamed(first));
     return new Layout.Table(
-        separator,
+        dialect.separator(),
         Blanks.KEPT,
+        dialect.quoting(),
+        isGuessed(dialect),
         "no header: the key is in column "
             + (columns.key().text() + 1)
             + ", the value in "

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.format;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.kvorum.kvnode.text.WholeNumber;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,14 @@ record JsonMember(String name, JsonToken type, String text) {
 
   /** Whether it has more than the null, 0 or "" that programs write for an absent value. */
   boolean isSet() {
-    return !isNull() && !text.isEmpty() && !text.equals("0");
+    return !isNull() && !text.isEmpty() && !digits().equals("0");
+  }
+
+  /** The text, but of a {@link WholeNumber} only the digits. */
+  String digits() {
+    return type == JsonToken.VALUE_NUMBER_FLOAT
+        ? WholeNumber.ofFloat(text).map(Object::toString).orElse(text)
+        : text;
   }
 
   JsonMember renamed(String newName) {

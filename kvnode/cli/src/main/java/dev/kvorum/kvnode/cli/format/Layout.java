@@ -83,6 +83,7 @@ sealed interface Layout {
   }
 
   /**
+   * @param isQuotingGuessed whether the user is warned if the quotes may be text
    * @param header what is known about it, for people
    * @param names the cells of the header
    * @param dataFrom the first line with data
@@ -90,6 +91,8 @@ sealed interface Layout {
   record Table(
       char separator,
       Blanks blanks,
+      Quoting quoting,
+      boolean isQuotingGuessed,
       String header,
       Optional<Cells> names,
       long dataFrom,
@@ -98,13 +101,17 @@ sealed interface Layout {
 
     @Override
     public RowReader open(Reader text) throws IOException {
-      return new TableRowReader(new CellReader(text, separator, blanks), this);
+      return new TableRowReader(text, this);
     }
 
     @Override
     public String description() {
       String around = blanks == Blanks.TRIMMED ? " with blanks around it" : "";
-      return "separator " + nameOf(separator) + around + ", " + header;
+      return "separator "
+          + nameOf(separator)
+          + around
+          + (quoting == Quoting.OFF ? ", quotes are text, " : ", ")
+          + header;
     }
 
     static String nameOf(char separator) {

@@ -26,10 +26,14 @@ final class LayoutFinder {
 
   private static final Pattern SEPARATOR_CELL = Pattern.compile("sep=.?");
 
+  /** In a line, after no quotes or after closed ones. */
+  private static final Pattern TAB_OUTSIDE_QUOTES =
+      Pattern.compile("(?m)^(?:[^\"\t\r\n]++|\"[^\"\r\n]*+\")*+\t");
+
   private final ReadOptions options;
   private final HeaderFinder headerFinder;
 
-  private record Candidate(char separator, List<Cells> rows) {
+  private record Candidate(char separator, Quoting quoting, List<Cells> rows) {
 
     /** Whether it divides each row into the same number of cells. */
     boolean fits() {
@@ -135,9 +139,10 @@ final class LayoutFinder {
     Optional<UnreadableFileException> failure = Optional.empty();
     for (char separator : separators) {
       try {
-        List<Cells> rows = sample.rows(separator);
+        Quoting quoting = quoting(sample, separator, separators.size() == 1);
+        List<Cells> rows = sample.rows(separator, quoting);
         rows.removeIf(row -> SEPARATOR_CELL.matcher(row.cell(0)).matches() && row.line() == 1);
-        candidates.add(new Candidate(separator, rows));
+        candidates.add(new Candidate(separator, quoting, rows));
       } catch (UnreadableFileException wrong) { // perhaps only with this separator
         failure = failure.or(() -> Optional.of(wrong));
       }
@@ -148,13 +153,35 @@ final class LayoutFinder {
     candidates.removeIf(candidate -> candidate.rows().isEmpty());
     if (candidates.isEmpty()) {
       return new Layout.Table(
-          separators.getFirst(), Blanks.KEPT, "no rows", Optional.empty(), 1, Columns.FIRST_TWO);
+          separators.getFirst(),
+          Blanks.KEPT,
+          Quoting.ON,
+          false,
+          "no rows",
+          Optional.empty(),
+          1,
+          Columns.FIRST_TWO);
     }
     Candidate chosen = choose(candidates);
     if (chosen.widest() < 2 && failure.isPresent()) {
       throw failure.get();
     }
-    return headerFinder.find(chosen.separator(), chosen.rows());
+    return headerFinder.find(
+        new HeaderFinder.Dialect(chosen.separator(), chosen.quoting()), chosen.rows());
+  }
+
+  /** Many programs write tabs without quoting, and other separators with it. */
+  private Quoting quoting(Sample sample, char separator, boolean isOnlySeparator)
+      throws IOException {
+    if (options.quoting().isPresent() || separator != '\t') {
+      return options.quoting().orElse(Quoting.ON);
+    }
+    String beginning = sample.beginning();
+    boolean mayBeTsv = isOnlySeparator || TAB_OUTSIDE_QUOTES.matcher(beginning).find();
+    boolean isExport = beginning.startsWith("key\tvalue\tkey64\t");
+    return mayBeTsv && !isExport && QuoteDetector.needsQuotingOff(sample, separator)
+        ? Quoting.OFF
+        : Quoting.ON;
   }
 
   private Candidate choose(List<Candidate> candidates) throws UnreadableFileException {

@@ -12,12 +12,14 @@ public record ReadOptions(
     Optional<ImportFormat> format,
     Optional<Charset> encoding,
     Optional<Character> separator,
+    Optional<Quoting> quoting,
     HeaderChoice header,
     Optional<String> keyColumn,
     Optional<String> valueColumn) {
 
   public static final ReadOptions NONE =
       new ReadOptions(
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),

@@ -108,20 +108,20 @@ final class RowDecoder {
   private OptionalLong ttlMillis(Map<String, JsonMember> members) {
     JsonMember ttl = members.get(TTL_MS);
     if (ttl != null) {
-      if (!ttl.text().matches("[1-9][0-9]{0,11}")) {
+      if (!ttl.digits().matches("[1-9][0-9]{0,11}")) {
         throw new IllegalArgumentException(
             "'ttlMs' is no number of milliseconds from 1 to 999999999999");
       }
-      return OptionalLong.of(Long.parseLong(ttl.text()));
+      return OptionalLong.of(Long.parseLong(ttl.digits()));
     }
     JsonMember end = members.get(EXPIRES_AT);
     boolean isData = key.equals(EXPIRES_AT) || value.equals(EXPIRES_AT);
-    if (end == null || isData || !end.isSet() || end.text().equals("-1")) {
+    if (end == null || isData || !end.isSet() || end.digits().equals("-1")) {
       return OptionalLong.empty();
     }
-    if (!end.text().matches("[1-9][0-9]{0,12}")) {
+    if (!end.digits().matches("[1-9][0-9]{0,12}")) {
       throw new IllegalArgumentException("'" + EXPIRES_AT + "' is no time in ms since 1970");
     }
-    return OptionalLong.of(Long.parseLong(end.text()) - System.currentTimeMillis());
+    return OptionalLong.of(Long.parseLong(end.digits()) - System.currentTimeMillis());
   }
 }

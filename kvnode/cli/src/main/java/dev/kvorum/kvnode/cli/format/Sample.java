@@ -28,9 +28,9 @@ record Sample(byte[] bytes, boolean whole, TextEncoding encoding, Optional<Path>
   }
 
   /** The first rows that aren't blank, if it were a table with this separator. */
-  List<Cells> rows(char separator) throws IOException {
+  List<Cells> rows(char separator, Quoting quoting) throws IOException {
     List<Cells> rows = new ArrayList<>();
-    try (CellReader cells = new CellReader(text(), separator, Blanks.KEPT)) {
+    try (CellReader cells = new CellReader(text(), separator, Blanks.KEPT, quoting)) {
       Optional<Cells> next = cells.next();
       while (next.isPresent() && rows.size() < ROWS_MAX) {
         Optional<Cells> after = cells.next();

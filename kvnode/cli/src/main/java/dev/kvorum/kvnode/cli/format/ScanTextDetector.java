@@ -16,6 +16,7 @@ final class ScanTextDetector extends Reader {
   private static final int BUFFER_CHARS = 8 << 10;
 
   private final Reader text;
+  private final Quoting quoting;
   private final StringBuilder line = new StringBuilder();
   private long lines;
   private byte[] lastKey = {};
@@ -25,13 +26,17 @@ final class ScanTextDetector extends Reader {
 
   private long ambiguousLine;
 
-  ScanTextDetector(Reader text) {
+  /**
+   * @param quoting of the table that the text is read as
+   */
+  ScanTextDetector(Reader text, Quoting quoting) {
     this.text = text;
+    this.quoting = quoting;
   }
 
   /** Whether the text may be a scan, as far as it can be read ahead. */
   static boolean check(Sample sample) throws IOException {
-    try (var detector = new ScanTextDetector(sample.allText())) {
+    try (var detector = new ScanTextDetector(sample.allText(), Quoting.ON)) {
       try {
         char[] chars = new char[BUFFER_CHARS];
         int count = 0;
@@ -72,8 +77,8 @@ final class ScanTextDetector extends Reader {
       descending &= order > 0;
     }
     lastKey = key;
-    if (ambiguousLine == 0
-        && (next.contains("\\") || next.startsWith("\"") || next.contains("\t\""))) {
+    boolean losesQuotes = quoting == Quoting.ON && (next.startsWith("\"") || next.contains("\t\""));
+    if (ambiguousLine == 0 && (next.contains("\\") || losesQuotes)) {
       ambiguousLine = lines;
     }
   }

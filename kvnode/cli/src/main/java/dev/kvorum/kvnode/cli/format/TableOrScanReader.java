@@ -13,12 +13,12 @@ final class TableOrScanReader implements RowReader {
 
   private final ScanTextDetector detector;
   private final RowReader rows;
-  private final char separator;
+  private final Layout.Table table;
 
   TableOrScanReader(Reader text, Layout.Table table) throws IOException {
-    detector = new ScanTextDetector(text);
+    detector = new ScanTextDetector(text, table.quoting());
     rows = table.open(detector);
-    separator = table.separator();
+    this.table = table;
   }
 
   static UnreadableFileException withAdvice(UnreadableFileException noTable) {
@@ -42,12 +42,15 @@ final class TableOrScanReader implements RowReader {
   @Override
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(rows.warnings());
-    if (detector.mayBeScan() && separator != '\t') {
+    if (detector.mayBeScan() && table.separator() != '\t') {
       warnings.add("its tabs are read as data. " + ADVICE);
     } else if (detector.mayBeScan() && detector.ambiguousLine() > 0) {
       warnings.add(
-          "it is read as a table, so cells keep backslashes and lose quotes, first in line %s. %s"
-              .formatted(detector.ambiguousLine(), ADVICE));
+          "it is read as a table, so cells keep backslashes%s, first in line %s. %s"
+              .formatted(
+                  table.quoting() == Quoting.ON ? " and lose quotes" : "",
+                  detector.ambiguousLine(),
+                  ADVICE));
     }
     return warnings;
   }

@@ -1,20 +1,24 @@
 package dev.kvorum.kvnode.cli.format;
 
 import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads keys and values from the rows of a table. */
 final class TableRowReader implements RowReader {
 
+  private final QuoteDetector quotes;
   private final CellReader cells;
   private final Layout.Table table;
   private long resumeLine = 1;
   private long repeatedHeaders;
   private long firstRepeatedLine;
 
-  TableRowReader(CellReader cells, Layout.Table table) {
-    this.cells = cells;
+  TableRowReader(Reader text, Layout.Table table) throws IOException {
+    quotes = new QuoteDetector(text, table.separator());
+    cells = new CellReader(quotes, table.separator(), table.blanks(), table.quoting());
     this.table = table;
   }
 
@@ -43,10 +47,17 @@ final class TableRowReader implements RowReader {
 
   @Override
   public List<String> warnings() {
-    String others = repeatedHeaders > 1 ? ", like " + (repeatedHeaders - 1) + " more" : "";
-    return repeatedHeaders == 0
-        ? List.of()
-        : List.of("line " + firstRepeatedLine + " repeats the header and is left out" + others);
+    List<String> warnings = new ArrayList<>();
+    if (repeatedHeaders > 0) {
+      String others = repeatedHeaders > 1 ? ", like " + (repeatedHeaders - 1) + " more" : "";
+      warnings.add("line " + firstRepeatedLine + " repeats the header and is left out" + others);
+    }
+    if (table.isQuotingGuessed() && quotes.ambiguousLine() > 0) {
+      warnings.add(
+          "quotes enclose cells, first in line %s, so they are removed, and lines between them are one row. If they are text, import it with --no-quoting"
+              .formatted(quotes.ambiguousLine()));
+    }
+    return warnings;
   }
 
   @Override

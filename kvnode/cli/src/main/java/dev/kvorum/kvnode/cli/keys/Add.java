@@ -12,9 +12,12 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.text.TtlText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +35,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  kv add visits                         add 1",
       "  kv add stock -3 --min 0               take 3, unless fewer are left",
-      "  kv add calls/ada --max 100 --ttl 1m   a rate limit: 100 in a minute",
+      "  kv add calls/ada --max 100 --ttl-if-none 1m",
+      "                                        a rate limit: 100 in a minute",
       "  kv add balance 250 --idempotency-key payment-7"
     })
 public final class Add implements Callable<Integer> {
@@ -73,6 +77,13 @@ public final class Add implements Callable<Integer> {
           "How long the key lives if this makes it, from 1s to 3650d. A living key keeps its time.")
   private Optional<String> ttl = Optional.empty();
 
+  @Option(
+      names = "--ttl-if-none",
+      paramLabel = "TIME",
+      description =
+          "As --ttl, but also for a living key that has no TTL, even if the result is out of range.")
+  private Optional<String> ttlIfNone = Optional.empty();
+
   @Mixin private WriteOptions writeOptions;
   @Mixin private ExplainOption explain;
   @Mixin private EndpointOptions endpointOptions;
@@ -88,6 +99,7 @@ public final class Add implements Callable<Integer> {
     var words = KeyAndOperand.of(arguments, base64, "kv add takes a key and one number.");
     long by = words.operand().map(text -> number("N", text)).orElse(1L);
     var own = new ArrayList<>(WriteOptions.ttl(ttl));
+    ttlIfNone.ifPresent(text -> own.add(ttlIfNone(text)));
     lowest.ifPresent(text -> own.add(min(number("--min", text))));
     highest.ifPresent(text -> own.add(max(number("--max", text))));
     try (var client = endpointOptions.client(commandEnvironment)) {
@@ -113,6 +125,15 @@ public final class Add implements Callable<Integer> {
     }
   }
 
+  private dev.kvorum.client.Option ttlIfNone(String text) {
+    long millis = TtlText.parse(text).orElse(OptionalLong.empty()).orElse(0);
+    if (millis == 0 || ttl.isPresent()) {
+      throw CommandFailedException.usage(
+          "--ttl-if-none takes 1s to 3650d, in place of --ttl", "For example: --ttl-if-none 1m");
+    }
+    return dev.kvorum.client.Option.ttlIfNone(Duration.ofMillis(millis));
+  }
+
   private static long number(String name, String text) {
     try {
       return Long.parseLong(text);
@@ -128,7 +149,11 @@ public final class Add implements Callable<Integer> {
         .out()
         .println(
             output.isJson()
-                ? new JsonLine().text("value", counter.text()).etag(counter.version()).end()
+                ? new JsonLine()
+                    .text("value", counter.text())
+                    .etag(counter.version())
+                    .number("ttlMs", counter.ttl().map(Duration::toMillis))
+                    .end()
                 : counter.text());
   }
 }

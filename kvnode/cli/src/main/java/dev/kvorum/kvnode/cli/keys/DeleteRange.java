@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Option;
@@ -56,11 +57,7 @@ final class DeleteRange {
       throw CommandFailedException.usage(
           option + " is empty", "Nothing was deleted. --all deletes all keys of the keyspace.");
     }
-    if (text.indexOf('\ufffd') >= 0) {
-      throw CommandFailedException.usage(
-          option + " has bytes that are not UTF-8", "Nothing was deleted.");
-    }
-    return text;
+    return TextArguments.checked(option, text);
   }
 
   /** Returns how many keys it has deleted. */

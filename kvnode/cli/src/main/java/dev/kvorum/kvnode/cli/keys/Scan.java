@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import dev.kvorum.kvnode.cli.shell.RangeReader;
+import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -79,7 +80,10 @@ public final class Scan implements Callable<Integer> {
       throw CommandFailedException.usage(
           "--count takes no --keys-only, --delimiter or --limit", "");
     }
-    if (delimiter.filter(String::isEmpty).isPresent()) {
+    if (delimiter
+        .map(text -> TextArguments.checked("--delimiter", text))
+        .filter(String::isEmpty)
+        .isPresent()) {
       throw CommandFailedException.usage("--delimiter is empty", "For example: --delimiter /");
     }
     var options = consistencyOption.options();

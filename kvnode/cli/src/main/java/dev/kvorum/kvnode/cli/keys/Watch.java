@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -83,7 +84,8 @@ public final class Watch implements Callable<Integer> {
   private dev.kvorum.client.Watch begin(Keyspace keyspace, WatchPrinter printer) {
     while (true) {
       try {
-        return keyspace.watch(prefix.orElse(""), From.cursor(from), printer);
+        return keyspace.watch(
+            TextArguments.checked("--prefix", prefix.orElse("")), From.cursor(from), printer);
       } catch (NotDoneException failed) {
         if (CallFailures.last(failed).isEmpty()
             || failed.problem().filter(problem -> problem.status() != UNAVAILABLE).isPresent()) {

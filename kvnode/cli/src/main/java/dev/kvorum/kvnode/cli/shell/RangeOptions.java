@@ -43,6 +43,9 @@ public final class RangeOptions {
 
   /** Without the limit. The node checks that a cursor fits the bounds. */
   public Range range() {
+    prefix.ifPresent(text -> TextArguments.checked("--prefix", text));
+    start.ifPresent(text -> TextArguments.checked("--start", text));
+    end.ifPresent(text -> TextArguments.checked("--end", text));
     Range range = prefix.map(Range::prefix).orElse(Range.all());
     range = start.map(range::from).orElse(range);
     range = end.map(range::to).orElse(range);

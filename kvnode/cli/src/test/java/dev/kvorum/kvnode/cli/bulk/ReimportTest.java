@@ -79,7 +79,7 @@ class ReimportTest {
     for (String value : List.of("x\\ny", "\"x\"", "\\xff")) {
       String text = "a/1\t1\na/2\t" + value + "\n";
       var keys = Map.of("a/1", "1", "a/2", value.replace("\"", ""));
-      ofStream(text).wrote(keys).saidOnce("--format scan").saidOnce("line 2");
+      ofStream(text).wrote(keys).saidOnce("--format scan").saidOnce("line 2. If kv scan");
       ofFile(folder, text).wrote(keys).saidOnce("--format scan");
     }
     String large =
@@ -91,7 +91,10 @@ class ReimportTest {
 
   @Test
   void aScanThatIsSplitAtCommasGetsAWarning() throws IOException {
-    ofStream("a/1\t\"x,y\n").exited(0).saidOnce("tabs are read as data").saidOnce("--format scan");
+    ofStream("a/1\t\"x\"\",y\n")
+        .exited(0)
+        .saidOnce("tabs are read as data")
+        .saidOnce("--format scan");
   }
 
   @Test
@@ -99,7 +102,7 @@ class ReimportTest {
     ofStream("a/1\tx,y\n").refused("--format scan").saidOnce("--separator tab.");
     String rows =
         IntStream.range(100, 300).mapToObj(i -> i + "\t1\n").collect(Collectors.joining());
-    ofFile(folder, rows + "b\t\"open\n").refused("--format scan");
+    ofFile(folder, rows + "b\t\"5\"\" open\n").refused("--format scan");
   }
 
   @Test
@@ -123,13 +126,15 @@ class ReimportTest {
         """
         {"key":"plain","value":"x"}
         {"key":"cart","value":"open","expiresAtMillis":%d}
+        {"key":"pandas","value":"x","ttlMs":3600000.0}
+        {"key":"old-float","value":"x","expiresAtMillis":1.7e12}
         {"key":"old-lock","value":"held","expiresAtMillis":1700000000000}
         """
             .formatted(end);
     var run =
         ofFile(folder, rows)
-            .wrote(Map.of("plain", "x", "cart", "open"))
-            .saidOnce("1 keys are left out");
+            .wrote(Map.of("plain", "x", "cart", "open", "pandas", "x"))
+            .saidOnce("2 keys are left out");
     long ttl = run.lines().get("cart").path("ttlMs").asLong();
     assertTrue(ttl <= 3_600_000 && ttl >= end - System.currentTimeMillis(), "ttlMs " + ttl);
     assertFalse(run.lines().get("plain").has("ttlMs"));

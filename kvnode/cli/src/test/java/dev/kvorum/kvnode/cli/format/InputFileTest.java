@@ -71,6 +71,7 @@ class InputFileTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         header,
         Optional.empty(),
         Optional.empty());
@@ -78,6 +79,7 @@ class InputFileTest {
 
   private static ReadOptions columns(String key, String value) {
     return new ReadOptions(
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -114,6 +116,7 @@ class InputFileTest {
         new ReadOptions(
             Optional.empty(),
             Optional.of(StandardCharsets.UTF_8),
+            Optional.empty(),
             Optional.empty(),
             new HeaderChoice.Find(),
             Optional.empty(),

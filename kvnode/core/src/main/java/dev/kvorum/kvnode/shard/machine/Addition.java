@@ -21,8 +21,9 @@ sealed interface Addition {
 
   /**
    * @param live the stored value of the key, unless it is missing or has expired
+   * @param nowMillis the stamp of the command's entry
    */
-  static Addition of(Command.Add add, Optional<byte[]> live) {
+  static Addition of(Command.Add add, Optional<byte[]> live, long nowMillis) {
     OptionalLong number =
         live.isEmpty() ? OptionalLong.of(0) : parse(StoredValue.decode(live.get()).value());
     if (number.isEmpty()) {
@@ -32,8 +33,19 @@ sealed interface Addition {
     long sum = current + add.by();
     boolean overflows = add.by() >= 0 ? sum < current : sum > current;
     return overflows || sum < add.min() || sum > add.max()
-        ? new Failed(new Outcome.OutOfRange(current))
+        ? new Failed(
+            new Outcome.OutOfRange(
+                current,
+                timeLeft(
+                    add, live.map(StoredValue::deadlineOf).orElse(StoredValue.NEVER), nowMillis)))
         : new Sum(sum);
+  }
+
+  /** Other adds have the outcomes that nodes below its feature level know. */
+  static OptionalLong timeLeft(Command.Add add, long deadlineMillis, long nowMillis) {
+    return add.ttlIfNone() && deadlineMillis != StoredValue.NEVER
+        ? OptionalLong.of(deadlineMillis - nowMillis)
+        : OptionalLong.empty();
   }
 
   private static OptionalLong parse(byte[] value) {

@@ -20,19 +20,22 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
           case Put put -> put.ttlMillis().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.TTL;
           case Delete _ -> FeatureLevel.FIRST;
           case Touch _ -> FeatureLevel.TTL;
-          case Add _ -> FeatureLevel.ADD;
+          case Add add -> add.ttlIfNone() ? FeatureLevel.TTL_IF_NONE : FeatureLevel.ADD;
           case Transaction transaction ->
-              hasAdd(transaction.operations()) ? FeatureLevel.ADD : FeatureLevel.TRANSACTIONS;
+              Math.max(FeatureLevel.TRANSACTIONS, featureLevel(transaction.operations()));
           case WriteGroup group ->
-              hasAdd(group.writes()) ? FeatureLevel.ADD : FeatureLevel.WRITE_GROUPS;
+              Math.max(FeatureLevel.WRITE_GROUPS, featureLevel(group.writes()));
         };
     return requestId().orElse(null) instanceof WriterRequest
         ? Math.max(level, FeatureLevel.WRITERS)
         : level;
   }
 
-  private static boolean hasAdd(List<? extends Transaction.Op> operations) {
-    return operations.stream().anyMatch(Add.class::isInstance);
+  private static int featureLevel(List<? extends Transaction.Op> operations) {
+    return operations.stream()
+        .mapToInt(each -> each instanceof Add add ? add.featureLevel() : FeatureLevel.FIRST)
+        .max()
+        .orElse(FeatureLevel.FIRST);
   }
 
   /** Whether a repeat is applied once and gets the same outcome as the first. */
@@ -73,15 +76,7 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
       return switch (this) {
         case Put(byte[] key, byte[] value, OptionalLong ttl, Condition condition, _) ->
             new Put(key, value, ttl, condition, id);
-        case Add(
-                byte[] key,
-                long by,
-                long min,
-                long max,
-                OptionalLong ttl,
-                Condition condition,
-                _) ->
-            new Add(key, by, min, max, ttl, condition, id);
+        case Add add -> add.with(add.condition(), id);
         case Touch(byte[] key, long ttl, Condition condition, _) ->
             new Touch(key, ttl, condition, id);
         case Delete(byte[] key, Condition condition, _) -> new Delete(key, condition, id);
@@ -140,6 +135,8 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
    * @param min the lowest result that is allowed
    * @param max the highest
    * @param ttlMillis as for a put, if the key is made
+   * @param ttlIfNone whether a living key without a deadline gets the TTL too, even if the result
+   *     is out of range. The outcome then has the time that is left.
    */
   record Add(
       byte[] key,
@@ -147,12 +144,17 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
       long min,
       long max,
       OptionalLong ttlMillis,
+      boolean ttlIfNone,
       Condition condition,
       Optional<RequestId> requestId)
       implements Write {
     @Override
     public Write on(Condition other) {
-      return new Add(key, by, min, max, ttlMillis, other, requestId);
+      return with(other, requestId);
+    }
+
+    private Add with(Condition other, Optional<RequestId> id) {
+      return new Add(key, by, min, max, ttlMillis, ttlIfNone, other, id);
     }
   }
 }

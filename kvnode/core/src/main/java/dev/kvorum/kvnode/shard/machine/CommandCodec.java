@@ -31,6 +31,7 @@ public final class CommandCodec {
   private static final byte GROUP = 8;
   private static final byte CLEAN_UP = 9;
   static final byte ADD = 10;
+  static final byte ADD_WITH_TTL_IF_NONE = 11;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
@@ -112,7 +113,7 @@ public final class CommandCodec {
   /** How many values a command stores at most. */
   static long putCount(byte[] encoded) {
     return switch (encoded[OPERATION_AT]) {
-      case PUT, PUT_WITH_TTL, ADD -> 1;
+      case PUT, PUT_WITH_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
       case LOAD -> loadedRows(encoded).size();
       case TRANSACTION, GROUP -> decode(encoded, ValueBytes.SKIPPED).putCount();
       default -> 0;
@@ -228,7 +229,7 @@ public final class CommandCodec {
         yield new Command.Put(key, values.read(in, in.remaining()), ttl, condition, named);
       }
       case TOUCH -> new Command.Touch(key, ttlMillis(in), condition, named);
-      case ADD -> TransactionCodec.add(key, condition, named, in);
+      case ADD, ADD_WITH_TTL_IF_NONE -> TransactionCodec.add(operation, key, condition, named, in);
       case TRANSACTION, GROUP -> {
         if (key.length > 0 || condition != Condition.ALWAYS) {
           throw new IllegalArgumentException("a transaction with a key or condition of its own");
@@ -272,7 +273,7 @@ public final class CommandCodec {
       case Command.Put put -> put.ttlMillis().isPresent() ? PUT_WITH_TTL : PUT;
       case Command.Delete _ -> DELETE;
       case Command.Touch _ -> TOUCH;
-      case Command.Add _ -> ADD;
+      case Command.Add add -> add.ttlIfNone() ? ADD_WITH_TTL_IF_NONE : ADD;
       case Transaction _ -> TRANSACTION;
       case WriteGroup _ -> GROUP;
     };

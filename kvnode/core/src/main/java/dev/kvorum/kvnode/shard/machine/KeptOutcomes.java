@@ -7,8 +7,9 @@ import java.util.OptionalLong;
 
 /**
  * The outcomes that a shard keeps for repeated writes, little-endian: u8 outcome and u64 version,
- * and for an add the i64 result. A transaction has instead of the version u32 the number of its
- * operations, and an outcome for each; those that say nothing have no version.
+ * and for an add the i64 result, and u64 the time left if it has that. A transaction has instead of
+ * the version u32 the number of its operations, and an outcome for each; those that say nothing
+ * have no version.
  */
 final class KeptOutcomes {
   private static final int COMMITTED = 7;
@@ -52,10 +53,15 @@ final class KeptOutcomes {
       case Outcome.ValuesTooLarge _ -> out.u8(11).u64(0);
       case Outcome.ConditionHeld(OptionalLong current) ->
           out.u8(current.isPresent() ? 9 : 10).u64(current.orElse(0));
-      case Outcome.Added(long version, long value, boolean created) ->
+      case Outcome.Added(long version, long value, boolean created, OptionalLong ttl)
+          when ttl.isPresent() ->
+          out.u8(created ? 16 : 17).u64(version).u64(value).u64(ttl.getAsLong());
+      case Outcome.Added(long version, long value, boolean created, _) ->
           out.u8(created ? 12 : 13).u64(version).u64(value);
       case Outcome.NotANumber _ -> out.u8(14).u64(0);
-      case Outcome.OutOfRange(long current) -> out.u8(15).u64(current);
+      case Outcome.OutOfRange(long current, OptionalLong ttl) when ttl.isPresent() ->
+          out.u8(18).u64(current).u64(ttl.getAsLong());
+      case Outcome.OutOfRange(long current, _) -> out.u8(15).u64(current);
       case Outcome.IdempotencyKeyReused _,
           Outcome.Superseded _,
           Outcome.TooManyWrites _,
@@ -96,6 +102,9 @@ final class KeptOutcomes {
       case 12, 13 -> new Outcome.Added(in.getLong(), in.getLong(), code == 12);
       case 14 -> without(in, new Outcome.NotANumber());
       case 15 -> new Outcome.OutOfRange(in.getLong());
+      case 16, 17 ->
+          new Outcome.Added(in.getLong(), in.getLong(), code == 16, OptionalLong.of(in.getLong()));
+      case 18 -> new Outcome.OutOfRange(in.getLong(), OptionalLong.of(in.getLong()));
       default -> unknown(code);
     };
   }

@@ -38,8 +38,14 @@ public sealed interface Outcome {
   /**
    * @param value the number that the key has now
    * @param created whether the key didn't exist
+   * @param ttlMillis how long the key still lives, if the add has {@link Command.Add#ttlIfNone}
    */
-  record Added(long version, long value, boolean created) implements OfWrite {}
+  record Added(long version, long value, boolean created, OptionalLong ttlMillis)
+      implements OfWrite {
+    public Added(long version, long value, boolean created) {
+      this(version, value, created, OptionalLong.empty());
+    }
+  }
 
   /** Nothing was added: the key's value is no decimal number of 64 bits. */
   record NotANumber() implements OfWrite {}
@@ -48,8 +54,13 @@ public sealed interface Outcome {
    * Nothing was added: the result would be beyond the bounds, or beyond 64 bits.
    *
    * @param current the number that the key has
+   * @param ttlMillis as of {@link Added}
    */
-  record OutOfRange(long current) implements OfWrite {}
+  record OutOfRange(long current, OptionalLong ttlMillis) implements OfWrite {
+    public OutOfRange(long current) {
+      this(current, OptionalLong.empty());
+    }
+  }
 
   /** There was nothing to delete. */
   record NothingToDelete() implements OfWrite {}

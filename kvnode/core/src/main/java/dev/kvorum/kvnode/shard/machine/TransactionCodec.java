@@ -56,7 +56,7 @@ final class TransactionCodec {
   }
 
   static Command.Add add(
-      byte[] key, Condition condition, Optional<RequestId> requestId, ByteBuffer in) {
+      byte kind, byte[] key, Condition condition, Optional<RequestId> requestId, ByteBuffer in) {
     var add =
         new Command.Add(
             key,
@@ -64,6 +64,7 @@ final class TransactionCodec {
             in.getLong(),
             in.getLong(),
             WireBuffer.optional(in),
+            kind == CommandCodec.ADD_WITH_TTL_IF_NONE,
             condition,
             requestId);
     add.ttlMillis().ifPresent(CommandCodec::checkedTtl);
@@ -107,7 +108,8 @@ final class TransactionCodec {
       case CommandCodec.DELETE -> new Command.Delete(key, condition, Optional.empty());
       case CommandCodec.TOUCH ->
           new Command.Touch(key, ttl.orElseThrow(), condition, Optional.empty());
-      case CommandCodec.ADD -> add(key, condition, Optional.empty(), in);
+      case CommandCodec.ADD, CommandCodec.ADD_WITH_TTL_IF_NONE ->
+          add(kind, key, condition, Optional.empty(), in);
       default -> throw new IllegalArgumentException("operation " + kind + ": from a newer version");
     };
   }

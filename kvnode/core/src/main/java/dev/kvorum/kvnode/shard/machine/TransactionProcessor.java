@@ -113,7 +113,8 @@ final class TransactionProcessor {
       return new Outcome.PreconditionFailed(current);
     }
     return switch (operation) {
-      case Command.Add add when Addition.of(add, live) instanceof Addition.Failed failed ->
+      case Command.Add add
+          when Addition.of(add, live, nowMillis) instanceof Addition.Failed failed ->
           failed.outcome();
       case Command.Write _ -> Outcome.NOT_DONE;
       case Transaction.Check _ -> new Outcome.ConditionHeld(current);

@@ -103,32 +103,51 @@ final class VersionedValues {
         if (live.isEmpty()) {
           yield new Outcome.PreconditionFailed(current);
         }
-        long deadline = deadline(touch.ttlMillis(), nowMillis);
-        long indexed = index(touch.key(), deadline, stored, nowMillis, batch);
-        StoredValue before = StoredValue.decode(live.get());
-        write(
-            touch.key(),
-            new StoredValue(before.version(), deadline, indexed, before.value()),
-            batch);
-        yield new Outcome.Replaced(before.version());
+        setDeadline(
+            touch.key(), live.get(), deadline(touch.ttlMillis(), nowMillis), nowMillis, batch);
+        yield new Outcome.Replaced(current.getAsLong());
       }
       case Command.Add add ->
-          switch (Addition.of(add, live)) {
+          switch (Addition.of(add, live, nowMillis)) {
+            case Addition.Failed(Outcome.OutOfRange refused) when getsTtl(add, live) -> {
+              long deadline = deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
+              setDeadline(add.key(), live.orElseThrow(), deadline, nowMillis, batch);
+              yield new Outcome.OutOfRange(
+                  refused.current(), Addition.timeLeft(add, deadline, nowMillis));
+            }
             case Addition.Failed(Outcome.OfWrite outcome) -> outcome;
             case Addition.Sum sum -> {
               long deadline = deadlineAfter(add, live, nowMillis);
               long indexed = index(add.key(), deadline, stored, nowMillis, batch);
               long version = put(add.key(), sum.text(), deadline, indexed, nowMillis, batch);
-              yield new Outcome.Added(version, sum.value(), live.isEmpty());
+              yield new Outcome.Added(
+                  version,
+                  sum.value(),
+                  live.isEmpty(),
+                  Addition.timeLeft(add, deadline, nowMillis));
             }
           };
     };
   }
 
   private long deadlineAfter(Command.Add add, Optional<byte[]> live, long nowMillis) {
-    return live.isPresent()
+    return live.isPresent() && !getsTtl(add, live)
         ? StoredValue.deadlineOf(live.get())
         : deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
+  }
+
+  /** Whether the add gives a living key its first deadline. */
+  private static boolean getsTtl(Command.Add add, Optional<byte[]> live) {
+    return add.ttlIfNone()
+        && live.isPresent()
+        && StoredValue.deadlineOf(live.get()) == StoredValue.NEVER;
+  }
+
+  /** Value and version stay. */
+  private void setDeadline(byte[] key, byte[] live, long deadline, long nowMillis, Batch batch) {
+    long indexed = index(key, deadline, Optional.of(live), nowMillis, batch);
+    StoredValue before = StoredValue.decode(live);
+    write(key, new StoredValue(before.version(), deadline, indexed, before.value()), batch);
   }
 
   /** Deletes a key and returns the version of the deletion. */

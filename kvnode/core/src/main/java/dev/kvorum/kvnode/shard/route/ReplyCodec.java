@@ -96,10 +96,15 @@ final class ReplyCodec {
       case Outcome.KeyspaceNotReady _ -> out.u8(24);
       case Outcome.QuotaExceeded _ -> out.u8(25);
       case Outcome.MemoryFull _ -> out.u8(26);
+      case Outcome.Added(long version, long value, boolean created, OptionalLong ttl)
+          when ttl.isPresent() ->
+          out.u8(32).u64(version).u64(value).u8(created ? 1 : 0).optional(ttl);
       case Outcome.Added added ->
           out.u8(27).u64(added.version()).u64(added.value()).u8(added.created() ? 1 : 0);
       case Outcome.NotANumber _ -> out.u8(28);
-      case Outcome.OutOfRange(long current) -> out.u8(29).u64(current);
+      case Outcome.OutOfRange(long current, OptionalLong ttl) when ttl.isPresent() ->
+          out.u8(33).u64(current).optional(ttl);
+      case Outcome.OutOfRange(long current, _) -> out.u8(29).u64(current);
       case Outcome.Superseded _ -> out.u8(30);
       case Outcome.TooManyWrites _ -> out.u8(31);
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
@@ -345,6 +350,10 @@ final class ReplyCodec {
       case 29 -> new Outcome.OutOfRange(in.getLong());
       case 30 -> new Outcome.Superseded();
       case 31 -> new Outcome.TooManyWrites();
+      case 32 ->
+          new Outcome.Added(
+              in.getLong(), in.getLong(), WireBuffer.flag(in), WireBuffer.optional(in));
+      case 33 -> new Outcome.OutOfRange(in.getLong(), WireBuffer.optional(in));
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

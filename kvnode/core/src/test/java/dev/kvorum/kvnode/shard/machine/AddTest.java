@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.add;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.addWithTtlIfNone;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.delete;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
@@ -8,6 +9,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +69,58 @@ class AddTest {
     log.apply(put("n", "1"));
     log.apply(add("n", 1, 0, 9, OptionalLong.of(1_000)));
     assertEquals(new Outcome.Added(3, 3, false), log.passMillis(5_000).apply(add("n", 1)));
+  }
+
+  @Test
+  void ttlIfNoneGivesALivingKeyItsFirstDeadlineAndProlongsNone() {
+    Command limited = addWithTtlIfNone("n", 1, 2, 1_000);
+    log.apply(put("n", "0"));
+
+    assertEquals(new Outcome.Added(2, 1, false, OptionalLong.of(1_000)), log.apply(limited));
+    assertEquals(
+        new Outcome.Added(3, 2, false, OptionalLong.of(100)), log.passMillis(900).apply(limited));
+    assertEquals(new Outcome.OutOfRange(2, OptionalLong.of(1)), log.passMillis(99).apply(limited));
+    assertEquals(
+        new Outcome.Added(4, 1, true, OptionalLong.of(1_000)), log.passMillis(1).apply(limited));
+  }
+
+  @Test
+  void ttlIfNoneEndsAKeyThatIsBeyondItsBound() {
+    Command limited = named("call", addWithTtlIfNone("n", 1, 2, 1_000));
+    log.apply(put("n", "7"));
+
+    assertEquals(new Outcome.OutOfRange(7, OptionalLong.of(1_000)), log.apply(limited));
+    assertEquals(Optional.of("7@1"), read("n"));
+
+    log.passMillis(1_000).cleanUp(10);
+    machine.reload();
+
+    assertEquals(Optional.empty(), machine.engine().get(EngineKeys.data(bytes("n"))));
+    assertEquals(new Outcome.OutOfRange(7, OptionalLong.of(1_000)), log.apply(limited));
+  }
+
+  @Test
+  void ttlIfNoneChangesNoOtherKeyThatItFailsAt() {
+    log.applyAll(put("{t}text", "abc"), put("{t}n", "7"));
+
+    assertEquals(new Outcome.NotANumber(), log.apply(addWithTtlIfNone("{t}text", 1, 2, 1_000)));
+    assertEquals(new Outcome.OutOfRange(0), log.apply(addWithTtlIfNone("{t}new", 3, 2, 1_000)));
+    assertEquals(
+        new Outcome.NotCommitted(List.of(new Outcome.OutOfRange(7))),
+        log.apply(transaction(addWithTtlIfNone("{t}n", 1, 2, 1_000))));
+    assertEquals(StoredValue.NEVER, machine.nextExpiryMillis());
+  }
+
+  @Test
+  void ttlIfNoneNeedsItsFeatureLevelAlsoInABatch() {
+    Command.Add limited = addWithTtlIfNone("n", 1, 2, 1_000);
+
+    assertEquals(FeatureLevel.ADD, transaction(add("n", 1)).featureLevel());
+    for (Command command :
+        List.of(limited, transaction(limited), new WriteGroup(List.of(limited)))) {
+      assertEquals(
+          FeatureLevel.TTL_IF_NONE, CommandCodec.featureLevel(CommandCodec.encode(command)));
+    }
   }
 
   @Test

@@ -58,7 +58,20 @@ public final class ScriptedLog {
   }
 
   public static Command.Add add(String key, long by, long min, long max, OptionalLong ttlMillis) {
-    return new Command.Add(bytes(key), by, min, max, ttlMillis, Condition.ALWAYS, Optional.empty());
+    return new Command.Add(
+        bytes(key), by, min, max, ttlMillis, false, Condition.ALWAYS, Optional.empty());
+  }
+
+  public static Command.Add addWithTtlIfNone(String key, long by, long max, long ttlMillis) {
+    return new Command.Add(
+        bytes(key),
+        by,
+        Long.MIN_VALUE,
+        max,
+        OptionalLong.of(ttlMillis),
+        true,
+        Condition.ALWAYS,
+        Optional.empty());
   }
 
   public static WriterRequest writer(long writer, long sequence) {

@@ -47,6 +47,7 @@ import dev.kvorum.kvnode.shard.machine.Transaction;
 import dev.kvorum.kvnode.shard.machine.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.WriterId;
 import dev.kvorum.kvnode.shard.machine.WriterRecord;
 import dev.kvorum.kvnode.shard.machine.WriterRequest;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -230,7 +231,22 @@ class CodecTest {
             "writer-reply",
             writerReplies(),
             bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
-        new Kind("writer-record", writerRecords(), bytes -> WriterRecord.decode(bytes).encode()),
+        new Kind(
+            "writer-record", writerRecords(writes()), bytes -> WriterRecord.decode(bytes).encode()),
+        new Kind(
+            "ttl-if-none-command",
+            List.of(CommandCodec.encode(limitedAdd("a", 1)), CommandCodec.encode(limitedAdds())),
+            CodecTest::commandAgain),
+        new Kind(
+            "ttl-if-none-reply",
+            List.of(
+                ReplyCodec.encode(new Outcome.Added(3, -5, true, OptionalLong.of(9))),
+                ReplyCodec.encode(new Outcome.OutOfRange(-5, OptionalLong.of(9)))),
+            bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
+        new Kind(
+            "ttl-if-none-record",
+            writerRecords(List.of(limitedAdds())),
+            bytes -> WriterRecord.decode(bytes).encode()),
         new Kind("dedupe", dedupeRecords(), bytes -> DedupeRecord.decode(bytes).encode()),
         new Kind(
             "counters",
@@ -277,10 +293,21 @@ class CodecTest {
         .toList();
   }
 
+  private static Command.Add limitedAdd(String key, long by) {
+    return ScriptedLog.addWithTtlIfNone(key, by, 3, 60_000);
+  }
+
+  /** They make a key, add to it, and are out of range. */
+  private static Command limitedAdds() {
+    return new WriteGroup(
+        List.of(limitedAdd("a", 1), limitedAdd("a", 2), limitedAdd("a", 3)),
+        Optional.of(new WriterRequest(new WriterId(1, 2), 3)));
+  }
+
   /** As a shard stores it, since the digests are part of the format. */
-  private static List<byte[]> writerRecords() {
+  private static List<byte[]> writerRecords(List<Command> writes) {
     Engine engine = new MemoryStore().open(1);
-    new ScriptedLog(ScriptedLog.machine(engine)).applyAll(writes().toArray(Command[]::new));
+    new ScriptedLog(ScriptedLog.machine(engine)).applyAll(writes.toArray(Command[]::new));
     try (View view = engine.view();
         Cursor records = view.scan(KeyRange.prefix(new byte[] {5}), Direction.FORWARD)) {
       return List.of(records.next().value());

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -56,8 +57,25 @@ public final class WriterHistory {
             !notDone.contains(name), "a write that is not done is never applied", name);
         Outcome first = applied.computeIfAbsent(name, _ -> (Outcome.OfWrite) outcome);
         SimFailure.check(first.equals(outcome), "a write is applied once", name, first, outcome);
+        if (command instanceof Command.Add add && add.ttlIfNone()) {
+          checkWindow(add, outcome);
+        }
       }
     }
+  }
+
+  /** The keys of these adds are never 0, so a 0 stands for a missing key. */
+  private void checkWindow(Command.Add add, Outcome outcome) {
+    OptionalLong left =
+        switch (outcome) {
+          case Outcome.Added added -> added.ttlMillis();
+          case Outcome.OutOfRange refused when refused.current() != 0 -> refused.ttlMillis();
+          default -> add.ttlMillis();
+        };
+    SimFailure.check(
+        left.orElse(0) > 0 && left.getAsLong() <= add.ttlMillis().orElseThrow(),
+        "the window of a rate limit ends",
+        outcome);
   }
 
   /** A client's call has returned a result. */

@@ -202,6 +202,7 @@ final class WriterCall {
       case Outcome.DiskFull _, Outcome.MemoryFull _ -> AttemptEnd.ofNode(507, "disk-full");
       case Outcome.Refusal _ -> AttemptEnd.ofNode(503, "busy");
       case Outcome.PreconditionFailed _ -> AttemptEnd.ofNode(412, "precondition-failed");
+      case Outcome.OutOfRange _ -> AttemptEnd.ofNode(409, "out-of-range");
       case Outcome.Added _, Outcome.Committed _, Outcome.Created _, Outcome.Replaced _ ->
           AttemptEnd.ofNode(200, "");
       default -> throw new SimFailure("a writer's write ended as " + outcome);

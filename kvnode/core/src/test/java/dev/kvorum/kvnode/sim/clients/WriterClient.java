@@ -31,6 +31,9 @@ public final class WriterClient {
   /** A rate limit: it is made with a short life, which no add may prolong. */
   private static final String WINDOW = WriterHistory.PREFIX + "-window";
 
+  /** A rate limit that some adds make without a TTL, and others give one. */
+  private static final String LIMIT = WriterHistory.PREFIX + "-limit";
+
   private static final long WINDOW_MILLIS = 1_000;
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -70,7 +73,7 @@ public final class WriterClient {
 
   private List<Command> adds() {
     return switch (random.nextInt(8)) {
-      case 0 -> List.of(window());
+      case 0 -> List.of(sequence % 2 == 0 ? window() : limit());
       case 1 ->
           List.of(
               new Transaction(
@@ -90,6 +93,23 @@ public final class WriterClient {
         : add(WINDOW, OptionalLong.of(HOUR_MILLIS), new Condition.Present());
   }
 
+  /** Of those with a TTL, half are out of range. */
+  private Command.Add limit() {
+    if (random.nextBoolean()) {
+      return add(LIMIT);
+    }
+    long max = Long.MAX_VALUE - callNumber();
+    return new Command.Add(
+        SimClient.bytes(LIMIT),
+        1,
+        random.nextBoolean() ? max : Long.MIN_VALUE,
+        max,
+        OptionalLong.of(WINDOW_MILLIS),
+        true,
+        Condition.ALWAYS,
+        Optional.empty());
+  }
+
   private Command.Add add(String key, OptionalLong ttlMillis, Condition condition) {
     return new Command.Add(
         SimClient.bytes(key),
@@ -97,6 +117,7 @@ public final class WriterClient {
         Long.MIN_VALUE,
         Long.MAX_VALUE - callNumber(),
         ttlMillis,
+        false,
         condition,
         Optional.empty());
   }

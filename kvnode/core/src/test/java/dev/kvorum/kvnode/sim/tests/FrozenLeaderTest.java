@@ -40,6 +40,7 @@ class FrozenLeaderTest {
           0,
           Long.MAX_VALUE,
           OptionalLong.empty(),
+          false,
           Condition.ALWAYS,
           Optional.empty());
 

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -201,17 +202,27 @@ final class KeyspaceService {
     body.historyMillis()
         .ifPresent(
             millis -> changes.add(() -> cluster.keyspaces().setHistory(keyspace.id(), millis)));
-    body.shards()
-        .ifPresent(shards -> changes.add(() -> cluster.shards().reshard(keyspace.name(), shards)));
     ClusterState state = state();
+    // These can't be resharded, but the request that has made them may be repeated.
+    boolean isFixed = keyspace.isLeaderless() || state.isFounding(keyspace.name());
+    OptionalInt newShards =
+        body.shards().stream()
+            .filter(shards -> !isFixed || shards != keyspace.shardsWanted())
+            .findFirst();
+    newShards.ifPresent(
+        shards -> changes.add(() -> cluster.shards().reshard(keyspace.name(), shards)));
     Optional<RequestRefusal> refusal =
-        body.shards().isPresent()
-            ? cluster.shards().reshardRefusal(state, keyspace.name(), body.shards().getAsInt())
+        newShards.isPresent()
+            ? cluster.shards().reshardRefusal(state, keyspace.name(), newShards.getAsInt())
             : KeyspaceValidation.change(state, keyspace.id());
     AdminRequestOutcome outcome =
         refusal
             .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
-            .orElseGet(() -> new AdminRequestOutcome.Done(state));
+            .orElseGet(
+                () ->
+                    state.isFounding(keyspace.name())
+                        ? new AdminRequestOutcome.Accepted(state)
+                        : new AdminRequestOutcome.Done(state));
     for (Supplier<AdminRequestOutcome> change : changes) {
       if (outcome instanceof AdminRequestOutcome.Done
           || outcome instanceof AdminRequestOutcome.Accepted) {

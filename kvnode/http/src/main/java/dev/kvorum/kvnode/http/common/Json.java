@@ -2,15 +2,18 @@ package dev.kvorum.kvnode.http.common;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.meta.DuplicateMembers;
+import dev.kvorum.kvnode.text.WholeNumber;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -30,7 +33,10 @@ public final class Json {
       HeaderValues.createCached(HeaderNames.CONTENT_TYPE, "application/x-ndjson; charset=utf-8");
 
   private static final ObjectMapper MAPPER =
-      JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+      JsonMapper.builder()
+          .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .build();
 
   private Json() {}
 
@@ -59,10 +65,25 @@ public final class Json {
         throw notJson("it has more than one value.");
       }
       DuplicateMembers.refuse(text);
-      return value == null ? MissingNode.getInstance() : value;
+      return value == null ? MissingNode.getInstance() : withIntegers(value);
     } catch (IOException e) {
       throw notJson(summary(e));
+    } catch (NumberFormatException _) {
+      throw notJson("a number is out of range.");
     }
+  }
+
+  /** Replaces each {@link WholeNumber} by an integer, at any depth. */
+  private static JsonNode withIntegers(JsonNode json) {
+    if (json instanceof ObjectNode object) {
+      object.properties().forEach(member -> member.setValue(withIntegers(member.getValue())));
+    }
+    for (int i = 0; json instanceof ArrayNode array && i < array.size(); i++) {
+      array.set(i, withIntegers(array.get(i)));
+    }
+    return json.isBigDecimal()
+        ? WholeNumber.ofFloat(json.asText()).<JsonNode>map(LongNode::valueOf).orElse(json)
+        : json;
   }
 
   private static Problem.ProblemException notJson(String reason) {

@@ -179,7 +179,7 @@ public final class OutcomeResponses {
       case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
       case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
-      case Outcome.Added added -> number(added);
+      case Outcome.Added added -> withTtl(number(added), added.ttlMillis());
       case Outcome.NotANumber() -> NOT_A_NUMBER;
       case Outcome.OutOfRange _ ->
           throw new IllegalArgumentException("an add is answered with its bounds");
@@ -212,24 +212,30 @@ public final class OutcomeResponses {
   }
 
   public static HttpResponse.Whole ofOperation(Outcome outcome, Transaction.Op operation) {
-    return outcome instanceof Outcome.OutOfRange(long current)
+    return outcome instanceof Outcome.OutOfRange(long current, OptionalLong ttl)
             && operation instanceof Command.Add add
-        ? outOfRange(current, add)
+        ? withTtl(outOfRange(current, add, ttl), ttl)
         : of(outcome);
   }
 
-  private static HttpResponse.Whole outOfRange(long current, Command.Add add) {
+  private static HttpResponse.Whole outOfRange(
+      long current, Command.Add add, OptionalLong ttlMillis) {
     BigInteger sum = BigInteger.valueOf(current).add(BigInteger.valueOf(add.by()));
     boolean isHigh = sum.compareTo(BigInteger.valueOf(add.max())) > 0;
     return problem(
         ProblemType.OUT_OF_RANGE,
-        "Nothing was changed. The number is %d, and adding %d would give %d, which is %s %d."
+        "Nothing was %s. The number is %d, and adding %d would give %d, which is %s %d.%s"
             .formatted(
+                ttlMillis.isPresent() ? "added" : "changed",
                 current,
                 add.by(),
                 sum,
                 isHigh ? "above the maximum" : "below the minimum",
-                isHigh ? add.max() : add.min()));
+                isHigh ? add.max() : add.min(),
+                ttlMillis.isPresent()
+                    ? " The key expires in %d s."
+                        .formatted(Math.ceilDiv(ttlMillis.getAsLong(), 1000))
+                    : ""));
   }
 
   private static HttpResponse.Whole number(Outcome.Added added) {
@@ -270,9 +276,11 @@ public final class OutcomeResponses {
                 HeaderValues.CONTENT_TYPE_OCTET_STREAM,
                 CacheControl.NO_CACHE),
             found.value());
-    return found.ttlMillis().isPresent()
-        ? whole.with(TimeToLive.header(found.ttlMillis().getAsLong()))
-        : whole;
+    return withTtl(whole, found.ttlMillis());
+  }
+
+  private static HttpResponse.Whole withTtl(HttpResponse.Whole response, OptionalLong millis) {
+    return millis.isPresent() ? response.with(TimeToLive.header(millis.getAsLong())) : response;
   }
 
   /** Rounds up, so that a read is never reported fresher than it is. */

@@ -7,6 +7,7 @@ import io.helidon.http.HttpPrologue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,9 +53,11 @@ public final class QueryParameters {
     return new QueryParameters(encoded);
   }
 
-  /** Reads the value of a parameter that is true or false. */
+  /**
+   * Reads the value of a parameter that is true or false, in any case: Python writes {@code True}.
+   */
   public static boolean isTrue(String name, String value) {
-    return switch (value) {
+    return switch (value.toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
       default -> throw bad(name, "is true or false, not '" + quoted(value) + "'.");

@@ -1,10 +1,15 @@
 package dev.kvorum.kvnode.http.kv;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.text.NameSuggestion;
+import dev.kvorum.kvnode.text.WholeNumber;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,6 +27,7 @@ enum BatchField {
   ETAG("etag"),
   TTL("ttl"),
   TTL_MS("ttlMs"),
+  TTL_IF_NONE("ttlIfNone"),
   BY("by"),
   MIN("min"),
   MAX("max");
@@ -40,11 +46,20 @@ enum BatchField {
     return slug;
   }
 
-  /** The numbers of an add may be strings, since JavaScript rounds large numbers. */
-  boolean takes(JsonToken value) {
-    return value == JsonToken.VALUE_NUMBER_INT
-        ? isNumber()
-        : value == JsonToken.VALUE_STRING && this != TTL_MS;
+  /**
+   * Reads the next value; empty if it has the wrong type. The numbers of an add may be strings,
+   * since JavaScript rounds large numbers.
+   */
+  Optional<String> read(JsonParser json) throws IOException {
+    if (json.nextToken() == JsonToken.VALUE_STRING) {
+      return this == TTL_MS ? Optional.empty() : Optional.of(json.getText());
+    }
+    if (isNumber() && json.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+      return WholeNumber.ofFloat(json.getText()).map(Object::toString);
+    }
+    return isNumber() && json.hasToken(JsonToken.VALUE_NUMBER_INT)
+        ? Optional.of(json.getText())
+        : Optional.empty();
   }
 
   String form() {
@@ -53,6 +68,11 @@ enum BatchField {
 
   private boolean isNumber() {
     return this == TTL_MS || this == BY || this == MIN || this == MAX;
+  }
+
+  /** For a name that is known. */
+  static BatchField of(String name) {
+    return Objects.requireNonNull(BY_NAME.get(name));
   }
 
   static BatchField named(String name) throws BatchParser.BadLine {

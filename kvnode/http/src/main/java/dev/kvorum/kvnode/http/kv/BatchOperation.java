@@ -17,7 +17,7 @@ enum BatchOperation {
   DELETE,
   CHECK,
   TOUCH(BatchField.TTL),
-  ADD(BatchField.BY, BatchField.MIN, BatchField.MAX, BatchField.TTL);
+  ADD(BatchField.BY, BatchField.MIN, BatchField.MAX, BatchField.TTL, BatchField.TTL_IF_NONE);
 
   private static final List<String> SLUGS =
       Arrays.stream(values()).map(BatchOperation::slug).toList();

@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -99,10 +98,11 @@ final class BatchParser {
     Map<BatchField, String> members = new EnumMap<>(BatchField.class);
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       BatchField member = BatchField.named(json.currentName());
-      if (!member.takes(json.nextToken())) {
-        throw new BadLine(member.slug() + " must be " + member.form() + ".");
-      }
-      if (members.put(member, json.getText()) != null) {
+      String text =
+          member
+              .read(json)
+              .orElseThrow(() -> new BadLine(member.slug() + " must be " + member.form() + "."));
+      if (members.put(member, text) != null) {
         throw new BadLine(member.slug() + " is given twice: give it once.");
       }
     }
@@ -177,8 +177,8 @@ final class BatchParser {
     Increment increment =
         Increment.parse(
             "by",
-            name ->
-                Optional.ofNullable(members.get(BatchField.valueOf(name.toUpperCase(Locale.ROOT)))),
+            BatchField.TTL_IF_NONE.slug(),
+            name -> Optional.ofNullable(members.get(BatchField.of(name))),
             (name, what) -> new BadLine(name + " " + what));
     return new BatchLine.Write(
         increment.command(key, ttl(members), preconditions.shardCondition(), Optional.empty()),

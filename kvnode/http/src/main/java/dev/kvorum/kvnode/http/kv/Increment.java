@@ -4,25 +4,32 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Condition;
 import dev.kvorum.kvnode.shard.machine.RequestId;
+import dev.kvorum.kvnode.text.TtlText;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The numbers of an add, from the query or from a line of a batch. */
-record Increment(long by, long min, long max) {
+/**
+ * The parameters of an add, from the query or from a line of a batch.
+ *
+ * @param ttlIfNoneMillis the TTL for a key that has none
+ */
+record Increment(long by, long min, long max, OptionalLong ttlIfNoneMillis) {
 
   /** A plus that is typed into a URL arrives as a blank. */
   private static final Pattern NUMBER = Pattern.compile("[-+ ]?[0-9]+");
 
   /**
    * @param byName the name of the amount, which must be given
+   * @param ttlIfNoneName the name of the TTL for a key that has none
    * @param texts the text that is given for a name
    * @param refusal makes the exception from a name and the rest of a sentence
    */
   static <E extends Exception> Increment parse(
       String byName,
+      String ttlIfNoneName,
       Function<String, Optional<String>> texts,
       BiFunction<String, String, E> refusal)
       throws E {
@@ -32,12 +39,34 @@ record Increment(long by, long min, long max) {
     if (min > max) {
       throw refusal.apply("min", "may not be above max, but %d is above %d.".formatted(min, max));
     }
-    return new Increment(by, min, max);
+    return new Increment(by, min, max, ttlIfNone(ttlIfNoneName, texts, refusal));
+  }
+
+  private static <E extends Exception> OptionalLong ttlIfNone(
+      String name, Function<String, Optional<String>> texts, BiFunction<String, String, E> refusal)
+      throws E {
+    Optional<String> text = texts.apply(name);
+    if (text.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    if (texts.apply("ttl").isPresent()) {
+      throw refusal.apply(name, "and ttl are given: give one of them.");
+    }
+    return text.flatMap(TtlText::parse)
+        .filter(millis -> millis.orElse(0) > 0)
+        .orElseThrow(
+            () ->
+                refusal.apply(
+                    name,
+                    "takes 1s to 3650d, as 1m, not '%s'."
+                        .formatted(QueryParameters.quoted(text.get()))));
   }
 
   Command.Add command(
       byte[] key, OptionalLong ttlMillis, Condition condition, Optional<RequestId> requestId) {
-    return new Command.Add(key, by, min, max, ttlMillis, condition, requestId);
+    boolean ifNone = ttlIfNoneMillis.isPresent();
+    return new Command.Add(
+        key, by, min, max, ifNone ? ttlIfNoneMillis : ttlMillis, ifNone, condition, requestId);
   }
 
   private static <E extends Exception> OptionalLong number(

@@ -50,12 +50,13 @@ public final class KvService implements Gate.Guarded {
   private static final String KEY_METHODS = "GET, HEAD, PUT, PATCH, DELETE, OPTIONS";
   private static final String KEYSPACE_METHODS = "GET, HEAD, POST, DELETE, OPTIONS";
 
+  private static final String TTL_IF_NONE = "ttl-if-none";
   private static final Set<String> READ_PARAMETERS =
       Set.of("key64", "consistency", "max-staleness", "r", "timeout", "explain");
   private static final Set<String> PUT_PARAMETERS =
       Set.of("key64", "ttl", "w", "writer", "timeout", "explain");
   private static final Set<String> PATCH_PARAMETERS =
-      Set.of("key64", "add", "min", "max", "ttl", "w", "writer", "timeout", "explain");
+      Set.of("key64", "add", "min", "max", "ttl", TTL_IF_NONE, "w", "writer", "timeout", "explain");
   private static final Set<String> DELETE_PARAMETERS =
       Set.of("key64", "w", "writer", "timeout", "explain");
 
@@ -198,7 +199,7 @@ public final class KvService implements Gate.Guarded {
 
   private static Command.Add add(
       byte[] key, QueryParameters queryParameters, WriteParameters options) {
-    return Increment.parse("add", queryParameters::text, QueryParameters::bad)
+    return Increment.parse("add", TTL_IF_NONE, queryParameters::text, QueryParameters::bad)
         .command(key, TimeToLive.of(queryParameters), options.condition(), options.requestId());
   }
 
@@ -209,6 +210,9 @@ public final class KvService implements Gate.Guarded {
       if (queryParameters.has(bound)) {
         throw QueryParameters.bad(bound, "is a bound of add: give add too, as in add=1.");
       }
+    }
+    if (queryParameters.has(TTL_IF_NONE)) {
+      throw QueryParameters.bad(TTL_IF_NONE, "is an option of add: give add too, as in add=1.");
     }
     if (!queryParameters.has("ttl")) {
       throw QueryParameters.bad(

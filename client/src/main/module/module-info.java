@@ -1,0 +1,8 @@
+/** The Java client of Kvorum: see {@link dev.kvorum.client.Kvorum}. */
+module dev.kvorum.client {
+  requires com.fasterxml.jackson.core;
+  requires static com.fasterxml.jackson.databind;
+  requires static org.jspecify;
+
+  exports dev.kvorum.client;
+}

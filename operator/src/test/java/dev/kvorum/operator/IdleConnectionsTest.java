@@ -1,0 +1,73 @@
+package dev.kvorum.operator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.operator.observe.AdminEndpoint;
+import dev.kvorum.operator.observe.NodeAdminClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The operator sends nothing over a connection that a NAT may have forgotten. */
+@Tag("gate")
+@Timeout(300)
+class IdleConnectionsTest {
+  @Test
+  void aRequestAfterAPauseHasANewConnection() throws Exception {
+    Set<Integer> ports = ConcurrentHashMap.newKeySet();
+    HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.createContext(
+        "/",
+        exchange -> {
+          ports.add(exchange.getRemoteAddress().getPort());
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write("{\"nodeId\":\"1\"}".getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    node.start();
+    try {
+      Process operator =
+          new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  TwoRequests.class.getName(),
+                  "127.0.0.1:" + node.getAddress().getPort())
+              .redirectErrorStream(true)
+              .start();
+      String output = new String(operator.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+      assertEquals(0, operator.waitFor(), output);
+      assertEquals(2, ports.size());
+    } finally {
+      node.stop(0);
+    }
+  }
+
+  /** A process of its own, as the JDK reads the setting once. */
+  static final class TwoRequests {
+    private TwoRequests() {}
+
+    public static void main(String[] address) throws IOException, InterruptedException {
+      var _ = new Main();
+      var client =
+          new NodeAdminClient(
+              HttpClient.newHttpClient(), Duration.ofMinutes(1), Duration.ofMinutes(1));
+      client.get(AdminEndpoint.plain(address[0]), "/admin/status");
+      Thread.sleep(Duration.ofSeconds(6));
+      client.get(AdminEndpoint.plain(address[0]), "/admin/status");
+    }
+  }
+}

@@ -63,7 +63,7 @@ example_pages() {
   case $1 in
     try-it) echo 'README.md#Try it' ;;
     backup-drill) echo docs/backup.md ;;
-    spring-boot) echo 'docs/clients.md#Spring Boot' ;;
+    spring-boot) echo docs/clients.md ;;
     examples) printf '%s\n' README.md docs/{http,java-client,locks,proxies,watch}.md ;;
     on-kubernetes) echo 'README.md#On Kubernetes' ;;
   esac

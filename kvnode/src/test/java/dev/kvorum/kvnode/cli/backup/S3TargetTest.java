@@ -46,7 +46,9 @@ class S3TargetTest {
           .backUp(repository);
       Manifest newest = FixedCut.of(rows).backUp(repository);
       new Retention(repository, 1, FixedCut.SILENT).apply(newest);
-      assertEquals(1, repository.backups().size());
+      for (int i = 0; i < 10; i++) { // so that listings meet each fault
+        assertEquals(1, repository.backups().size());
+      }
       assertEquals(List.of(), repository.unfinishedOf(FixedCut.CLUSTER));
       assertEquals(
           RowChecksum.of(rows), RowChecksum.of(BackupFilesTest.rows(repository.find("latest"))));

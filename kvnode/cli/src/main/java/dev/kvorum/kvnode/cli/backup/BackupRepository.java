@@ -132,12 +132,8 @@ final class BackupRepository implements AutoCloseable {
     return found;
   }
 
-  /** The paths of links that stand for the folder of a cluster or a backup, and lead to none. */
   List<String> brokenLinks() throws IOException {
-    return target.list("").stream()
-        .filter(path -> BackupName.isFolder(path) && target.isLink(path))
-        .sorted()
-        .toList();
+    return target.brokenLinks();
   }
 
   /**

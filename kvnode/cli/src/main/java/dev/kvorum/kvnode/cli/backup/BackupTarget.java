@@ -32,6 +32,11 @@ public interface BackupTarget extends AutoCloseable {
     return false;
   }
 
+  /** The paths of links that stand for the folder of a cluster or a backup, and lead to none. */
+  default List<String> brokenLinks() throws IOException {
+    return List.of();
+  }
+
   @Override
   void close();
 

@@ -123,5 +123,13 @@ final class FolderTarget implements BackupTarget {
   }
 
   @Override
+  public List<String> brokenLinks() throws IOException {
+    return list("").stream()
+        .filter(path -> BackupName.isFolder(path) && isLink(path))
+        .sorted()
+        .toList();
+  }
+
+  @Override
   public void close() {}
 }

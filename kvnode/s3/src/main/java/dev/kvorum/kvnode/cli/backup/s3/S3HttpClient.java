@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.cli.backup.s3;
 
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -13,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.NonRetryableException;
+import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
@@ -59,7 +63,9 @@ final class S3HttpClient implements SdkHttpClient {
             prepared.abort();
             throw passwordRefused(target, proxy);
           }
-          return response;
+          return request.httpRequest().rawQueryParameters().containsKey("list-type")
+              ? readWhole(response)
+              : response;
         } catch (IOException e) {
           failIfPermanent(e, target, proxy);
           throw proxy.isEmpty()
@@ -74,6 +80,30 @@ final class S3HttpClient implements SdkHttpClient {
         prepared.abort();
       }
     };
+  }
+
+  /**
+   * The SDK repeats a request after an IOException, but not for XML that a broken connection has
+   * cut off.
+   */
+  private static HttpExecuteResponse readWhole(HttpExecuteResponse response) throws IOException {
+    if (response.responseBody().isEmpty()) {
+      return response;
+    }
+    try (InputStream body = response.responseBody().get()) {
+      byte[] bytes = body.readAllBytes();
+      if (response
+          .httpResponse()
+          .firstMatchingHeader("Content-Length")
+          .filter(length -> !length.equals(Integer.toString(bytes.length)))
+          .isPresent()) {
+        throw new EOFException("the answer ended after " + bytes.length + " bytes");
+      }
+      return HttpExecuteResponse.builder()
+          .response(response.httpResponse())
+          .responseBody(AbortableInputStream.create(new ByteArrayInputStream(bytes)))
+          .build();
+    }
   }
 
   /** A proxy in the JVM's options wins. The SDK and the JDK apply that one themselves. */

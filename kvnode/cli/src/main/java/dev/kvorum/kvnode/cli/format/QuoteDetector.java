@@ -70,14 +70,15 @@ final class QuoteDetector extends Reader {
   }
 
   /**
-   * The first line that may be meant without quoting, and has another content then; 0 if there is
-   * none. Other separators than tabs come with quoting, so there it takes rows that seem to be
-   * joined.
+   * The first line with a quoted cell in a file with tabs that can be read without quoting too;
+   * else 0.
    */
   long ambiguousLine() {
-    if (separator == '\t' && !hasLineWithoutSeparator) {
-      return firstQuoteLine;
-    }
+    return separator == '\t' && !hasLineWithoutSeparator ? firstQuoteLine : 0;
+  }
+
+  /** The first line that looks like a row, and that quotes join with the next such line; else 0. */
+  long joinedLine() {
     return firstJoiningLine == 0 && joinsRows() ? line - 1 : firstJoiningLine;
   }
 

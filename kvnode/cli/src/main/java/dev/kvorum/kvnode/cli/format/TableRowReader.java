@@ -9,6 +9,9 @@ import java.util.Optional;
 /** Reads keys and values from the rows of a table. */
 final class TableRowReader implements RowReader {
 
+  private static final String QUOTING_ADVICE =
+      "If the quotes are text, import it with --no-quoting.";
+
   private final QuoteDetector quotes;
   private final CellReader cells;
   private final Layout.Table table;
@@ -52,10 +55,14 @@ final class TableRowReader implements RowReader {
       String others = repeatedHeaders > 1 ? ", like " + (repeatedHeaders - 1) + " more" : "";
       warnings.add("line " + firstRepeatedLine + " repeats the header and is left out" + others);
     }
-    if (table.isQuotingGuessed() && quotes.ambiguousLine() > 0) {
+    if (table.isQuotingGuessed() && quotes.joinedLine() > 0) {
       warnings.add(
-          "quotes enclose cells, first in line %s, so they are removed, and lines between them are one row. If they are text, import it with --no-quoting"
-              .formatted(quotes.ambiguousLine()));
+          "quotes join line %s and the following ones into one value, although they look like rows. %s"
+              .formatted(quotes.joinedLine(), QUOTING_ADVICE));
+    } else if (table.isQuotingGuessed() && quotes.ambiguousLine() > 0) {
+      warnings.add(
+          "quotes around cells are removed, first in line %s. %s"
+              .formatted(quotes.ambiguousLine(), QUOTING_ADVICE));
     }
     return warnings;
   }

@@ -72,7 +72,8 @@ class ImportQuotesTest {
 
   @Test
   void aQuotedCommaElsewhereHidesNoJoinedRows() throws IOException {
-    assertTrue(dryRun("key,value\n0,\"a, b\"\n1,\"Open\n2,27\"").err().contains("first in line 3"));
+    assertTrue(
+        dryRun("key,value\n0,\"a, b\"\n1,\"Open\n2,27\"").err().contains("quotes join line 3 "));
   }
 
   @ParameterizedTest

@@ -58,7 +58,7 @@ export function sentence(/** @type {string} */ text) {
 
 /** Makes control characters visible, and those that turn the direction of the text. */
 export function printable(/** @type {string} */ text) {
-  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) => {
+  return text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) => {
     const hex = character.charCodeAt(0).toString(16).padStart(2, "0");
     return ESCAPES[character] ?? (hex.length > 2 ? `\\u${hex.padStart(4, "0")}` : `\\x${hex}`);
   });

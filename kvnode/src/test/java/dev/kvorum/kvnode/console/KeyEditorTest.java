@@ -74,13 +74,20 @@ class KeyEditorTest {
         "arguments[0].value = 'a' + String.fromCharCode(0xd83d); arguments[0].dispatchEvent(new Event('input', {bubbles: true}))";
 
     browser.script(enter, browser.control("Value"));
-    browser.await("Save is disabled", () -> !browser.offers("Save"));
+    awaitRefusal("Save");
     browser.click("Cancel");
     browser.click("New key");
     browser.script(enter, browser.control("Key"));
 
-    browser.awaitText("half a surrogate pair");
-    assertFalse(browser.offers("Create"));
+    awaitRefusal("Create");
+  }
+
+  private void awaitRefusal(String button) {
+    browser.await(
+        button + " is disabled",
+        () ->
+            String.valueOf(browser.control(button).getDomAttribute("title"))
+                .contains("half a surrogate pair"));
   }
 
   @Test

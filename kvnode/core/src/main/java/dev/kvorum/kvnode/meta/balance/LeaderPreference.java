@@ -65,7 +65,20 @@ final class LeaderPreference {
         trusted.stream()
             .filter(node -> cluster.takesReplica(node) && !isRuledOutByDisk(node))
             .toList();
-    fewestAilments = withRoom.stream().map(this::ailments).min(Ailments.FEWEST_FIRST);
+    // A node that is being emptied leads rather than one whose disk hangs or whose replica is
+    // damaged.
+    boolean areAllRuledOut =
+        !withRoom.isEmpty() && withRoom.stream().allMatch(node -> ailments(node).isRuledOut());
+    fewestAilments =
+        (areAllRuledOut ? trusted : withRoom)
+            .stream()
+                .filter(
+                    node ->
+                        cluster.seenOf(node).reachable()
+                            && !cluster.isDead(node)
+                            && !isRuledOutByDisk(node))
+                .map(this::ailments)
+                .min(Ailments.FEWEST_FIRST);
     List<Long> usable = withRoom.stream().filter(node -> !isRuledOutByHealth(node)).toList();
     List<Long> preferred = usable.stream().filter(this::isInLeaderZone).toList();
     candidates = preferred.isEmpty() ? usable : preferred;
@@ -73,6 +86,10 @@ final class LeaderPreference {
         candidates.stream()
             .filter(majorityMicros::containsKey)
             .min(Comparator.comparingLong(this::majorityMicros));
+  }
+
+  boolean hasCandidates() {
+    return !candidates.isEmpty();
   }
 
   /** Whether the leadership may go to a node. */

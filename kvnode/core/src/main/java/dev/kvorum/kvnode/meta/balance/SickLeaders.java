@@ -29,7 +29,7 @@ final class SickLeaders {
     return cluster.transferLeader(
         shard,
         node ->
-            cluster.takesReplica(node)
+            (cluster.takesReplica(node) || !cluster.leaderPreference(shard).hasCandidates())
                 && (!cluster.isDiskFull(node) || cluster.isDiskFull(leader))
                 && cluster.leaderPreference(shard).mayTakeOverAtOnce(node)
                 && cluster.state().permit().filter(permit -> permit.node() == node).isEmpty(),

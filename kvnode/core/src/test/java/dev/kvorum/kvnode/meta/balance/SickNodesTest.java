@@ -36,6 +36,14 @@ class SickNodesTest {
   }
 
   @Test
+  void aNodeThatIsBeingEmptiedTakesOverIfNoOtherCan() {
+    cluster = cluster.does(new NodeCommand.NodeDrained(101)).does(new NodeCommand.NodeDrained(102));
+    cluster.health.put(100L, health(Disk.HUNG, List.of(), ""));
+
+    assertFalse(leadersAtRest().contains(100L));
+  }
+
+  @Test
   void nothingMovesIfAllAreEquallySlow() {
     leadersAtRest();
     cluster

@@ -87,6 +87,7 @@ class UserSecretLiveTest {
     try (LiveOperator operator = cluster.startOperator()) {
       createUser();
       Secret backup = secret().get();
+      Eventually.that("the cluster has a record", () -> cluster.record() != null, cluster::status);
       Secret owned = withoutIds(backup);
       owned.addOwnerReference(cluster.record());
       Secret ofOther = withoutIds(backup);

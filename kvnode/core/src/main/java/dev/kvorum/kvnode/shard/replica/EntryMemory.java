@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.raft.RaftCore;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory for log entries that all replicas of a node hold. When more than half of it is
@@ -21,6 +22,9 @@ public final class EntryMemory {
   private final long bytesMax;
   private final HeapAccount account;
 
+  /** Without the index of the log, which shares the account and has its own limit. */
+  private final AtomicLong usedBytes = new AtomicLong();
+
   public EntryMemory(long bytesMax, HeapAccount account) {
     this.account = account;
     this.bytesMax = bytesMax;
@@ -32,7 +36,7 @@ public final class EntryMemory {
   }
 
   private long freeBytes() {
-    return Math.min(account.freeBytes(), bytesMax - account.usedBytes());
+    return Math.min(account.freeBytes(), bytesMax - usedBytes.get());
   }
 
   /** The memory used by one replica. Used on the replica thread. */
@@ -45,7 +49,7 @@ public final class EntryMemory {
     }
 
     void tick(RaftCore core) {
-      count(core.trimCache(account.usedBytes() < freeBytes() ? Integer.MAX_VALUE : 0));
+      count(core.trimCache(usedBytes.get() < freeBytes() ? Integer.MAX_VALUE : 0));
     }
 
     /** The replica was closed. */
@@ -55,6 +59,7 @@ public final class EntryMemory {
 
     private void count(long now) {
       account.add(now - counted);
+      usedBytes.addAndGet(now - counted);
       counted = now;
     }
   }

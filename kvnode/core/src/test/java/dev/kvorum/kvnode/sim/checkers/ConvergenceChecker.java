@@ -95,7 +95,10 @@ public final class ConvergenceChecker {
     List<RaftReplica> replicas = replicas(shard);
     List<RaftReplica> leaders = replicas.stream().filter(RaftReplica::leads).toList();
     if (leaders.size() != 1) {
-      return Optional.of("shard " + shard + " has " + leaders.size() + " leaders");
+      return Optional.of(
+          "shard %d has %d leaders: %s"
+              .formatted(
+                  shard, leaders.size(), replicas.stream().map(RaftReplica::status).toList()));
     }
     RaftStatus leader = leaders.getFirst().status();
     if (leader.commit() < leader.last()) {

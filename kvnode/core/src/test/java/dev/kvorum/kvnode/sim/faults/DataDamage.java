@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.Exclusion;
@@ -67,7 +68,11 @@ final class DataDamage {
     if (replicas.isEmpty() || lasting.equals(Optional.of(victim))) {
       return false;
     }
-    long replica = replicas.get(random.nextInt(replicas.size())).id();
+    RaftReplica chosen = replicas.get(random.nextInt(replicas.size()));
+    if (isLeaderless(chosen.shard()) && isLasting()) {
+      return false;
+    }
+    long replica = chosen.id();
     EngineDamage.Kind[] kinds = EngineDamage.Kind.values();
     if (random.nextBoolean() || !tryLasting(victim)) {
       later.accept(() -> victim.engines().damage().mend(replica));
@@ -156,6 +161,7 @@ final class DataDamage {
     boolean may =
         !isLasting()
             && losses.isEmpty()
+            && nodes.stream().noneMatch(this::hasDamagedLeaderlessReplica)
             && !context.scenario().has(Feature.ZONES)
             && nodes.stream().noneMatch(node -> node.logDamage.isPresent() || node.wasRemoved())
             && victim.replicas().stream().allMatch(replica -> hasOtherCopy(replica, victim))
@@ -164,6 +170,26 @@ final class DataDamage {
       lasting = Optional.of(victim);
     }
     return may;
+  }
+
+  /** Two damaged replicas of a leaderless shard wait for an operator: see sick-nodes.md. */
+  private boolean hasDamagedLeaderlessReplica(SimNode node) {
+    ClusterState map = context.history().newestMap().orElseThrow();
+    return map.shards().stream()
+        .filter(map::isLeaderless)
+        .flatMap(shard -> shard.placeOn(node.id()).stream())
+        .map(Placement::replica)
+        .anyMatch(
+            replica ->
+                node.engines().damage().replicas().contains(replica)
+                    || node.local()
+                        .flatMap(local -> local.health().own().damageOf(replica))
+                        .isPresent());
+  }
+
+  private boolean isLeaderless(long shard) {
+    ClusterState map = context.history().newestMap().orElseThrow();
+    return map.shard(shard).filter(map::isLeaderless).isPresent();
   }
 
   /** The child of a split has a single copy while the other replicas of its parent are rebuilt. */

@@ -29,15 +29,16 @@ record SuspensionRemedy(SimContext context, List<SimNode> nodes) {
 
   private boolean waitsForNewcomer(SimNode node) {
     return node.isSuspended()
-        && node.map().stream().anyMatch(map -> isOnlyVoter(map, node) && hasNewcomer(map));
+        && node.map().stream().anyMatch(map -> isOnlyVoter(map, node))
+        && hasNewcomer();
   }
 
   private static boolean isOnlyVoter(ClusterState map, SimNode node) {
     return map.shard(ShardDescriptor.META).orElseThrow().votingNodes().equals(List.of(node.id()));
   }
 
-  private boolean hasNewcomer(ClusterState map) {
-    return nodes.stream()
-        .anyMatch(node -> node.runs() && node.map().isEmpty() && map.node(node.id()).isPresent());
+  /** The voter's stored map may not have it yet. */
+  private boolean hasNewcomer() {
+    return nodes.stream().anyMatch(node -> node.runs() && node.map().isEmpty());
   }
 }

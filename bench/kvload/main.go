@@ -40,6 +40,7 @@ type client interface {
 	put(key, value string) error
 	get(key string) error
 	txn(keys []string, value string) error
+	scan(start, end string) (rows int, err error)
 }
 
 type kvorum struct {
@@ -184,13 +185,15 @@ type tally struct {
 }
 
 func main() {
-	op := flag.String("op", "put", "put, get or txn")
+	op := flag.String("op", "put", "put, get, txn or scan")
 	connections := flag.Int("connections", 64, "each has one request in flight")
 	duration := flag.Duration("duration", 10*time.Second, "how long to measure")
 	warmup := flag.Duration("warmup", 3*time.Second, "how long to run before")
 	keys := flag.Int("keys", 10000, "how many keys")
 	size := flag.Int("value", 100, "bytes of a value")
 	batch := flag.Int("batch", 128, "keys that a txn writes, or a request of -fill")
+	rows := flag.Int("rows", 10, "neighbouring keys that a scan reads")
+	tagged := flag.Bool("tagged", false, "with -fill and scans: each -rows neighbouring keys share a hash tag")
 	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition")
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
@@ -221,13 +224,14 @@ func main() {
 		keysOf = group
 	}
 	clients, err := dial(flag.Arg(0), *query, *connections, *writers)
-	if err != nil || !slices.Contains([]string{"put", "get", "txn"}, *op) {
+	if err != nil || !slices.Contains([]string{"put", "get", "txn", "scan"}, *op) {
 		fmt.Fprintln(os.Stderr, "kvload:", *op, err)
 		os.Exit(2)
 	}
 	value := strings.Repeat("x", *size)
+	ranges := keyRanges{*keys, *rows, *tagged}
 	if *filling {
-		if err := fill(clients, *keys, *batch, value, *expireAt); err != nil {
+		if err := fill(clients, ranges, *batch, value, *expireAt); err != nil {
 			fmt.Fprintln(os.Stderr, "kvload:", err)
 			os.Exit(1)
 		}
@@ -242,9 +246,10 @@ func main() {
 	}
 	key := func() string { return name(rand.IntN(*keys)) }
 	send := map[string]func(client) error{
-		"put": func(c client) error { return c.put(key(), value) },
-		"get": func(c client) error { return c.get(key()) },
-		"txn": func(c client) error { return c.txn(keysOf(*batch, *keys), value) },
+		"put":  func(c client) error { return c.put(key(), value) },
+		"get":  func(c client) error { return c.get(key()) },
+		"scan": ranges.scan,
+		"txn":  func(c client) error { return c.txn(keysOf(*batch, *keys), value) },
 	}[*op]
 	begin := time.Now().Add(*warmup)
 	end := begin.Add(*duration)
@@ -297,7 +302,8 @@ func scattered(count, keys int) []string {
 }
 
 // Writes every key once.
-func fill(clients []client, keys, batch int, value string, expireAt int64) error {
+func fill(clients []client, ranges keyRanges, batch int, value string, expireAt int64) error {
+	keys := ranges.keys
 	failures := make([]error, len(clients))
 	var all sync.WaitGroup
 	for i, c := range clients {
@@ -305,7 +311,7 @@ func fill(clients []client, keys, batch int, value string, expireAt int64) error
 			for first := i * batch; first < keys && failures[i] == nil; first += len(clients) * batch {
 				names := make([]string, min(batch, keys-first))
 				for k := range names {
-					names[k] = name(first + k)
+					names[k] = ranges.name(first + k)
 				}
 				if ours, ok := c.(*kvorum); ok && expireAt > 0 {
 					ours.members = fmt.Sprintf(",\"ttl\":\"%dms\"", time.Until(time.Unix(expireAt, 0)).Milliseconds())

@@ -11,13 +11,18 @@ public final class PartitionHash {
 
   public static int of(byte[] key) {
     int open = indexOf(key, (byte) '{', 0);
-    if (open >= 0) {
-      int close = indexOf(key, (byte) '}', open + 1);
-      if (close > open + 1) {
-        return Murmur3.hash(key, open + 1, close);
-      }
-    }
-    return Murmur3.hash(key, 0, key.length);
+    int close = tagEnd(key, open);
+    return close < 0 ? Murmur3.hash(key, 0, key.length) : Murmur3.hash(key, open + 1, close);
+  }
+
+  /** The length of a key up to the end of its hash tag, with the brace; 0 if it has no tag. */
+  public static int taggedLength(byte[] key) {
+    return tagEnd(key, indexOf(key, (byte) '{', 0)) + 1;
+  }
+
+  private static int tagEnd(byte[] key, int open) {
+    int close = open < 0 ? -1 : indexOf(key, (byte) '}', open + 1);
+    return close > open + 1 ? close : -1;
   }
 
   private static int indexOf(byte[] key, byte wanted, int from) {

@@ -24,6 +24,11 @@ public final class HeapAccount {
     this.pool = pool;
   }
 
+  /** An account outside any budget. */
+  public static HeapAccount unlimited() {
+    return new HeapAccount(Long.MAX_VALUE, Long.MAX_VALUE, 0, new AtomicLong());
+  }
+
   /** Reserves the bytes if they are free; the caller then gives them back by {@link #release}. */
   public boolean tryReserve(long bytes) {
     synchronized (pool) {

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Divides the heap of one node among the {@link HeapShare}s. Thread-safe. */
@@ -25,7 +26,13 @@ public final class HeapBudget {
           HeapShare.PEER_MESSAGES,
           HeapShare.REQUESTS);
 
+  /**
+   * With it the largest batch fits on the smallest node, unless other shares have borrowed much.
+   */
+  private static final int REQUEST_OVERDRAFT_BYTES = 10 << 20;
+
   private final long bytes;
+  private final Semaphore requestOverdraft = new Semaphore(REQUEST_OVERDRAFT_BYTES);
   private final Map<HeapShare, HeapAccount> accounts = new EnumMap<>(HeapShare.class);
 
   /**
@@ -64,6 +71,11 @@ public final class HeapBudget {
       returned += account(other).borrowedBytes();
     }
     return account(share).freeBytesWith(returned);
+  }
+
+  /** A permit for each byte by which the requests of clients may exceed their share. */
+  public Semaphore requestOverdraft() {
+    return requestOverdraft;
   }
 
   public HeapAccount account(HeapShare share) {

@@ -105,6 +105,9 @@ public final class FeatureLevel {
   /** Adds that give a TTL to a key that has none, and tell the time that is left. */
   public static final int TTL_IF_NONE = 4;
 
+  /** Forwarded scans of several shards. */
+  public static final int SCAN_GROUPS = 4;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 4;
 

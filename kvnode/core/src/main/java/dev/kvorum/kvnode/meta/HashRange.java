@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.meta;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The hashes that a shard owns: {@code from <= hash < to}, unsigned 32 bit.
@@ -36,6 +37,13 @@ public record HashRange(long from, long to) {
   public boolean contains(int hash) {
     long unsigned = Integer.toUnsignedLong(hash);
     return from <= unsigned && unsigned < to;
+  }
+
+  /** Empty if no hash is in both. */
+  public Optional<HashRange> intersect(HashRange other) {
+    long first = Math.max(from, other.from);
+    long end = Math.min(to, other.to);
+    return first < end ? Optional.of(new HashRange(first, end)) : Optional.empty();
   }
 
   public long size() {

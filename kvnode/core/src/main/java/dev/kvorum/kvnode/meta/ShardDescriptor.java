@@ -72,7 +72,8 @@ public record ShardDescriptor(
   }
 
   public Optional<Placement> placeOn(long node) {
-    return replicas.stream().filter(place -> place.node() == node).findFirst();
+    for (Placement place : replicas) { if (place.node() == node) { return Optional.of(place); } }
+return Optional.empty();
   }
 
   /** The replica on a node, unless it has left. */

@@ -153,7 +153,7 @@ public final class NodeComponents {
     this.membership = membership;
     this.log = log;
     this.options = options;
-    local = new LocalShards(platform.clock(), log::hasRoom, platform.readLimit());
+    local = new LocalShards(platform.clock(), log::hasRoom, platform.readLimit(), platform.heap());
     events = new EventLog(platform.clock(), map);
     liveness = new NodeLiveness(self.node(), map, events, options.raft(), platform.clock().nanos());
     Termination termination = platform.termination();

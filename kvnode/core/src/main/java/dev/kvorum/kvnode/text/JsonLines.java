@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.text;
 
+import java.lang.invoke.VarHandle;
+import java.lang.invoke.MethodHandles;
+import java.nio.ByteOrder;
+
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
@@ -12,7 +16,6 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
@@ -31,7 +34,11 @@ public final class JsonLines {
   /** Longer values are written piece by piece, so that a slow client holds no copy of them. */
   private static final int COPIED_BYTES_MAX = 8 << 10;
 
-  /** Throws for invalid UTF-8, where {@code new String} would replace and lose bytes. */
+  private static final long ONES = 0x0101010101010101L;
+private static final long HIGH_BITS = ONES << 7;
+private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
+/** Reports invalid UTF-8, where {@code new String} would replace and lose bytes. */
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
 
   /** Closing it leaves {@code out} open. */
@@ -41,18 +48,46 @@ public final class JsonLines {
 
   /** Writes bytes that aren't UTF-8 as the member {@code name64}. */
   public void member(JsonGenerator json, String name, byte[] bytes) throws IOException {
-    if (bytes.length > COPIED_BYTES_MAX) {
+    long marks = marks(bytes);
+if ((marks & HIGH_BITS) == 0) {
+ json.writeFieldName(name);
+ if (marks == 0) { json.writeRawUTF8String(bytes, 0, bytes.length); } else { json.writeUTF8String(bytes, 0, bytes.length); }
+} else if (bytes.length > COPIED_BYTES_MAX) {
       longMember(json, name, bytes);
-      return;
-    }
-    try {
-      json.writeStringField(name, utf8.decode(ByteBuffer.wrap(bytes)).toString());
-    } catch (CharacterCodingException e) {
-      json.writeStringField(name + "64", Base64Text.of(bytes));
+    } else {
+      CharBuffer text = CharBuffer.allocate(bytes.length);
+      if (utf8.reset().decode(ByteBuffer.wrap(bytes), text, true).isError()) {
+        json.writeStringField(name + "64", Base64Text.of(bytes));
+      } else {
+        json.writeFieldName(name);
+        json.writeString(text.array(), 0, text.position());
+      }
     }
   }
 
-  private static void longMember(JsonGenerator json, String name, byte[] bytes) throws IOException {
+  /**
+ * Looks at eight bytes at a time. One of {@link #HIGH_BITS} is set if a byte is not ASCII, and
+ * another bit if one needs an escape.
+ */
+private static long marks(byte[] bytes) {
+ long all = 0;
+ long escaped = 0;
+ for (int at = 0; at < bytes.length; at += Long.BYTES) {
+  long word = wordAt(bytes, at);
+  all |= word;
+  // A byte that is less than what is subtracted gets its high bit.
+  escaped |= (word - ONES * ' ') | ((word ^ (ONES * '"')) - ONES) | ((word ^ (ONES * '\\')) - ONES);
+ }
+ return (all & HIGH_BITS) | (escaped & HIGH_BITS) >>> 1; }
+
+/** Blanks stand for bytes beyond the end. */
+private static long wordAt(byte[] bytes, int at) {
+ if (bytes.length - at >= Long.BYTES) { return (long) WORDS.get(bytes, at); }
+ long word = ONES * ' ';
+ for (int i = at; i < bytes.length; i++) { word = word << Byte.SIZE | (bytes[i] & 0xff); }
+ return word; }
+
+private static void longMember(JsonGenerator json, String name, byte[] bytes) throws IOException {
     if (utf8Length(bytes) == bytes.length) {
       json.writeFieldName(name);
       json.writeString(

@@ -41,6 +41,15 @@ public final class MemoryQueue {
     this.clock = clock;
   }
 
+  /** A further limit for memory that another queue counts. */
+  public static MemoryQueue uncounted(long bytesMax, Clock clock) {
+    return new MemoryQueue(HeapAccount.unlimited(), bytesMax, new Semaphore(0), clock);
+  }
+
+  public synchronized boolean hasWaiters() {
+    return !waiting.isEmpty();
+  }
+
   /** Reserves the bytes if there is room now, ahead of those who wait. */
   public synchronized boolean tryReserve(long bytes) {
     if (usedBytes > 0 && usedBytes + bytes > bytesMax) {

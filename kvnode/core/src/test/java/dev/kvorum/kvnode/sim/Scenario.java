@@ -132,6 +132,21 @@ public record Scenario(
         other);
   }
 
+  public Scenario with(Feature only) {
+    return new Scenario(
+        streams,
+        Set.of(only),
+        shape,
+        nanos,
+        clients,
+        keys,
+        limits,
+        wal,
+        faults,
+        faultEveryNanos,
+        disks);
+  }
+
   public boolean has(Feature feature) {
     return features.contains(feature);
   }

@@ -21,6 +21,26 @@ class JsonLinesTest {
     assertEquals("{\"v64\":\"" + Base64Text.of(binary) + "\"}", member(binary));
   }
 
+  @Test
+  void eachByteAtEachPlaceIsWrittenAsInAString() throws IOException {
+    var mapper = new com.fasterxml.jackson.databind.ObjectMapper();
+    for (int length : new int[] {1, 7, 8, 9, 17}) {
+      for (int at = 0; at < length; at++) {
+        for (int each = 0; each < 256; each++) {
+          byte[] value = "x".repeat(length).getBytes(StandardCharsets.UTF_8);
+          value[at] = (byte) each;
+          String expected =
+              each < 128
+                  ? "{\"v\":"
+                      + mapper.writeValueAsString(new String(value, StandardCharsets.UTF_8))
+                      + "}"
+                  : "{\"v64\":\"" + Base64Text.of(value) + "\"}";
+          assertEquals(expected, member(value));
+        }
+      }
+    }
+  }
+
   private static String member(byte[] value) throws IOException {
     var out = new ByteArrayOutputStream();
     var lines = new JsonLines();

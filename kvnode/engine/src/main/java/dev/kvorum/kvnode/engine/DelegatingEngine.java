@@ -79,6 +79,11 @@ public abstract class DelegatingEngine implements Engine {
   }
 
   @Override
+  public long skippedVersions() {
+    return delegate().skippedVersions();
+  }
+
+  @Override
   public long pinnedHeapBytes() {
     return delegate().pinnedHeapBytes();
   }

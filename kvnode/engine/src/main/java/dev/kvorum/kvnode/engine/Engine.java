@@ -103,6 +103,11 @@ public interface Engine extends AutoCloseable {
     return sizeBytes();
   }
 
+  /** About how many replaced values scans have stepped over since the last {@link #compact}. */
+  default long skippedVersions() {
+    return 0;
+  }
+
   @Override
   void close();
 }

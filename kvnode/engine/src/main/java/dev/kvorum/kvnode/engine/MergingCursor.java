@@ -14,22 +14,29 @@ public final class MergingCursor implements Cursor {
    */
   public static final byte[] DELETED = {};
 
-  /** A layer and its next pair. */
+  /** A layer and its next pair, which is read only when it is needed: it may be large. */
   private static final class Head {
     private final Cursor layer;
     private Optional<KeyValue> pair = Optional.empty();
+    private boolean isStepDue = true;
 
     Head(Cursor layer) {
       this.layer = layer;
-      step();
     }
 
-    void step() {
-      pair = layer.hasNext() ? Optional.of(layer.next()) : Optional.empty();
+    Optional<KeyValue> pair() {
+      if (isStepDue) {
+        pair = layer.hasNext() ? Optional.of(layer.next()) : Optional.empty();
+        isStepDue = false;
+      }
+      return pair;
     }
 
-    boolean isAt(byte[] key) {
-      return pair.isPresent() && Arrays.equals(pair.get().key(), key);
+    void pass(byte[] key) {
+      if (pair.isPresent() && Arrays.equals(pair.get().key(), key)) {
+        pair = Optional.empty();
+        isStepDue = true;
+      }
     }
   }
 
@@ -100,9 +107,7 @@ public final class MergingCursor implements Cursor {
         return first;
       }
       for (Head head : heads) {
-        if (head.isAt(first.get().key())) {
-          head.step();
-        }
+        head.pass(first.get().key());
       }
       if (!isDeleted(first.get().value())) {
         return first;
@@ -115,8 +120,9 @@ public final class MergingCursor implements Cursor {
   private Optional<KeyValue> first() {
     Optional<KeyValue> first = Optional.empty();
     for (Head head : heads) {
-      if (head.pair.isPresent() && (first.isEmpty() || comesBefore(head.pair.get(), first.get()))) {
-        first = head.pair;
+      Optional<KeyValue> pair = head.pair();
+      if (pair.isPresent() && (first.isEmpty() || comesBefore(pair.get(), first.get()))) {
+        first = pair;
       }
     }
     return first;

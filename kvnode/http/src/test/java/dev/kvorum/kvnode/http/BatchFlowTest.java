@@ -215,7 +215,7 @@ class BatchFlowTest {
   /** Each batch gets on, if only line by line, while others have the room. */
   @Test
   void aBatchWithoutRoomIsCarriedOutLineByLine() throws Exception {
-    restart(new HttpLimits.Concurrency(100, 4, 1 << 20, 1 << 20)); // two lines under way
+    restart(new HttpLimits.Concurrency(100, 4, 1 << 20)); // two lines under way
     Future<Response> first = batch("a=1", "b=1");
     Set<String> begun = Set.of(store.next(), store.next());
     assertEquals(Set.of("a=1", "b=1"), begun);
@@ -233,7 +233,7 @@ class BatchFlowTest {
   /** Single requests have memory of their own. */
   @Test
   void batchesAreRefusedWhileOthersTakeTheMemory() throws Exception {
-    restart(new HttpLimits.Concurrency(100, 100, 100_000, 1 << 20));
+    restart(new HttpLimits.Concurrency(100, 100, 100_000));
     Future<Response> held = batch(numbered(900));
     store.next();
     String more = "POST /kv/default?timeout=50ms HTTP/1.1";
@@ -256,7 +256,7 @@ class BatchFlowTest {
 
   @Test
   void memoryIsGivenBackHoweverABatchEnds() throws Exception {
-    restart(new HttpLimits.Concurrency(100, 100, 100_000, 1 << 20));
+    restart(new HttpLimits.Concurrency(100, 100, 100_000));
     store.endAll(CREATED);
     String lines = body(numbered(900));
     for (int i = 0; i < 4; i++) {
@@ -273,7 +273,7 @@ class BatchFlowTest {
   /** The second line can begin when the values of the others have taken all memory. */
   @Test
   void largeValuesDoNotWaitForEachOther() throws Exception {
-    var little = new HttpLimits.Concurrency(100, 100, 100_000, 1 << 20);
+    var little = new HttpLimits.Concurrency(100, 100, 100_000);
     var limits = new HttpLimits(1 << 10, 1 << 20, 10_000, little, HttpLimits.Timeouts.DEFAULT);
     try (var fake = new TestServers(limits)) {
       var body = new StringBuilder(body("0=x")).append("{\"op\":\"get\",\"key\":\"0\"}\n");

@@ -24,7 +24,7 @@ class BatchReadsTest {
               1 << 10,
               1 << 20,
               10_000,
-              new HttpLimits.Concurrency(100, 1000, 3 << 20, 1 << 20),
+              new HttpLimits.Concurrency(100, 1000, 3 << 20),
               HttpLimits.Timeouts.DEFAULT));
 
   @AfterEach

@@ -124,7 +124,7 @@ class ChunkedBodiesTest {
   /** The rest of the body is skipped as long as it arrives. */
   @Test
   void oneThatIsTooLargeKeepsNoMemoryFromOthers() throws IOException {
-    var little = new HttpLimits.Concurrency(100, 100, 1 << 16, 1 << 20);
+    var little = new HttpLimits.Concurrency(100, 100, 1 << 16);
     try (var servers =
             new TestServers(
                 new HttpLimits(1 << 10, 1 << 16, 10_000, little, HttpLimits.Timeouts.DEFAULT));
@@ -143,7 +143,7 @@ class ChunkedBodiesTest {
 
   @Test
   void largeOnesWaitForMemoryAndSmallOnesDoNot() throws Exception {
-    var little = new HttpLimits.Concurrency(100, 100, 1 << 20, 1 << 20);
+    var little = new HttpLimits.Concurrency(100, 100, 1 << 20);
     var entered = new CountDownLatch(1);
     var release = new CountDownLatch(1);
     try (var servers =

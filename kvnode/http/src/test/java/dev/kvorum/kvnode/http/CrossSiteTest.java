@@ -297,7 +297,7 @@ class CrossSiteTest {
 
   @Test
   void aPageLearnsThatTheNodeIsBusy() throws IOException {
-    var none = new HttpLimits.Concurrency(100, 0, 1 << 20, 1 << 20);
+    var none = new HttpLimits.Concurrency(100, 0, 1 << 20);
     start(List.of(), List.of(APP), none);
     Response answer = client("GET /kv/default/a", "Host: x", "Origin: " + APP);
     assertEquals(503, answer.status());

@@ -225,7 +225,7 @@ class DrainTest {
 
   @Test
   void requestsAboveTheLimitAreRefusedAndNotQueued() throws Exception {
-    var two = new HttpLimits.Concurrency(100, 2, 1 << 20, 1 << 20);
+    var two = new HttpLimits.Concurrency(100, 2, 1 << 20);
     var limits = new HttpLimits(1024, 1 << 20, 10_000, two, HttpLimits.Timeouts.DEFAULT);
     var entered = new CountDownLatch(2);
     var release = new CountDownLatch(1);

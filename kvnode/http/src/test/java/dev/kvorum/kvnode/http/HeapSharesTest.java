@@ -12,14 +12,11 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +33,7 @@ class HeapSharesTest {
   private HttpLimits limits() {
     var usual = HttpLimits.Concurrency.of(heap);
     var few =
-        new HttpLimits.Concurrency(
-            usual.connectionsMax(), IN_FLIGHT_MAX, usual.largeBytesMax(), usual.gatheredBytesMax());
+        new HttpLimits.Concurrency(usual.connectionsMax(), IN_FLIGHT_MAX, usual.largeBytesMax());
     return new HttpLimits(1 << 10, 1 << 20, 10_000, few, HttpLimits.Timeouts.DEFAULT);
   }
 
@@ -101,29 +97,6 @@ class HeapSharesTest {
     assertTrue(servers.client("GET /watch/default").closes(), "a refused watch keeps no place");
     assertOthersGoOn();
     assertFalse(servers.client("GET /kv/default/a").closes());
-  }
-
-  @Test
-  void aScanWaitsItsWholeTimeoutForOneThatHoldsTheMemory() throws IOException {
-    var holds = new CompletableFuture<Boolean>();
-    var answer = new CompletableFuture<Optional<ScanResult>>();
-    servers.store.pages =
-        _ -> {
-          holds.complete(true);
-          return answer.join();
-        };
-    RawConnection first = connect();
-    first.send(RawConnection.latin1("GET /kv/default HTTP/1.1\r\nHost: localhost\r\n\r\n"));
-    holds.join();
-    long begun = System.nanoTime();
-
-    Response second = servers.client("GET /kv/default?timeout=3s");
-
-    Duration waited = Duration.ofNanos(System.nanoTime() - begun);
-    answer.complete(Optional.empty());
-    assertRefused("requests", second);
-    assertTrue(waited.toSeconds() >= 3, waited::toString);
-    assertTrue(first.line().contains("200"));
   }
 
   @Test

@@ -26,7 +26,7 @@ class LargeValuesTest {
           1 << 10,
           1 << 20,
           10_000,
-          new HttpLimits.Concurrency(100, 100, 100_000, 1 << 20),
+          new HttpLimits.Concurrency(100, 100, 100_000),
           HttpLimits.Timeouts.DEFAULT);
 
   @Test

@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.meta.Topology;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Which nodes fail together: those with the same setting {@code zone}, and, if the topology says
@@ -18,38 +17,55 @@ record FailureDomains(Map<Long, NodeInfo> nodes, Topology topology) {
 
   /** Grows with the pairs of these nodes in one zone, and then with those on one machine. */
   int crowding(Collection<Long> chosen) {
-    return ZONE_WEIGHT * pairs(sizes(chosen, this::zone)) + pairs(sizes(chosen, NodeInfo::zone));
+    int crowding = 0;
+    for (long node : chosen) {
+      crowding += crowding(node, chosen, node);
+    }
+    return crowding / 2;
+  }
+
+  /** What a node adds to the crowding of some others, one of which is left out. */
+  int crowding(long node, Collection<Long> others, long leftOut) {
+    NodeInfo one = nodes.get(node);
+    if (one == null) {
+      return 0;
+    }
+    String zone = zone(one);
+    int crowding = 0;
+    for (long id : others) {
+      NodeInfo other = id == leftOut ? null : nodes.get(id);
+      if (other != null) {
+        crowding +=
+            (isSame(zone, zone(other)) ? ZONE_WEIGHT : 0)
+                + (isSame(one.zone(), other.zone()) ? 1 : 0);
+      }
+    }
+    return crowding;
+  }
+
+  private static boolean isSame(String domain, String other) {
+    return !domain.isEmpty() && domain.equals(other);
   }
 
   /** Whether so many voters can be on these nodes that no zone has their majority. */
   boolean canOutliveZone(Collection<Long> candidates, int voters) {
     int beyondMinority =
-        sizes(candidates, this::zone).stream()
-            .mapToInt(size -> Math.max(0, size - voters / 2))
-            .sum();
+        zoneSizes(candidates).stream().mapToInt(size -> Math.max(0, size - voters / 2)).sum();
     return candidates.size() - beyondMinority >= voters;
   }
 
   private String zone(NodeInfo node) {
-    return topology.zoneOf(node).filter(_ -> topology.spreadOverZones()).orElse(node.zone());
+    return topology.spreadOverZones() ? topology.zoneOf(node).orElse(node.zone()) : node.zone();
   }
 
-  private Collection<Integer> sizes(Collection<Long> chosen, Function<NodeInfo, String> domain) {
+  private Collection<Integer> zoneSizes(Collection<Long> chosen) {
     Map<String, Integer> sizes = new HashMap<>();
     for (long id : chosen) {
       NodeInfo node = nodes.get(id);
-      if (node != null && !domain.apply(node).isEmpty()) {
-        sizes.merge(domain.apply(node), 1, Integer::sum);
+      if (node != null && !zone(node).isEmpty()) {
+        sizes.merge(zone(node), 1, Integer::sum);
       }
     }
     return sizes.values();
-  }
-
-  private static int pairs(Collection<Integer> sizes) {
-    int pairs = 0;
-    for (int size : sizes) {
-      pairs += size * (size - 1) / 2;
-    }
-    return pairs;
   }
 }

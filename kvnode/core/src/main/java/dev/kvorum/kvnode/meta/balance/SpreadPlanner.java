@@ -4,10 +4,11 @@ import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Spreads the replicas of each shard over zones, and all replicas over nodes. Each move makes the
@@ -23,11 +24,7 @@ final class SpreadPlanner {
    * @param slope how many more replicas the one node has than the other
    */
   private record Candidate(
-      ShardDescriptor shard, NodeInfo from, NodeInfo to, int relief, int slope) {
-    boolean improves() {
-      return relief > 0 || relief == 0 && slope > 1;
-    }
-  }
+      ShardDescriptor shard, NodeInfo from, NodeInfo to, int relief, int slope) {}
 
   static Optional<BalancerStep> next(BalancerContext balancerContext) {
     if (ReliefPlanner.isUnderWay(balancerContext)) {
@@ -36,12 +33,16 @@ final class SpreadPlanner {
     if (awaitsTopology(balancerContext)) {
       return Optional.empty();
     }
+    List<NodeInfo> sources =
+        balancerContext.nodes().stream()
+            .filter(node -> balancerContext.takesReplica(node.id()))
+            .toList();
+    List<NodeInfo> targets =
+        sources.stream().filter(node -> balancerContext.hasRoomToReceive(node.id())).toList();
     return balancerContext.serving().stream()
         .filter(shard -> balancerContext.state().reshardOf(shard.keyspace()).isEmpty())
         .filter(balancerContext::isAtRest)
-        .flatMap(shard -> candidates(balancerContext, shard))
-        .filter(Candidate::improves)
-        .filter(candidate -> balancerContext.hasRoomToReceive(candidate.to().id()))
+        .flatMap(shard -> improvements(balancerContext.layout(), shard, sources, targets).stream())
         .filter(candidate -> fits(balancerContext, candidate))
         .sorted(order(balancerContext))
         .filter(candidate -> balancerContext.hasCaughtUpMajority(candidate.shard()))
@@ -63,30 +64,27 @@ final class SpreadPlanner {
     return unlisted.isPresent();
   }
 
-  private static Stream<Candidate> candidates(
-      BalancerContext balancerContext, ShardDescriptor shard) {
-    List<NodeInfo> there =
-        balancerContext.nodes().stream()
-            .filter(node -> balancerContext.takesReplica(node.id()))
-            .toList();
-    return there.stream()
-        .filter(from -> shard.memberOn(from.id()).isPresent())
-        .flatMap(
-            from ->
-                there.stream()
-                    .filter(to -> shard.placeOn(to.id()).isEmpty())
-                    .map(to -> candidate(balancerContext.layout(), shard, from, to)));
-  }
-
-  private static Candidate candidate(
-      PlannedLayout plannedLayout, ShardDescriptor shard, NodeInfo from, NodeInfo to) {
-    return new Candidate(
-        shard,
-        from,
-        to,
-        plannedLayout.crowding(plannedLayout.nodesOf(shard))
-            - plannedLayout.crowding(shard, from.id(), to.id()),
-        plannedLayout.load(from.id()) - plannedLayout.load(to.id()));
+  /** This runs for each shard and pair of nodes in each plan, so it rules out early. */
+  private static List<Candidate> improvements(
+      PlannedLayout layout, ShardDescriptor shard, List<NodeInfo> sources, List<NodeInfo> targets) {
+    List<Candidate> found = new ArrayList<>();
+    Set<Long> nodes = layout.nodesOf(shard);
+    for (NodeInfo from : sources) {
+      if (!nodes.contains(from.id())) {
+        continue;
+      }
+      int crowding = layout.domains().crowding(from.id(), nodes, from.id());
+      for (NodeInfo to : targets) {
+        int slope = layout.load(from.id()) - layout.load(to.id());
+        if ((crowding > 0 || slope > 1) && !nodes.contains(to.id())) {
+          int relief = crowding - layout.domains().crowding(to.id(), nodes, from.id());
+          if (relief > 0 || (relief == 0 && slope > 1)) {
+            found.add(new Candidate(shard, from, to, relief, slope));
+          }
+        }
+      }
+    }
+    return found;
   }
 
   /** Zones are worth all the room of a node. Even counts are not, and nothing waits for them. */

@@ -24,6 +24,9 @@ import java.util.function.LongPredicate;
  *
  * <p>Engines only estimate their garbage. So where puts are refused, the others that have changed
  * are compacted too, with pauses, if a copy fits.
+ *
+ * <p>An engine is also compacted once scans have spent about as long on its replaced values as that
+ * takes.
  */
 final class SpaceReclaimer {
   private static final System.Logger LOG = System.getLogger(SpaceReclaimer.class.getName());
@@ -39,8 +42,16 @@ final class SpaceReclaimer {
   /** Less garbage than this part of the reserve is worth none. */
   private static final int RESERVE_DIVISOR = 128;
 
+  /** Stepping over one replaced value takes about as long as compacting so many bytes. */
+  private static final int BYTES_PER_SKIPPED_VERSION = 64;
+
+  /** Even the smallest compaction writes and syncs files. */
+  private static final int SKIPPED_VERSIONS_MIN = 100_000;
+
   /** Instead of an applied index: the compaction is repeated even without changes. */
   private static final long FAILED = -1;
+
+  private record Choice(Candidate candidate, Reason reason) {}
 
   private record Candidate(long replica, Engine engine, long bytes, long liveBytes) {
     long garbageBytes() {
@@ -56,7 +67,8 @@ final class SpaceReclaimer {
 
   private enum Reason {
     GARBAGE,
-    REFUSED_PUTS
+    REFUSED_PUTS,
+    SLOW_SCANS
   }
 
   private final BackgroundQueues backgroundQueues;
@@ -124,12 +136,18 @@ final class SpaceReclaimer {
             all.add(new Candidate(replica, engine, engine.allocatedBytes(), engine.liveBytes())));
     synchronized (this) {
       compacted.keySet().retainAll(engines.keySet());
-      Optional<Candidate> withGarbage = withMostGarbage(all);
-      Reason reason = withGarbage.isPresent() ? Reason.GARBAGE : Reason.REFUSED_PUTS;
-      Optional<Candidate> chosen = withGarbage.or(() -> waitingLongest(all, isAboveQuota));
+      Optional<Choice> chosen =
+          withMostGarbage(all)
+              .map(each -> new Choice(each, Reason.GARBAGE))
+              .or(
+                  () ->
+                      waitingLongest(all, isAboveQuota)
+                          .map(each -> new Choice(each, Reason.REFUSED_PUTS)))
+              .or(() -> slowingScans(all).map(each -> new Choice(each, Reason.SLOW_SCANS)));
       isUnderWay = chosen.isPresent();
       // The queue of snapshots, too: no engine is restored or closed meanwhile.
-      chosen.ifPresent(next -> backgroundQueues.copy(() -> compact(next, reason)));
+      chosen.ifPresent(
+          next -> backgroundQueues.copy(() -> compact(next.candidate(), next.reason())));
     }
   }
 
@@ -179,6 +197,19 @@ final class SpaceReclaimer {
         .min(Comparator.comparing(each -> order.indexOf(each.replica())));
   }
 
+  private Optional<Candidate> slowingScans(List<Candidate> all) {
+    return all.stream()
+        .filter(
+            each ->
+                each.engine().skippedVersions()
+                    > Math.max(SKIPPED_VERSIONS_MIN, each.bytes() / BYTES_PER_SKIPPED_VERSION))
+        .filter(
+            each ->
+                !isSpaceShort()
+                    && each.bytes() <= room.freeBytes() - bytesToLeave(each, Reason.SLOW_SCANS))
+        .max(Comparator.comparingLong(each -> each.engine().skippedVersions()));
+  }
+
   private boolean hasChanged(Candidate candidate) {
     Compaction last = compacted.get(candidate.replica());
     return last == null || last.applied() != candidate.engine().appliedIndex();
@@ -211,7 +242,8 @@ final class SpaceReclaimer {
       hasGained = isWorthwhile(gainBytes, candidate);
       long now = clock.nanos();
       isUnderWay = false;
-      nextNanos = now + Math.max(PAUSE_NANOS, PAUSE_FACTOR * took);
+      long pause = reason == Reason.SLOW_SCANS ? SHORT_PAUSE_NANOS : PAUSE_NANOS;
+      nextNanos = now + Math.max(pause, PAUSE_FACTOR * took);
       long urgentPause = isLow() ? 0 : took;
       nextUrgentNanos = now + (applied == FAILED ? PAUSE_NANOS / 2 : urgentPause);
       nextGuessNanos = hasGained ? now : now + PAUSE_FACTOR * took;
@@ -234,7 +266,7 @@ final class SpaceReclaimer {
     }
     return switch (reason) {
       case GARBAGE -> Math.min(room.floorBytes(), room.freeBytes() / 2);
-      case REFUSED_PUTS -> room.freeBytes() * 2 / 3;
+      case REFUSED_PUTS, SLOW_SCANS -> room.freeBytes() * 2 / 3;
     };
   }
 }

@@ -56,8 +56,13 @@ record LeaderlessScan(
 
   @Override
   public Attempt<ScanResult> send(List<ShardDescriptor> shards, int attempt, long deadlineNanos) {
-    Optional<ScanResult> page =
-        scanner.page(shards, List.of(), request, (shard, part) -> scan(shard, part, deadlineNanos));
+    Optional<ScanResult> page;
+    try (var memory = context.node().local().scanMemory().open(shards.getFirst().keyspace())) {
+      if (!memory.awaitLargestPage(deadlineNanos)) {
+        return new Attempt.Done<>(new ScanResult.Refused(new Outcome.Busy()), true);
+      }
+      page = scanner.page(shards, request, (shard, part) -> scan(shard, part, deadlineNanos));
+    }
     return page.filter(found -> !(found instanceof ScanResult.Refused(Outcome.NoQuorum _)))
         .<Attempt<ScanResult>>map(found -> new Attempt.Done<>(found, true))
         .orElseGet(Attempt.NoLeader::new);
@@ -138,10 +143,7 @@ record LeaderlessScan(
       this.part = part;
       this.until = until;
       nodes = ReplicaNodes.of(shard, context.node().self(), (int) shard.id());
-      order =
-          part.direction() == Direction.FORWARD
-              ? Arrays::compareUnsigned
-              : (left, right) -> Arrays.compareUnsigned(right, left);
+      order = part.order();
     }
 
     /** Empty if too few replicas answer. */

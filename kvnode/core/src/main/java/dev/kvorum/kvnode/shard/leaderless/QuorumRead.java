@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Reads the first keys of a group at a majority of their shard's replicas. The nearest one sends
@@ -48,9 +47,12 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
     ReplicaNodes nodes =
         ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(group.keys().getFirst()));
     List<RegisterValue> found = read(shard, nodes, context.attemptUntil(deadlineNanos));
-    return found.isEmpty() && group.keys().size() == 1
-        ? new Attempt.NoLeader<>()
-        : new Attempt.Done<>(found.stream().map(QuorumRead::outcome).toList(), true);
+    if (found.isEmpty() && group.keys().size() == 1) {
+      return new Attempt.NoLeader<>();
+    }
+    List<Outcome.OfRead> outcomes = new ArrayList<>(found.size());
+    found.forEach(value -> outcomes.add(outcome(value)));
+    return new Attempt.Done<>(outcomes, true);
   }
 
   /** Empty if too few replicas answer. */
@@ -68,11 +70,12 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
   private List<RegisterValue> read(ShardDescriptor shard, ReplicaNodes nodes, long until) {
     List<byte[]> keys = CoordinatorContext.firstOwnedBy(shard, group.keys());
     List<Optional<RegisterValue>> equal = equalAtMajority(shard, nodes, keys, until);
-    List<byte[]> differing =
-        IntStream.range(0, equal.size())
-            .filter(key -> equal.get(key).isEmpty())
-            .mapToObj(keys::get)
-            .toList();
+    List<byte[]> differing = new ArrayList<>();
+    for (int key = 0; key < equal.size(); key++) {
+      if (equal.get(key).isEmpty()) {
+        differing.add(keys.get(key));
+      }
+    }
     Deque<RegisterValue> repaired = new ArrayDeque<>();
     if (!differing.isEmpty()) {
       var repair = new ReadRepair(context, shard, nodes, until);
@@ -116,12 +119,12 @@ final class QuorumRead implements Request<ShardDescriptor, List<Outcome.OfRead>>
     if (!round.hasEnough() || !round.answers().containsKey(nearest)) {
       return Collections.nCopies(keys.size(), Optional.empty());
     }
-    return IntStream.range(0, answers.keyCount())
-        .mapToObj(
-            key ->
-                Optional.of(answers.value(nearest, key))
-                    .filter(value -> answers.allHave(key, value)))
-        .toList();
+    List<Optional<RegisterValue>> equal = new ArrayList<>(keys.size());
+    for (int key = 0, count = answers.keyCount(); key < count; key++) {
+      RegisterValue value = answers.value(nearest, key);
+      equal.add(answers.allHave(key, value) ? Optional.of(value) : Optional.empty());
+    }
+    return equal;
   }
 
   @Override

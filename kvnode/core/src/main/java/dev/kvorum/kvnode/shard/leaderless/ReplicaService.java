@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -197,10 +198,12 @@ public final class ReplicaService implements RequestHandler {
   /** The time is above all writes that the replica refuses as too old. */
   private Function<List<RegisterValue>, ReplicaReply> versionsOf(RaftReplica replica) {
     long closed = replica.machine().registerState().bounds().closed();
-    return values ->
-        new ReplicaReply.Found(
-            Math.max(versions.time(), Version.timeOf(closed)),
-            values.stream().map(ReplicaService::withoutValue).toList());
+    return values -> {
+      List<RegisterValue> withoutValues = new ArrayList<>(values);
+      withoutValues.replaceAll(ReplicaService::withoutValue);
+      return new ReplicaReply.Found(
+          Math.max(versions.time(), Version.timeOf(closed)), withoutValues);
+    };
   }
 
   private static boolean mayAnswer(RegisterReader reader, boolean alone) {

@@ -17,9 +17,13 @@ record ReplicaValues(Map<Long, ReplicaReply> answers) {
     return ((ReplicaReply.Found) answer).values();
   }
 
-  /** How many of the first keys all replicas have answered for. */
+  /** How many of the first keys all replicas have answered for; at least one replica has. */
   int keyCount() {
-    return answers.values().stream().mapToInt(answer -> of(answer).size()).min().orElseThrow();
+    int count = Integer.MAX_VALUE;
+    for (ReplicaReply answer : answers.values()) {
+      count = Math.min(count, of(answer).size());
+    }
+    return count;
   }
 
   RegisterValue value(long node, int key) {
@@ -38,6 +42,11 @@ record ReplicaValues(Map<Long, ReplicaReply> answers) {
   }
 
   boolean allHave(int key, RegisterValue value) {
-    return answers.keySet().stream().allMatch(node -> has(node, key, value));
+    for (ReplicaReply answer : answers.values()) {
+      if (of(answer).get(key).version() != value.version()) {
+        return false;
+      }
+    }
+    return true;
   }
 }

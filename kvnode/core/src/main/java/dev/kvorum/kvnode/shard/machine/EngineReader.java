@@ -1,12 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.engine.Cursor;
-import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.PartitionKey;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -21,7 +16,8 @@ import java.util.function.Supplier;
  *   <li>A point read compares the shard's state before and after it reads the engine. The machine
  *       clears the published state before the engine changes to another one, and publishes the next
  *       state only when the engine has it; epochs are never used twice. So the engine had the
- *       content of this state during the read. A scan reads state and keys in one view.
+ *       content of this state during the read. A scan does the same around the moment in which it
+ *       takes its view, and reads the state from the view if it has changed.
  *   <li>So the replica had not applied a split that takes the key away, nor a freeze. Could the
  *       child, or the shard that absorbed this one, have acknowledged a write before this read
  *       began? Then the split was committed before, as a child exists only where the split was
@@ -34,9 +30,6 @@ import java.util.function.Supplier;
  * </ol>
  */
 public final class EngineReader {
-
-  /** The engine reads values that a page leaves out, too: this bounds the time of a page. */
-  private static final int LEFT_OUT_BYTES_MAX = 16 << 20;
 
   private final StateMachine machine;
   private final LongSupplier nowMillis;
@@ -70,13 +63,24 @@ public final class EngineReader {
     return new ShardRead.Answered(found(stored, age.get()));
   }
 
-  public ShardScan rows(ScanRequest request) {
+  /** Empty if the shard doesn't serve. The caller closes the rows. */
+  public Optional<ShardRows> rows(ScanRequest request) {
+    Optional<ShardState> before = machine.shardState();
     long stamp = machine.stampMillis(); // before the view is taken
-    try (View view = machine.engine().view()) {
-      Optional<ShardState> shard = view.get(EngineKeys.SHARD).map(ShardState::decode);
-      return shard.isPresent() && shard.get().isServing()
-          ? rows(view, shard.get(), stamp, request)
-          : new ShardScan.KeyNotInShard();
+    View view = machine.engine().view();
+    Optional<ShardRows> rows = Optional.empty();
+    try {
+      rows =
+          before
+              .filter(machine::isStillIn)
+              .or(() -> view.get(EngineKeys.SHARD).map(ShardState::decode))
+              .filter(ShardState::isServing)
+              .map(shard -> new ShardRows(view, shard, stamp, nowMillis, request));
+      return rows;
+    } finally {
+      if (rows.isEmpty()) {
+        view.close();
+      }
     }
   }
 
@@ -86,45 +90,5 @@ public final class EngineReader {
     }
     StoredValue found = StoredValue.decode(stored.get());
     return new Outcome.Found(found.value(), found.version(), found.ttlMillis(nowMillis), age);
-  }
-
-  private ShardScan rows(View view, ShardState shard, long stampMillis, ScanRequest request) {
-    List<ScanResult.Row> rows = new ArrayList<>();
-    long bytes = 0;
-    long leftOutBytes = 0;
-    Optional<KeyRange> rest = Optional.of(request.range());
-    while (rest.isPresent()) {
-      try (Cursor pairs = view.scan(EngineKeys.data(rest.get()), request.direction())) {
-        rest = Optional.empty();
-        while (pairs.hasNext()) {
-          KeyValue pair = pairs.next();
-          byte[] key = EngineKeys.userKeyOf(pair.key());
-          if (!shard.serves(PartitionKey.hash(key))
-              || StoredValue.isExpired(StoredValue.deadlineOf(pair.value()), stampMillis)) {
-            continue;
-          }
-          if (rows.size() >= request.rowsMax()
-              || bytes >= request.bytesMax()
-              || leftOutBytes >= LEFT_OUT_BYTES_MAX) {
-            return new ShardScan.Rows(shard.range(), rows, ShardScan.Rest.MORE);
-          }
-          ScanResult.Row row = request.projection().of(row(key, pair.value()));
-          rows.add(row);
-          int leftOut = row.valueBytes() - row.value().length;
-          bytes += pair.key().length + pair.value().length - leftOut;
-          leftOutBytes += leftOut;
-          if (request.projection().folderOf(key).isPresent()) {
-            rest = request.afterRow(key);
-            break;
-          }
-        }
-      }
-    }
-    return new ShardScan.Rows(shard.range(), rows, ShardScan.Rest.NOTHING);
-  }
-
-  private ScanResult.Row row(byte[] key, byte[] stored) {
-    StoredValue value = StoredValue.decode(stored);
-    return new ScanResult.Row(key, value.value(), value.version(), value.ttlMillis(nowMillis));
   }
 }

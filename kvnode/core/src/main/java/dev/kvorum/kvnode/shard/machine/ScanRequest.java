@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -19,6 +20,9 @@ public record ScanRequest(
     int rowsMax,
     int bytesMax,
     Projection projection) {
+
+  private static final int SPARE_ROWS = 16;
+  private static final int SPARE_BYTES = 16 << 10;
 
   public ScanRequest {
     if (rowsMax < 1 || bytesMax < 1) {
@@ -50,8 +54,26 @@ public record ScanRequest(
     return new ScanRequest(other, direction, consistency, rowsMax, bytesMax, projection);
   }
 
-  public ScanRequest withAtMost(int rows, int bytes) {
-    return with(Math.min(rows, rowsMax), Math.min(bytes, bytesMax));
+  /**
+   * The request for some of the shards. Hashes spread the keys evenly, so a little more than an
+   * even share is nearly always enough.
+   */
+  public ScanRequest shareOf(int shards, int allShards) {
+    return with(
+        share(rowsMax, shards, allShards, SPARE_ROWS),
+        share(bytesMax, shards, allShards, SPARE_BYTES));
+  }
+
+  private static int share(int whole, int shards, int allShards, int spare) {
+    long even = (long) whole * shards / allShards;
+    return (int) Math.min(whole, even + even / 4 + spare);
+  }
+
+  /** The order of keys in the scan's direction. */
+  public Comparator<byte[]> order() {
+    return direction == Direction.FORWARD
+        ? Arrays::compareUnsigned
+        : (left, right) -> Arrays.compareUnsigned(right, left);
   }
 
   /** The part of the range that comes after a key in the scan's direction. */

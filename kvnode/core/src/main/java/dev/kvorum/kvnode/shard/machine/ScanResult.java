@@ -15,8 +15,9 @@ public sealed interface ScanResult {
 
     /** Of keys and values. */
     public int bytes() {
-      return rows.stream().mapToInt(Row::bytes).sum();
-    }
+      int bytes = 0;
+for (Row row : rows) { bytes += row.bytes(); }
+return bytes; }
   }
 
   record Refused(Outcome.Refusal why) implements ScanResult {}
@@ -29,6 +30,9 @@ public sealed interface ScanResult {
   record Row(byte[] key, byte[] value, long version, OptionalLong ttlMillis, int valueBytes) {
 
     private static final byte[] LEFT_OUT = {};
+    
+/** The heap of a row besides its key and value. */
+public static final int OBJECT_BYTES = 64;
 
     public Row {
       if (valueBytes < 0 || value.length > 0 && value.length != valueBytes) {
@@ -47,6 +51,11 @@ public sealed interface ScanResult {
 
     public Row withoutValue() {
       return new Row(key, LEFT_OUT, version, ttlMillis, valueBytes);
+    }
+
+    /** As {@link #bytes}, with the objects. */
+    public int heapBytes() {
+      return bytes() + OBJECT_BYTES;
     }
 
     /** Of key and value, as far as the row has it. */

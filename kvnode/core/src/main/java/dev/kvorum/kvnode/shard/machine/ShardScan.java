@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import java.util.List;
 import java.util.Optional;
 
-/** A page of one shard. */
+/** A page of one shard, or of several on one node. */
 public sealed interface ShardScan {
 
   /** Whether the shard has rows after those of a page. */
@@ -17,7 +17,7 @@ public sealed interface ShardScan {
   sealed interface Page extends ShardScan {
 
     /** The hashes whose keys the page includes. */
-    HashRange covered();
+    List<HashRange> covered();
 
     List<ScanResult.Row> rows();
 
@@ -25,7 +25,11 @@ public sealed interface ShardScan {
     Optional<byte[]> last();
   }
 
-  record Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) implements Page {
+  record Rows(List<HashRange> covered, List<ScanResult.Row> rows, Rest rest) implements Page {
+
+    public Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) {
+      this(List.of(covered), rows, rest);
+    }
 
     @Override
     public Optional<byte[]> last() {
@@ -39,7 +43,12 @@ public sealed interface ShardScan {
    *
    * @param lastDeleted the last key that was looked at
    */
-  record Deleted(HashRange covered, byte[] lastDeleted) implements Page {
+  record Deleted(HashRange range, byte[] lastDeleted) implements Page {
+
+    @Override
+    public List<HashRange> covered() {
+      return List.of(range);
+    }
 
     @Override
     public List<ScanResult.Row> rows() {
@@ -53,6 +62,9 @@ public sealed interface ShardScan {
   }
 
   record Refused(Outcome.Refusal why) implements ShardScan {}
+
+  /** The replicas of some of the shards can't answer now, and others may. */
+  record Unavailable(List<Long> shards) implements ShardScan {}
 
   /** The shard has no keys to return: it is frozen, or this replica has no state yet. */
   record KeyNotInShard() implements ShardScan {}

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import java.lang.invoke.VarHandle;
+import java.lang.invoke.MethodHandles;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -26,7 +29,9 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   private static final int DEADLINE_BYTES = PLAIN_BYTES + Long.BYTES;
   private static final int PROLONGED_BYTES = DEADLINE_BYTES + Long.BYTES;
 
-  /** A value that doesn't expire. */
+  private static final VarHandle NUMBERS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+/** A value that doesn't expire. */
   public StoredValue(long version, byte[] value) {
     this(version, NEVER, value);
   }
@@ -122,6 +127,6 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   }
 
   private static long number(byte[] bytes, int at) {
-    return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getLong(at);
+    return (long) NUMBERS.get(bytes, at);
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class ReplicaTurns {
   private final Map<RaftReplica, Long> wakeAtNanos = new LinkedHashMap<>();
 
   private final List<RaftReplica> turned = new ArrayList<>();
+  private final Set<RaftReplica> turnedSinceTick = new HashSet<>();
   private int visited;
 
   /** Thread-safe. */
@@ -67,6 +69,7 @@ public final class ReplicaTurns {
       }
       replica.doWork();
       turned.add(replica);
+      turnedSinceTick.add(replica);
     }
     finish(turned);
     int given = turned.size();
@@ -82,6 +85,8 @@ public final class ReplicaTurns {
    */
   public Collection<RaftReplica> ofTick(long nowNanos) {
     Set<RaftReplica> now = new LinkedHashSet<>(ticking);
+    now.removeAll(turnedSinceTick); // each turn checks the timers
+    turnedSinceTick.clear();
     wakeAtNanos.forEach(
         (replica, wakeAt) -> {
           if (nowNanos - wakeAt >= 0) {

@@ -48,7 +48,9 @@ final class EngineReads implements ReadLimit {
     }
   }
 
-  int active() {
+  @Override public int processors() { return carrierThreads.defaultCount(); }
+
+int active() {
     return readsMax - permits.availablePermits();
   }
 

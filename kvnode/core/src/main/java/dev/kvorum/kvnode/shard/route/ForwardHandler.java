@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -84,9 +85,7 @@ public final class ForwardHandler implements RequestHandler {
       case Reads reads ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
-      case Scan scan ->
-          replyFromThread(
-              request, reply, () -> ReplyCodec.encode(shard.scan(scan.request(), deadline)));
+      case Scan scan -> replyFromThread(request, reply, () -> scan(scan, deadline));
       case Changes changes ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.changes(changes.request(), deadline)));
@@ -99,6 +98,23 @@ public final class ForwardHandler implements RequestHandler {
         shard.transferTo(transfer.node(), map);
         reply.send(ReplyCodec.encode(new Outcome.Replaced(0)));
       }
+    }
+  }
+
+  /** Without memory for all rows the page is shorter: the sender may hold some while it waits. */
+  private byte[] scan(Scan scan, long deadline) {
+    List<LocalShard> shards =
+        scan.shards().stream().flatMap(id -> local.shard(id).stream()).toList();
+    if (shards.size() < scan.shards().size()) {
+      return notServedHere(scan);
+    }
+    try (var memory = local.scanMemory().open(ScanMemory.FORWARDED)) {
+      ShardScan page =
+          new LocalScan(local, threads, shards, scan.request().consistency(), deadline)
+              .read(scan.request(), memory::add);
+      return page instanceof ShardScan.Unavailable && shards.size() == 1
+          ? notServedHere(scan)
+          : ReplyCodec.encode(page);
     }
   }
 
@@ -164,11 +180,16 @@ public final class ForwardHandler implements RequestHandler {
         });
   }
 
-  private static byte[] notServedHere(ForwardedRequest request) {
+  private byte[] notServedHere(ForwardedRequest request) {
     return switch (request) {
       case Write _, Transfer _ ->
           ReplyCodec.encode(new WriteResult.NotLeader(OptionalLong.empty()));
       case Reads _ -> ReplyCodec.encode(List.of(new Outcome.NoLeader()));
+      case Scan scan when scan.shards().size() > 1 -> {
+        List<Long> absent = scan.shards().stream().filter(id -> local.shard(id).isEmpty()).toList();
+        yield ReplyCodec.encode(
+            new ShardScan.Unavailable(absent.isEmpty() ? scan.shards() : absent));
+      }
       case Read _, Scan _, Changes _ -> ReplyCodec.encode(new Outcome.NoLeader());
       case StopCheck check ->
           ReplyCodec.encode(StopSafetyCheck.unsafe(check.shard(), "its leader has moved"));

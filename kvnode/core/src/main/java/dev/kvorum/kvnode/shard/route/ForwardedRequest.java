@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import java.util.List;
 
 /**
  * A request that a node forwards to one with a replica of the shard. That node answers it or names
@@ -29,7 +30,21 @@ sealed interface ForwardedRequest {
 
   record Reads(long shard, int remainingMillis, ReadGroup group) implements ForwardedRequest {}
 
-  record Scan(long shard, int remainingMillis, ScanRequest request) implements ForwardedRequest {}
+  /**
+   * @param shards at least one
+   */
+  record Scan(List<Long> shards, int remainingMillis, ScanRequest request)
+      implements ForwardedRequest {
+
+    Scan(long shard, int remainingMillis, ScanRequest request) {
+      this(List.of(shard), remainingMillis, request);
+    }
+
+    @Override
+    public long shard() {
+      return shards.getFirst();
+    }
+  }
 
   record Changes(long shard, int remainingMillis, ChangesRequest request)
       implements ForwardedRequest {}

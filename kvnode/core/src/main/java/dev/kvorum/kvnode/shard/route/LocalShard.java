@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.ShardRead;
+import dev.kvorum.kvnode.shard.machine.ShardRows;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.ChangeWaiters;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A shard with a replica on this node. */
@@ -115,7 +117,7 @@ public final class LocalShard implements Shard {
 
   @Override
   public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
-    return switch (proveLeadership(PendingRead.Proof.ROUND, deadlineNanos)) {
+    return switch (requestPermission(Consistency.LINEARIZABLE, deadlineNanos)) {
       case ReadPermission.Granted _ -> inEngine(group, deadlineNanos);
       case ReadPermission.Refused(Outcome.Refusal why) -> List.of(why);
     };
@@ -133,24 +135,9 @@ public final class LocalShard implements Shard {
     }
   }
 
-  @Override
-  public ShardScan scan(ScanRequest request, long deadlineNanos) {
-    return switch (requestPermission(request.consistency(), deadlineNanos)) {
-      case ReadPermission.Granted permission -> {
-        ShardScan rows;
-        try {
-          rows =
-              inEngine(() -> reader.rows(request), deadlineNanos)
-                  .orElseGet(() -> new ShardScan.Refused(new Outcome.Busy()));
-        } catch (EngineException e) {
-          yield new ShardScan.Refused(outcomeOfFailedRead(e));
-        }
-        yield stillHolds(permission)
-            ? rows
-            : scan(request.with(stricter(request.consistency())), deadlineNanos);
-      }
-      case ReadPermission.Refused(Outcome.Refusal why) -> new ShardScan.Refused(why);
-    };
+  /** The caller must have a permission, and closes the rows. */
+  Optional<ShardRows> rows(ScanRequest request) {
+    return reader.rows(request);
   }
 
   @Override
@@ -198,12 +185,9 @@ public final class LocalShard implements Shard {
    */
   private ShardChanges confirmed(ChangesRequest request, long deadlineNanos) {
     return readChanges(
-            proveLeadership(PendingRead.Proof.ROUND, deadlineNanos), request, deadlineNanos)
+            requestPermission(Consistency.LINEARIZABLE, deadlineNanos), request, deadlineNanos)
         // The only member has needed no proof, and may still be applying what the client has seen.
-        .or(
-            () ->
-                readChanges(
-                    offerRead(PendingRead.Proof.ROUND, deadlineNanos), request, deadlineNanos))
+        .or(() -> readChanges(awaitRound(deadlineNanos), request, deadlineNanos))
         // A client that has seen more has seen another cluster.
         .orElseGet(() -> new ShardChanges.Answered(new ChangesResult.Gone()));
   }
@@ -222,25 +206,27 @@ public final class LocalShard implements Shard {
         .orElseGet(() -> Optional.of(ShardChanges.refused(new Outcome.Busy())));
   }
 
-  private <T> Optional<T> inEngine(Supplier<T> read, long deadlineNanos) {
+  <T> Optional<T> inEngine(Supplier<T> read, long deadlineNanos) {
     return limit.read(read, deadlineNanos - clock.nanos());
   }
 
-  /**
-   * The replica was closed during the read, or is damaged: another one can answer, if there is one.
-   */
   private Outcome.NoLeader outcomeOfFailedRead(EngineException e) {
+    throwUnlessOthersCanAnswer(e);
+    return new Outcome.NoLeader();
+  }
+
+  /** They can if this replica was closed during a read, or is damaged and not the only one. */
+  void throwUnlessOthersCanAnswer(EngineException e) {
     if (e.isDamage()
-        ? replica.status().members().voters().size() > 1
-        : e.reason() == EngineException.Reason.CLOSED && replica.hasEnded()) {
-      return new Outcome.NoLeader();
+        ? replica.status().members().voters().size() <= 1
+        : e.reason() != EngineException.Reason.CLOSED || !replica.hasEnded()) {
+      throw e;
     }
-    throw e;
   }
 
   /** Waits until the replica has applied all that was committed when this was called. */
   void catchUp(long deadlineNanos) {
-    offerRead(PendingRead.Proof.ROUND, deadlineNanos);
+    awaitRound(deadlineNanos);
   }
 
   /**
@@ -263,7 +249,7 @@ public final class LocalShard implements Shard {
   private NodeControl.SafeToStop judge(
       long stoppingNode, ClusterMap map, Set<Long> reachable, long deadlineNanos) {
     long committedBefore = replica.status().commit();
-    return switch (offerRead(PendingRead.Proof.ROUND, deadlineNanos)) {
+    return switch (awaitRound(deadlineNanos)) {
       case ReadPermission.Refused _ ->
           StopSafetyCheck.unsafe(replica.shard(), "it has no leader that a majority follows");
       case ReadPermission.Granted _ -> {
@@ -284,7 +270,7 @@ public final class LocalShard implements Shard {
   }
 
   /** Whether a read may use the engine. */
-  private sealed interface ReadPermission {
+  sealed interface ReadPermission {
 
     /**
      * It may, and may return the result if the permission still holds afterwards: see {@link
@@ -332,39 +318,72 @@ public final class LocalShard implements Shard {
   }
 
   private ReadPermission requestPermission(Consistency consistency, long deadlineNanos) {
-    return switch (consistency) {
-      case Consistency.Linearizable _ -> proveLeadership(PendingRead.Proof.ROUND, deadlineNanos);
-      case Consistency.Lease _ -> proveLeadership(PendingRead.Proof.LEASE, deadlineNanos);
-      case Consistency.Stale(Optional<Duration> bound) -> {
-        long freshAsOf = replica.freshAsOfNanos();
-        long age = clock.nanos() - freshAsOf;
-        if (bound.isPresent() && age > bound.get().toNanos()) {
-          ReadPermission proven = proveLeadership(PendingRead.Proof.ROUND, deadlineNanos);
-          yield proven instanceof ReadPermission.Granted
-              ? new ReadPermission.Stale(replica.freshAsOfNanos(), Long.MAX_VALUE)
-              : proven;
-        }
-        if (age > PROBE_AFTER_NANOS) {
-          replica.probe();
-        }
-        yield new ReadPermission.Stale(
-            freshAsOf, bound.map(Duration::toNanos).orElse(Long.MAX_VALUE));
-      }
-    };
+    var end = new ResultWaiter<ReadPermission>();
+    requestPermission(consistency, deadlineNanos, end);
+    return end.await();
   }
 
-  private ReadPermission proveLeadership(PendingRead.Proof proof, long deadlineNanos) {
-    return replica.isOnlyMemberWithAllApplied()
-        ? ReadPermission.Proven.UNLIMITED
-        : offerRead(proof, deadlineNanos);
-  }
-
-  private ReadPermission offerRead(PendingRead.Proof proof, long deadlineNanos) {
-    var end = new ResultWaiter<ReadResult>();
-    if (!replica.offer(new PendingRead(proof, deadlineNanos, end))) {
-      return new ReadPermission.Refused(new Outcome.Busy());
+  /**
+   * @param end is called once by the deadline, on this or the replica's thread; must not block
+   */
+  void requestPermission(
+      Consistency consistency, long deadlineNanos, Consumer<ReadPermission> end) {
+    switch (consistency) {
+      case Consistency.Linearizable _ ->
+          proveLeadership(PendingRead.Proof.ROUND, deadlineNanos, end);
+      case Consistency.Lease _ -> proveLeadership(PendingRead.Proof.LEASE, deadlineNanos, end);
+      case Consistency.Stale(Optional<Duration> bound) -> permitStale(bound, deadlineNanos, end);
     }
-    return switch (end.await()) {
+  }
+
+  private void permitStale(
+      Optional<Duration> bound, long deadlineNanos, Consumer<ReadPermission> end) {
+    long freshAsOf = replica.freshAsOfNanos();
+    long age = clock.nanos() - freshAsOf;
+    if (bound.isPresent() && age > bound.get().toNanos()) {
+      proveLeadership(
+          PendingRead.Proof.ROUND,
+          deadlineNanos,
+          proven ->
+              end.accept(
+                  proven instanceof ReadPermission.Granted
+                      ? new ReadPermission.Stale(replica.freshAsOfNanos(), Long.MAX_VALUE)
+                      : proven));
+      return;
+    }
+    if (age > PROBE_AFTER_NANOS) {
+      replica.probe();
+    }
+    end.accept(
+        new ReadPermission.Stale(freshAsOf, bound.map(Duration::toNanos).orElse(Long.MAX_VALUE)));
+  }
+
+  private void proveLeadership(
+      PendingRead.Proof proof, long deadlineNanos, Consumer<ReadPermission> end) {
+    if (replica.isOnlyMemberWithAllApplied()) {
+      end.accept(ReadPermission.Proven.UNLIMITED);
+    } else {
+      offerRead(proof, deadlineNanos, end);
+    }
+  }
+
+  /** Asks for a round, even if the replica is the only member. */
+  private ReadPermission awaitRound(long deadlineNanos) {
+    var end = new ResultWaiter<ReadPermission>();
+    offerRead(PendingRead.Proof.ROUND, deadlineNanos, end);
+    return end.await();
+  }
+
+  private void offerRead(
+      PendingRead.Proof proof, long deadlineNanos, Consumer<ReadPermission> end) {
+    if (!replica.offer(
+        new PendingRead(proof, deadlineNanos, result -> end.accept(permission(result))))) {
+      end.accept(new ReadPermission.Refused(new Outcome.Busy()));
+    }
+  }
+
+  private static ReadPermission permission(ReadResult result) {
+    return switch (result) {
       case ReadResult.Granted(Optional<ReadResult.Lease> lease) -> new ReadPermission.Proven(lease);
       case ReadResult.Refused(Outcome.Refusal why) -> new ReadPermission.Refused(why);
     };
@@ -374,7 +393,7 @@ public final class LocalShard implements Shard {
    * Checked after the engine was read. Otherwise a process that was paused in between returns an
    * old value as a current one.
    */
-  private boolean stillHolds(ReadPermission.Granted permission) {
+  boolean stillHolds(ReadPermission.Granted permission) {
     return switch (permission) {
       case ReadPermission.Proven(Optional<ReadResult.Lease> lease) ->
           lease.isEmpty() || replica.isLeaseValid(lease.get());
@@ -387,7 +406,7 @@ public final class LocalShard implements Shard {
    * The consistency to read with again when a permission has expired during the read. A bounded
    * stale read stays one: it asks the leader if its replica is too old.
    */
-  private static Consistency stricter(Consistency consistency) {
+  static Consistency stricter(Consistency consistency) {
     return consistency instanceof Consistency.Stale ? consistency : Consistency.LINEARIZABLE;
   }
 

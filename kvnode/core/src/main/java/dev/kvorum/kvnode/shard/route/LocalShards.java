@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.health.KnownHealth;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -25,16 +26,21 @@ public final class LocalShards {
 
   private final LocalSweeps sweeps;
   private final KnownHealth health = new KnownHealth();
+  private final ScanMemory scanMemory;
+private final ScanBatcher scanBatcher;
+  private final SlowSeeks slowSeeks = new SlowSeeks();
 
   public LocalShards(Clock clock, BooleanSupplier hasRoom) {
-    this(clock, hasRoom, ReadLimit.OF_PROCESS);
+    this(clock, hasRoom, ReadLimit.OF_PROCESS, HeapBudget.ofThisJvm());
   }
 
   /**
    * @param hasRoom whether the disk takes more than deletions
    */
-  public LocalShards(Clock clock, BooleanSupplier hasRoom, ReadLimit limit) {
+  public LocalShards(Clock clock, BooleanSupplier hasRoom, ReadLimit limit, HeapBudget heap) {
     this.clock = clock;
+    scanMemory = new ScanMemory(heap, clock);
+scanBatcher = new ScanBatcher(clock, limit.processors());
     sweeps = new LocalSweeps(clock);
     this.hasRoom = hasRoom;
     this.limit = limit;
@@ -68,6 +74,20 @@ public final class LocalShards {
 
   public LocalSweeps sweeps() {
     return sweeps;
+  }
+
+  public ScanMemory scanMemory() {
+    return scanMemory;
+  }
+
+  ScanBatcher scanBatcher() { return scanBatcher; }
+
+SlowSeeks slowSeeks() {
+    return slowSeeks;
+  }
+
+  Clock clock() {
+    return clock;
   }
 
   public KnownHealth health() {

@@ -1,8 +1,9 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
@@ -24,6 +25,7 @@ final class PageBuilder {
 
   private final ScanRequest request;
   private final Comparator<byte[]> inOrder;
+  private final RangeCoverage coverage;
   private final List<HashRange> covered = new ArrayList<>();
 
   /** Invariant: all keys of the shards that have answered, up to {@link #last}. */
@@ -34,15 +36,13 @@ final class PageBuilder {
 
   PageBuilder(ScanRequest request) {
     this.request = request;
-    inOrder =
-        request.direction() == Direction.FORWARD
-            ? Arrays::compareUnsigned
-            : (left, right) -> Arrays.compareUnsigned(right, left);
+    inOrder = request.order();
+    coverage = new RangeCoverage(PartitionKey.hashesOf(request.range()));
   }
 
-  /** The hash ranges of the shards that have answered. */
-  List<HashRange> covered() {
-    return covered;
+  /** Those of the shards that can have keys of the range, and whose hashes no answer covers yet. */
+  List<ShardDescriptor> stillToAsk(List<ShardDescriptor> shards) {
+    return coverage.shardsInHoles(covered, shards);
   }
 
   /** The keys that may still get into the page: the remaining shards need to return no others. */
@@ -63,31 +63,59 @@ final class PageBuilder {
    */
   synchronized void merge(List<ShardScan.Page> answers) {
     Optional<byte[]> horizon = nearestEnd(answers);
-    List<Row> certain =
-        projected(
-            Stream.concat(rows.stream(), answers.stream().flatMap(answer -> answer.rows().stream()))
-                .filter(row -> horizon.isEmpty() || inOrder.compare(row.key(), horizon.get()) <= 0)
-                .sorted((left, right) -> inOrder.compare(left.key(), right.key()))
-                .toList());
-    int fitting = countFitting(certain);
-    rows = List.copyOf(certain.subList(0, fitting)); // a view would keep the others
-    last = fitting == certain.size() ? horizon : Optional.of(rows.getLast().key());
-    answers.forEach(answer -> covered.add(answer.covered()));
+    List<Row> certain = new ArrayList<>(rows);
+answers.forEach(answer -> certain.addAll(answer.rows()));
+if (answers.size() > 1 || !rows.isEmpty()) { certain.sort((left, right) -> inOrder.compare(left.key(), right.key())); }
+while (horizon.isPresent() && !certain.isEmpty() && inOrder.compare(certain.getLast().key(), horizon.get()) > 0) { certain.removeLast(); }
+List<Row> kept = request.projection().isAll() ? certain : projected(certain);
+int fitting = countFitting(kept);
+rows = List.copyOf(kept.subList(0, fitting)); // a view would keep the others
+last = fitting == kept.size() ? horizon : Optional.of(rows.getLast().key());
+answers.forEach(answer -> covered.addAll(answer.covered()));
   }
 
-  /** Empty if the answers don't cover every hash exactly once (safety rule 23). */
+  /** Merges the pages among the answers, unless one has failed: returns that one. */
+  Optional<ShardScan> mergeUnlessFailed(List<ShardScan> answers) {
+    List<ShardScan.Page> pages = new ArrayList<>(answers.size());
+    for (ShardScan answer : answers) {
+      switch (answer) {
+        case ShardScan.Page page -> pages.add(page);
+        case ShardScan.KeyNotInShard _ -> {} // leaves a hole
+        case ShardScan.Refused _, ShardScan.Unavailable _ -> {
+          return Optional.of(answer);
+        }
+      }
+    }
+    merge(pages);
+    return Optional.empty();
+  }
+
+  /** The answers so far as a single one. */
+  ShardScan merged() {
+    return covered.isEmpty()
+        ? new ShardScan.KeyNotInShard()
+        : new ShardScan.Rows(
+            covered, rows, last.isPresent() ? ShardScan.Rest.MORE : ShardScan.Rest.NOTHING);
+  }
+
+  /** Whether the answers cover every hash of the range exactly once (safety rule 23). */
+  boolean isWhole() {
+    return coverage.isWhole(covered);
+  }
+
+  /** Empty unless it is whole. */
   Optional<ScanResult> page() {
-    return RangeCoverage.isWhole(covered)
-        ? Optional.of(new ScanResult.Page(rows, nextRange()))
-        : Optional.empty();
+    return isWhole() ? Optional.of(new ScanResult.Page(rows, nextRange())) : Optional.empty();
   }
 
   private Optional<byte[]> nearestEnd(List<ShardScan.Page> answers) {
-    return Stream.concat(last.stream(), answers.stream().flatMap(answer -> answer.last().stream()))
-        .min(inOrder);
-  }
+    Optional<byte[]> nearest = last;
+for (ShardScan.Page answer : answers) {
+ Optional<byte[]> end = answer.last();
+ if (end.isPresent() && (nearest.isEmpty() || inOrder.compare(end.get(), nearest.get()) < 0)) { nearest = end; } }
+return nearest; }
 
-  private List<Row> projected(List<Row> sorted) {
+private List<Row> projected(List<Row> sorted) {
     Projection projection = request.projection();
     List<Row> kept = new ArrayList<>(sorted.size());
     for (Row row : sorted) {

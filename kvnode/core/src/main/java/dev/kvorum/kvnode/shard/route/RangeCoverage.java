@@ -1,56 +1,43 @@
 package dev.kvorum.kvnode.shard.route;
 
+import java.util.Optional;
+
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Checks whether ranges cover all hashes, each exactly once, and finds the holes. */
-final class RangeCoverage {
+/**
+ * Checks whether the answers of shards cover some hashes, each exactly once, and finds the holes.
+ *
+ * @param wanted the hashes that the keys of a scan can have
+ */
+record RangeCoverage(HashRange wanted) {
 
-  private RangeCoverage() {}
-
-  static boolean isWhole(List<HashRange> ranges) {
-    long next = 0;
+  boolean isWhole(List<HashRange> ranges) {
+    long next = wanted.from();
     for (HashRange range : inOrder(ranges)) {
       if (range.from() != next) {
         return false;
       }
       next = range.to();
     }
-    return next == HashRange.END;
+    return next == wanted.to();
   }
 
-  /** The hashes that are in none of the ranges. */
-  static List<HashRange> holes(List<HashRange> ranges) {
-    List<HashRange> holes = new ArrayList<>();
-    long next = 0;
-    for (HashRange range : inOrder(ranges)) {
-      if (range.from() > next) {
-        holes.add(new HashRange(next, range.from()));
-      }
-      next = Math.max(next, range.to());
-    }
-    if (next < HashRange.END) {
-      holes.add(new HashRange(next, HashRange.END));
-    }
-    return holes;
-  }
+  /** The shards that have wanted hashes, and none of those that the ranges have. */
+  List<ShardDescriptor> shardsInHoles(List<HashRange> ranges, List<ShardDescriptor> shards) {
+    List<ShardDescriptor> found = new ArrayList<>(shards.size());
+for (ShardDescriptor shard : shards) {
+ Optional<HashRange> part = shard.range().intersect(wanted);
+ if (part.isPresent() && (ranges.isEmpty() || ranges.stream().allMatch(each -> each.intersect(part.get()).isEmpty()))) { found.add(shard); } }
+return found; }
 
-  /** The shards whose ranges lie within one of the holes. */
-  static List<ShardDescriptor> shardsIn(List<HashRange> holes, List<ShardDescriptor> shards) {
-    return shards.stream()
-        .filter(
-            shard ->
-                holes.stream()
-                    .anyMatch(
-                        hole ->
-                            hole.from() <= shard.range().from() && shard.range().to() <= hole.to()))
-        .toList();
-  }
-
-  private static List<HashRange> inOrder(List<HashRange> ranges) {
-    return ranges.stream().sorted(Comparator.comparingLong(HashRange::from)).toList();
+private List<HashRange> inOrder(List<HashRange> ranges) {
+    List<HashRange> parts = new ArrayList<>(ranges.size());
+    ranges.forEach(range -> range.intersect(wanted).ifPresent(parts::add));
+    parts.sort(Comparator.comparingLong(HashRange::from));
+    return parts;
   }
 }

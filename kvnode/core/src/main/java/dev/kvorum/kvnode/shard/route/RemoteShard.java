@@ -160,10 +160,12 @@ final class RemoteShard implements Shard {
         deadlineNanos);
   }
 
-  @Override
-  public ShardScan scan(ScanRequest request, long deadlineNanos) {
+  /**
+   * @param shards this one, and others on its node
+   */
+  ShardScan scan(List<Long> shards, ScanRequest request, long deadlineNanos) {
     return ask(
-        new ForwardedRequest.Scan(shard, remaining(deadlineNanos), request),
+        new ForwardedRequest.Scan(shards, remaining(deadlineNanos), request),
         ReplyCodec::scan,
         ShardScan.Refused::new,
         deadlineNanos);

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,6 +139,13 @@ final class ReplicaSelector {
    * is sick.
    */
   Shard selectAny(ShardDescriptor shard, int attempt) {
+    return selectAny(shard, attempt, (_, _) -> 0);
+  }
+
+  /**
+   * @param preference the order in which other nodes are tried
+   */
+  Shard selectAny(ShardDescriptor shard, int attempt, Comparator<Long> preference) {
     Optional<LocalShard> here = placedHere(shard).filter(_ -> !avoids(shard, node.self(), attempt));
     boolean usable =
         here.isPresent()
@@ -148,7 +156,10 @@ final class ReplicaSelector {
       return here.get();
     }
     List<Long> others =
-        shard.nodesBesides(node.self()).stream().filter(at -> !avoids(shard, at, attempt)).toList();
+        shard.nodesBesides(node.self()).stream()
+            .filter(at -> !avoids(shard, at, attempt))
+            .sorted(preference)
+            .toList();
     if (here.isPresent() && others.isEmpty()) {
       return here.get();
     }

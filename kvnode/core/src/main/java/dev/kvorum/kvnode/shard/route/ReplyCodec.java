@@ -35,6 +35,8 @@ final class ReplyCodec {
   private static final int HISTORY_OFF = 73;
   private static final int ROWS_WITH_SIZES = 74;
   private static final int READS = 76;
+  private static final int ROWS_OF_SHARDS = 77;
+  private static final int UNAVAILABLE = 78;
 
   private ReplyCodec() {}
 
@@ -124,22 +126,35 @@ final class ReplyCodec {
       case ShardScan.KeyNotInShard _ -> begin(MOVED).done();
       case ShardScan.Deleted _ ->
           throw new IllegalArgumentException("a shard with a leader keeps no deleted keys");
-      case ShardScan.Rows(HashRange covered, List<ScanResult.Row> rows, Rest rest) -> {
-        int kind = kindOf(rows);
-        WireBuffer out = begin(kind).hashes(covered);
+      case ShardScan.Unavailable(List<Long> shards) -> {
+        WireBuffer out = begin(UNAVAILABLE).u32(shards.size());
+        shards.forEach(out::u64);
+        yield out.done();
+      }
+      case ShardScan.Rows(List<HashRange> covered, List<ScanResult.Row> rows, Rest rest) -> {
+        int kind = covered.size() > 1 ? ROWS_OF_SHARDS : kindOf(rows);
+        WireBuffer out = begin(kind);
+        if (kind == ROWS_OF_SHARDS) {
+          out.u32(covered.size());
+        }
+        covered.forEach(out::hashes);
         out.u8(rest == Rest.MORE ? 1 : 0).u32(rows.size());
         for (ScanResult.Row row : rows) {
           out.bytes(row.key()).bytes(row.value()).u64(row.version());
           if (kind != ROWS) {
             out.optional(row.ttlMillis());
           }
-          if (kind == ROWS_WITH_SIZES) {
+          if (hasSizes(kind)) {
             out.u32(row.valueBytes());
           }
         }
         yield out.done();
       }
     };
+  }
+
+  private static boolean hasSizes(int kind) {
+    return kind == ROWS_WITH_SIZES || kind == ROWS_OF_SHARDS;
   }
 
   /** The oldest kind that holds the rows. */
@@ -224,7 +239,8 @@ final class ReplyCodec {
         in -> {
           byte kind = in.get();
           return switch (kind) {
-            case ROWS, ROWS_WITH_TTL, ROWS_WITH_SIZES -> rows(kind, in);
+            case ROWS, ROWS_WITH_TTL, ROWS_WITH_SIZES, ROWS_OF_SHARDS -> rows(kind, in);
+            case UNAVAILABLE -> new ShardScan.Unavailable(WireBuffer.list(in, ByteBuffer::getLong));
             case MOVED -> new ShardScan.KeyNotInShard();
             default -> new ShardScan.Refused(outcome(kind, in, Outcome.Refusal.class));
           };
@@ -275,7 +291,10 @@ final class ReplyCodec {
   }
 
   private static ShardScan rows(byte kind, ByteBuffer in) {
-    HashRange covered = WireBuffer.hashes(in);
+    List<HashRange> covered =
+        kind == ROWS_OF_SHARDS
+            ? WireBuffer.list(in, WireBuffer::hashes)
+            : List.of(WireBuffer.hashes(in));
     Rest rest = WireBuffer.flag(in) ? Rest.MORE : Rest.NOTHING;
     int count = in.getInt();
     if (count < 0 || count == 0 && rest == Rest.MORE) {
@@ -287,7 +306,7 @@ final class ReplyCodec {
       byte[] value = WireBuffer.bytes(in);
       long version = in.getLong();
       OptionalLong ttl = kind == ROWS ? OptionalLong.empty() : WireBuffer.optional(in);
-      int valueBytes = kind == ROWS_WITH_SIZES ? in.getInt() : value.length;
+      int valueBytes = hasSizes(kind) ? in.getInt() : value.length;
       rows.add(new ScanResult.Row(key, value, version, ttl, valueBytes));
     }
     return new ShardScan.Rows(covered, rows, rest);

@@ -15,6 +15,8 @@ import dev.kvorum.kvnode.shard.route.ForwardedRequest.StopCheck;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Transfer;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Write;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Encodes forwarded requests: u8 version, u8 kind, u64 shard, u32 remaining milliseconds, then the
@@ -26,6 +28,7 @@ final class RequestCodec {
   private static final byte CHANGES = 6;
   private static final byte PROJECTED_SCAN = 7;
   private static final byte READS = 9;
+  private static final byte SCAN_GROUP = 10;
 
   private RequestCodec() {}
 
@@ -45,11 +48,15 @@ final class RequestCodec {
         group.keys().forEach(out::bytes);
         out.u32(group.bytesMax());
       }
-      case Scan(long _, int _, ScanRequest scan) -> {
+      case Scan(List<Long> shards, int _, ScanRequest scan) -> {
+        if (shards.size() > 1) {
+          out.u32(shards.size() - 1);
+          shards.stream().skip(1).forEach(out::u64);
+        }
         out.range(scan.range()).u8(scan.direction() == Direction.FORWARD ? 0 : 1);
         out.consistency(scan.consistency()).u32(scan.rowsMax()).u32(scan.bytesMax());
         Projection projection = scan.projection();
-        if (!projection.isAll()) {
+        if (!projection.isAll() || shards.size() > 1) {
           out.u8(projection.content() == Projection.Content.VALUES ? 1 : 0);
           out.u32(projection.prefixBytes()).bytes(projection.delimiter());
         }
@@ -92,7 +99,13 @@ final class RequestCodec {
           new Reads(
               shard, remaining, new ReadGroup(WireBuffer.list(in, WireBuffer::bytes), in.getInt()));
       case 3 -> new Scan(shard, remaining, scan(in));
-      case PROJECTED_SCAN -> new Scan(shard, remaining, scan(in).with(projection(in)));
+      case PROJECTED_SCAN -> new Scan(shard, remaining, scan(in).with(leavingOut(projection(in))));
+      case SCAN_GROUP ->
+          new Scan(
+              Stream.concat(Stream.of(shard), WireBuffer.list(in, ByteBuffer::getLong).stream())
+                  .toList(),
+              remaining,
+              scan(in).with(projection(in)));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
       case CHANGES ->
@@ -118,11 +131,13 @@ final class RequestCodec {
   }
 
   private static Projection projection(ByteBuffer in) {
-    var projection =
-        new Projection(
-            WireBuffer.flag(in) ? Projection.Content.VALUES : Projection.Content.SIZES,
-            in.getInt(),
-            WireBuffer.bytes(in));
+    return new Projection(
+        WireBuffer.flag(in) ? Projection.Content.VALUES : Projection.Content.SIZES,
+        in.getInt(),
+        WireBuffer.bytes(in));
+  }
+
+  private static Projection leavingOut(Projection projection) {
     if (projection.isAll()) {
       throw new IllegalArgumentException("a projection that leaves nothing out");
     }
@@ -138,6 +153,7 @@ final class RequestCodec {
       case Write _ -> 1;
       case Read _ -> 2;
       case Reads _ -> READS;
+      case Scan scan when scan.shards().size() > 1 -> SCAN_GROUP;
       case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;

@@ -19,7 +19,9 @@ public final class ResultWaiter<T> implements Consumer<T> {
   public void accept(T first) {
     if (result == null) {
       result = first;
-      LockSupport.unpark(waiting);
+      if (!waiting.equals(Thread.currentThread())) {
+        LockSupport.unpark(waiting);
+      }
     }
   }
 

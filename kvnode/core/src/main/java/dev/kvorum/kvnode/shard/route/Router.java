@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.WriteGroup;
@@ -36,7 +35,7 @@ public final class Router implements KeyValueStore {
   private final ClusterMap map;
   private final ReplicaSelector replicas;
   private final NodeWriters writers;
-  private final Scanner scanner;
+  private final Executor threads;
   private final RequestRetry.Shared shared;
 
   /** For requests that don't count as clients' requests: the node's own, and those of watches. */
@@ -57,7 +56,7 @@ public final class Router implements KeyValueStore {
     map = node.map();
     replicas = new ReplicaSelector(node, isSilent, watch);
     writers = new NodeWriters(map, replicas, runId);
-    scanner = new Scanner(threads);
+    this.threads = threads;
     shared =
         new RequestRetry.Shared(
             new ShardOwners(node), new ClusterMapWaiters(map, node.clock()), stats, node.clock());
@@ -174,17 +173,9 @@ public final class Router implements KeyValueStore {
 
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
-    Projection ofShards =
-        map.allows(FeatureLevel.PROJECTIONS) ? request.projection() : Projection.ALL;
     var page =
         new PageRequest(
-            request,
-            ofShards,
-            scanner,
-            replicas,
-            shared.waiters(),
-            shared.clock(),
-            () -> notFound(keyspace));
+            shared.owners().node(), replicas, threads, request, () -> notFound(keyspace));
     return RequestRetry.of(shared, () -> shards(keyspace)).run(page, deadlineNanos);
   }
 
@@ -249,11 +240,10 @@ public final class Router implements KeyValueStore {
 
   private Optional<PageRequest.Shards> shards(String keyspace) {
     ShardOwners owners = shared.owners();
-    long version = owners.version(); // first: the shards may be newer, never older
     List<ShardDescriptor> found = owners.shards(keyspace);
     return found.isEmpty()
         ? Optional.empty()
-        : Optional.of(new PageRequest.Shards(version, found, owners.planned(keyspace)));
+        : Optional.of(new PageRequest.Shards(found, () -> owners.planned(keyspace)));
   }
 
   private Outcome.Refusal notAllowed(int featureLevel) {

@@ -5,21 +5,12 @@ import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 
-/**
- * Merges the shards' pages of a range into one page in key order.
- *
- * <p>A page is valid only if the answers cover every hash exactly once (safety rule 23), which may
- * fail while a shard splits or merges. A cursor holds only keys, so the next page may come from
- * other shards.
- */
+/** Asks each shard of a leaderless keyspace for a page, and merges them into one in key order. */
 public final class Scanner {
 
   /**
@@ -30,9 +21,6 @@ public final class Scanner {
 
   /** How much a wave grows after one without rows, which shows nothing about their size. */
   private static final int WAVE_GROWTH = 4;
-
-  private static final int SPARE_ROWS = 16;
-  private static final int SPARE_BYTES = 16 << 10;
 
   private final Executor threads;
 
@@ -53,34 +41,12 @@ public final class Scanner {
    * One page; empty if it isn't valid, and the caller must try again.
    *
    * @param shards that own all hashes, by the map
-   * @param planned shards that are asked for the ranges which the owners have given away
    */
   public Optional<ScanResult> page(
-      List<ShardDescriptor> shards,
-      List<ShardDescriptor> planned,
-      ScanRequest request,
-      ShardScanner shardScanner) {
+      List<ShardDescriptor> shards, ScanRequest request, ShardScanner shardScanner) {
     var draft = new PageBuilder(request);
-    ScanRequest share = share(shards.size(), request);
-    return fill(draft, shards, share, shardScanner)
-        .or(
-            () ->
-                fill(
-                    draft,
-                    RangeCoverage.shardsIn(RangeCoverage.holes(draft.covered()), planned),
-                    share,
-                    shardScanner))
-        .or(draft::page);
-  }
-
-  /**
-   * The request for each shard. Hashes spread the keys evenly, so a little more than an even share
-   * is nearly always enough.
-   */
-  private static ScanRequest share(int shards, ScanRequest request) {
-    int rows = request.rowsMax() / shards;
-    int bytes = request.bytesMax() / shards;
-    return request.withAtMost(rows + rows / 4 + SPARE_ROWS, bytes + bytes / 4 + SPARE_BYTES);
+    List<ShardDescriptor> asked = draft.stillToAsk(shards);
+    return fill(draft, asked, request.shareOf(1, asked.size()), shardScanner).or(draft::page);
   }
 
   /**
@@ -96,14 +62,18 @@ public final class Scanner {
     for (int from = 0; from < shards.size(); ) {
       int to = Math.min(shards.size(), from + wave);
       var read = new AtomicLong();
+      ScanRequest part = share.within(draft.remainingRange());
       List<ShardScan> scans =
-          inParallel(
-              shards.subList(from, to),
-              share.within(draft.remainingRange()),
-              (shard, part) -> mergeIfLarge(shardScanner.scan(shard, part), part, draft, read));
-      Optional<ScanResult> refusal = add(scans, draft);
-      if (refusal.isPresent()) {
-        return refusal;
+          Parallel.map(
+                  shards.subList(from, to),
+                  shard -> mergeIfLarge(shardScanner.scan(shard, part), part, draft, read),
+                  threads)
+              .stream()
+              .flatMap(Optional::stream)
+              .toList();
+      if (draft.mergeUnlessFailed(scans).orElse(null)
+          instanceof ShardScan.Refused(Outcome.Refusal why)) {
+        return Optional.of(new ScanResult.Refused(why));
       }
       long bytes = read.get();
       if (bytes > 2L * share.bytesMax() * (to - from)) {
@@ -114,23 +84,6 @@ public final class Scanner {
       from = to;
     }
     return Optional.empty();
-  }
-
-  private static Optional<ScanResult> add(List<ShardScan> scans, PageBuilder draft) {
-    for (ShardScan scan : scans) {
-      if (scan instanceof ShardScan.Refused(Outcome.Refusal why)) {
-        return Optional.of(new ScanResult.Refused(why));
-      }
-    }
-    draft.merge(pages(scans));
-    return Optional.empty();
-  }
-
-  private static List<ShardScan.Page> pages(List<ShardScan> scans) {
-    return scans.stream()
-        .filter(ShardScan.Page.class::isInstance)
-        .map(ShardScan.Page.class::cast)
-        .toList();
   }
 
   /**
@@ -150,19 +103,5 @@ public final class Scanner {
       }
     }
     return Optional.of(scan);
-  }
-
-  private List<ShardScan> inParallel(
-      List<ShardDescriptor> shards,
-      ScanRequest request,
-      BiFunction<ShardDescriptor, ScanRequest, Optional<ShardScan>> scan) {
-    List<CompletableFuture<Optional<ShardScan>>> others =
-        shards.subList(1, shards.size()).stream()
-            .map(shard -> CompletableFuture.supplyAsync(() -> scan.apply(shard, request), threads))
-            .toList();
-    List<ShardScan> scans = new ArrayList<>();
-    scan.apply(shards.getFirst(), request).ifPresent(scans::add);
-    others.forEach(other -> other.join().ifPresent(scans::add));
-    return scans;
   }
 }

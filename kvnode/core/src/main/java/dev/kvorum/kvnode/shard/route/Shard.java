@@ -3,10 +3,8 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.ShardRead;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
@@ -26,8 +24,6 @@ public sealed interface Shard permits LocalShard, RemoteShard {
 
   /** The outcomes of the first keys, or one refusal; none if the first key is of another shard. */
   List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos);
-
-  ShardScan scan(ScanRequest request, long deadlineNanos);
 
   /** May wait until there is a change, or almost until the deadline. */
   ShardChanges changes(ChangesRequest request, long deadlineNanos);

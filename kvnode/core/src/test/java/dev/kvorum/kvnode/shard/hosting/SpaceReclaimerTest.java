@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,25 @@ class SpaceReclaimerTest {
         };
     engine.apply(new Batch(1));
     return engine;
+  }
+
+  @Test
+  void compactsAnEngineWhoseReplacedValuesSlowScans() throws IOException {
+    SpaceReclaimer reclaimer = reclaimer();
+    var skipped = new AtomicLong(1_000);
+    var scanned =
+        new DelegatingEngine(engine(2)) {
+          @Override
+          public long skippedVersions() {
+            return skipped.get();
+          }
+        };
+    var engines = new TreeMap<Long, Engine>(Map.of(1L, engine(1), 2L, scanned));
+    reclaimer.compactNext(engines, _ -> false);
+    assertEquals(List.of(), compactions);
+    skipped.set(1_000_000);
+    reclaimer.compactNext(engines, _ -> false);
+    assertEquals(List.of(2), compactions);
   }
 
   @Test

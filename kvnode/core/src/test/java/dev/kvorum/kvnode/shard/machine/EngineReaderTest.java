@@ -175,7 +175,7 @@ class EngineReaderTest {
     assertEquals(40, scan(100).rows().size());
     scriptedLog.apply(split(2));
     ShardScan.Rows half = scan(100);
-    assertEquals(LOWER, half.covered());
+    assertEquals(List.of(LOWER), half.covered());
     assertEquals(
         java.util.stream.IntStream.range(0, 20)
             .mapToObj(i -> SplitAndMergeTest.keyIn(LOWER, i))
@@ -195,7 +195,7 @@ class EngineReaderTest {
     ScanRequest request = request(9).within(KeyRange.prefix(bytes("dir/"))).with(folders);
     assertEquals(
         List.of("dir/0/0", "dir/1/1", "dir/2/11"),
-        ((ShardScan.Rows) reader.rows(request))
+        ((ShardScan.Rows) SingleShardPage.read(reader, request))
             .rows().stream().map(row -> new String(row.key(), StandardCharsets.UTF_8)).toList());
   }
 
@@ -206,7 +206,8 @@ class EngineReaderTest {
     }
     var page =
         (ShardScan.Rows)
-            reader.rows(request(99).within(KeyRange.prefix(bytes("big"))).with(Projection.KEYS));
+            SingleShardPage.read(
+                reader, request(99).within(KeyRange.prefix(bytes("big"))).with(Projection.KEYS));
     assertEquals(16, page.rows().size());
     assertEquals(ShardScan.Rest.MORE, page.rest());
   }
@@ -214,11 +215,11 @@ class EngineReaderTest {
   @Test
   void aFrozenShardAndOneThatIsNotThereYetShowNothing() {
     scriptedLog.apply(new ShardCommand.Freeze(2, 7));
-    assertEquals(new ShardScan.KeyNotInShard(), reader.rows(request(9)));
+    assertEquals(new ShardScan.KeyNotInShard(), SingleShardPage.read(reader, request(9)));
     var newcomer = new KeyValueMachine(new MemoryStore().open(1), lineageModel, Optional.empty());
     assertEquals(
         new ShardScan.KeyNotInShard(),
-        new EngineReader(newcomer, newcomer::stampMillis).rows(request(9)));
+        SingleShardPage.read(new EngineReader(newcomer, newcomer::stampMillis), request(9)));
   }
 
   private void absorbBack(ScriptedLog ofChild) {
@@ -232,7 +233,7 @@ class EngineReaderTest {
   }
 
   private ShardScan.Rows scan(int rows) {
-    return (ShardScan.Rows) reader.rows(request(rows));
+    return (ShardScan.Rows) SingleShardPage.read(reader, request(rows));
   }
 
   private static ScanRequest request(int rows) {

@@ -202,7 +202,7 @@ class ExpiryTest {
     var request =
         new ScanRequest(KeyRange.ALL, Direction.FORWARD, Consistency.LINEARIZABLE, 100, 10_000);
     var reader = new EngineReader(machine, machine::stampMillis);
-    return ((ShardScan.Rows) reader.rows(request))
+    return ((ShardScan.Rows) SingleShardPage.read(reader, request))
         .rows().stream()
             .map(row -> new String(row.key(), java.nio.charset.StandardCharsets.UTF_8))
             .toList();

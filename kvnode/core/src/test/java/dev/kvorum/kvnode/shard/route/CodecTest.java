@@ -207,7 +207,18 @@ class CodecTest {
             bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
         new Kind(
             "reads-reply", readsReplies(), bytes -> ReplyCodec.encode(ReplyCodec.reads(bytes))),
-        new Kind("scan-reply", scanReplies(), bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
+        new Kind(
+            "scan-reply",
+            ScanSamples.scanReplies(),
+            bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
+        new Kind(
+            "scan-group-request",
+            ScanSamples.scanGroupRequests(),
+            bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
+        new Kind(
+            "scan-group-reply",
+            ScanSamples.scanGroupReplies(),
+            bytes -> ReplyCodec.encode(ReplyCodec.scan(bytes))),
         new Kind(
             "projected-request",
             projectedRequests(),
@@ -531,20 +542,6 @@ class CodecTest {
             List.of())
         .map(ReplyCodec::encode)
         .toList();
-  }
-
-  private static List<byte[]> scanReplies() {
-    var row = new ScanResult.Row(bytes("key"), bytes("value"), 3);
-    var expiring = new ScanResult.Row(bytes("key"), bytes("value"), 3, OptionalLong.of(30_000));
-    var half = new HashRange(0, HashRange.END / 2);
-    List<ShardScan> scans =
-        List.of(
-            new ShardScan.Rows(half, List.of(row, row), ShardScan.Rest.MORE),
-            new ShardScan.Rows(half, List.of(), ShardScan.Rest.NOTHING),
-            new ShardScan.Refused(new Outcome.Busy()),
-            new ShardScan.KeyNotInShard(),
-            new ShardScan.Rows(half, List.of(row, expiring), ShardScan.Rest.NOTHING));
-    return scans.stream().map(ReplyCodec::encode).toList();
   }
 
   private static List<byte[]> dedupeRecords() {

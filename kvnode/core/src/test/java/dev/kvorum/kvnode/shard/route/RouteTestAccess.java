@@ -70,4 +70,10 @@ public final class RouteTestAccess {
     boolean isWrite = millisOfWrite(request).isPresent();
     return isWrite ? Optional.of(ReplyCodec.encode(new Outcome.Busy())) : Optional.empty();
   }
+
+  public static boolean isScan(byte[] request) {
+    return request.length > 1
+        && request[0] == 1
+        && (request[1] == 3 || request[1] == 7 || request[1] == 10);
+  }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Direction;
@@ -31,6 +32,7 @@ import dev.kvorum.kvnode.shard.machine.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -211,6 +215,34 @@ class RouterRetryTest {
     assertTrue(router.scan("default", ALL, in(10_000)) instanceof ScanResult.Page);
     assertEquals(List.of(PARENT, CHILD), peers.shardsAsked);
     assertEquals(List.of(1L, 0L, 0L), counted(retryStats), "and waits for nothing");
+  }
+
+  @Test
+  void aScanWithinATagAsksTheChildIfTheOwnersAnswerLacksItsHash() {
+    planned();
+    peers.script = (_, request) -> rows(request.shard() == PARENT ? LOWER : UPPER);
+    KeyRange tag = KeyRange.prefix(("{" + HIGH + "}").getBytes(StandardCharsets.UTF_8));
+    assertTrue(router.scan("default", ALL.within(tag), in(10_000)) instanceof ScanResult.Page);
+    assertEquals(List.of(PARENT, CHILD), peers.shardsAsked);
+  }
+
+  @Test
+  void aScanWithoutMemoryForItsRowsWaitsForItAndReadsThemAgain() {
+    var large = new ScanResult.Row(new byte[1], new byte[1 << 20], 1);
+    var holder = local.scanMemory().open("default");
+    while (holder.add(1 << 18)) {}
+    peers.script =
+        (_, _) ->
+            new PeerResponse.Replied(
+                ReplyCodec.encode(
+                    new ShardScan.Rows(HashRange.ALL, List.of(large), ShardScan.Rest.NOTHING)));
+    assertEquals(new ScanResult.Refused(new Outcome.Busy()), router.scan("default", ALL, in(30)));
+    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(holder::close);
+    assertEquals(
+        1,
+        assertInstanceOf(ScanResult.Page.class, router.scan("default", ALL, in(60_000)))
+            .rows()
+            .size());
   }
 
   /** A node of an older version refuses the request. */

@@ -26,7 +26,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -184,40 +183,13 @@ class ScannerTest {
   }
 
   @Test
-  void plannedShardsAreAskedForRangesThatTheOwnersHaveGivenAway() {
-    List<ShardDescriptor> shards = shards(2);
-    List<ShardDescriptor> planned = shards(4).subList(1, 4);
-    NavigableMap<String, String> all = new TreeMap<>();
-    for (char key = 'a'; key <= 'z'; key++) {
-      all.put("" + key, "v");
-    }
-    List<HashRange> asked = java.util.Collections.synchronizedList(new ArrayList<>());
-    ScanResult result =
-        scanner
-            .page(
-                shards,
-                planned,
-                SOME,
-                (shard, part) -> {
-                  asked.add(shard.range());
-                  return shard.range().equals(shards.getFirst().range())
-                      ? scan(shards(4).getFirst(), all, part)
-                      : scan(shard, all, part);
-                })
-            .orElseThrow();
-    assertEquals(List.copyOf(all.keySet()), keys((ScanResult.Page) result));
-    assertEquals(3, asked.size(), "of the planned ones only that for the hole: " + asked);
-    assertEquals(planned.getFirst().range(), asked.getLast());
-  }
-
-  @Test
   void aShardThatShowsNothingLeavesAHole() {
     Scanner.ShardScanner frozen =
         (shard, _) ->
             shard.id() == 2
                 ? new ShardScan.KeyNotInShard()
                 : new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
-    assertEquals(Optional.empty(), scanner.page(shards(2), List.of(), SOME, frozen));
+    assertEquals(Optional.empty(), scanner.page(shards(2), SOME, frozen));
   }
 
   @Test
@@ -246,7 +218,7 @@ class ScannerTest {
           }
           return new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
         };
-    assertThrows(CompletionException.class, () -> page(shards(2), request, failing));
+    assertThrows(IllegalStateException.class, () -> page(shards(2), request, failing));
   }
 
   @Test
@@ -366,7 +338,7 @@ class ScannerTest {
 
   private ScanResult page(
       List<ShardDescriptor> shards, ScanRequest request, Scanner.ShardScanner shardScanner) {
-    return scanner.page(shards, List.of(), request, shardScanner).orElseThrow();
+    return scanner.page(shards, request, shardScanner).orElseThrow();
   }
 
   private Optional<ScanResult> covering(
@@ -375,7 +347,6 @@ class ScannerTest {
         new ScanRequest(KeyRange.ALL, Direction.FORWARD, Consistency.LINEARIZABLE, 10, MUCH);
     return scanner.page(
         shards,
-        List.of(),
         request,
         (shard, _) ->
             new ShardScan.Rows(

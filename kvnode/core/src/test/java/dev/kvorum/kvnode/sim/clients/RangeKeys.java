@@ -17,7 +17,9 @@ public record RangeKeys(KeyHistory history) {
   private static final String ROOT = "range/";
 
   static final List<String> ALL =
-      Stream.of("a", "a/1", "a/2", "a/3", "a/x/1", "a/x/2", "b", "c/1", "c/2", "c/3", "c/4", "d")
+      Stream.of(
+              "a", "a/1", "a/2", "a/x/1", "a/x/2", "b", "c/1", "c/2", "{t", "{t}/1", "{t}/2",
+              "{u}/1", "{}/1", "{}/2")
           .map(ROOT::concat)
           .toList();
 
@@ -26,7 +28,7 @@ public record RangeKeys(KeyHistory history) {
   }
 
   static String somePrefix(SplittableRandom random) {
-    return ROOT + List.of("", "", "a/", "c").get(random.nextInt(4));
+    return ROOT + List.of("", "", "a/", "c", "{t}", "{t", "{}").get(random.nextInt(7));
   }
 
   /** Always the same, so that a listing knows its size. */

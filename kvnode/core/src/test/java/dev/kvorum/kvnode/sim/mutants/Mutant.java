@@ -312,6 +312,9 @@ public enum Mutant {
   SCANS_OVER_A_HOLE(
       Scenario.Kind.RESHAPED, Mutation.returns("shard.route.RangeCoverage", "isWhole", true)),
 
+  /** A scan that begins within a hash tag asks one shard, wherever it ends (safety rule 23). */
+  SCANS_ONE_SHARD_BEYOND_A_TAG(Mutation.returns("meta.PartitionKey", "endsWithin", true)),
+
   /** A node gives its disk up after a single refusal, without a majority (safety rule 3). */
   BELIEVES_EVERY_REFUSAL(
       Scenario.Kind.DECEIVED, Mutation.returns("peer.ClusterMembership", "provesEnd", true)),

@@ -356,7 +356,12 @@ public final class DirectedCluster implements AutoCloseable {
 
   private void proposeStart(SimNode node, long boot) {
     propose(new MetaCommand.Form(formed));
-    propose(new NodeCommand.NodeBooted(node.id(), boot, node.address().toString(), ""));
+    propose(
+        new NodeCommand.NodeBooted(
+            node.id(),
+            boot,
+            node.address().toString(),
+            context.scenario().machine(node.ordinal())));
   }
 
   /** Whether the map has a replica of the shard on this node. */

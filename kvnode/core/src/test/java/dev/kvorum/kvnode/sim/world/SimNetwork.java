@@ -35,6 +35,8 @@ import java.util.function.Consumer;
  */
 public final class SimNetwork {
 
+  public static final String SCANS = "scans sent to other nodes";
+
   /** The current conditions of the network. */
   public record Conditions(
       double loss,
@@ -278,6 +280,7 @@ public final class SimNetwork {
 
       @Override
       public void pulse(long node) {
+        context.totals().count("pulses");
         nodes.stream()
             .filter(other -> other.id() == node)
             .findFirst()
@@ -405,6 +408,10 @@ public final class SimNetwork {
    * deadline.
    */
   private void carryRequest(SimNode from, SimNode to, byte[] payload, SimRequest request) {
+    context.totals().count("requests to nodes");
+    if (RouteTestAccess.isScan(payload)) {
+      context.totals().count(SCANS);
+    }
     var there = new Link(from.ordinal(), to.ordinal());
     var back = new Link(to.ordinal(), from.ordinal());
     if (isLost(there, from, to) || isRestricted(there, ShardDescriptor.META)) {

@@ -28,7 +28,7 @@ final class GapSkippingCursor extends LibraryCursor {
 
   private byte[] to;
   private Optional<Cursor> section = Optional.empty();
-  private Optional<KeyValue> previous = Optional.empty();
+  private Optional<byte[]> previousKey = Optional.empty();
   private Optional<KeyValue> next = Optional.empty();
   private long skippedDeletions;
   private int skippedGaps;
@@ -72,9 +72,10 @@ final class GapSkippingCursor extends LibraryCursor {
 
   @Override
   protected KeyValue take() {
-    previous = next;
+    KeyValue pair = next.orElseThrow();
+    previousKey = Optional.of(pair.key());
     next = Optional.empty();
-    return previous.orElseThrow();
+    return pair;
   }
 
   @Override
@@ -126,10 +127,12 @@ final class GapSkippingCursor extends LibraryCursor {
   }
 
   private void report() {
-    Optional<KeyValue> lower = direction == Direction.FORWARD ? previous : next;
-    Optional<KeyValue> upper = direction == Direction.FORWARD ? next : previous;
-    byte[] start = lower.map(pair -> Gap.after(pair.key())).orElse(range.start());
-    byte[] end = upper.map(KeyValue::key).orElse(range.end());
+    Optional<byte[]> nextKey = next.map(KeyValue::key);
+    byte[] start =
+        (direction == Direction.FORWARD ? previousKey : nextKey)
+            .map(Gap::after)
+            .orElse(range.start());
+    byte[] end = (direction == Direction.FORWARD ? nextKey : previousKey).orElse(range.end());
     if (Gap.isBelow(start, end)) {
       reports++;
       reader.add(start, end);

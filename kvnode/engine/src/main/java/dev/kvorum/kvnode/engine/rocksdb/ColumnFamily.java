@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
@@ -40,6 +41,7 @@ final class ColumnFamily {
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
   private final FamilyCompaction compaction;
   private final GarbageEstimate garbage;
+  private final LongAdder skippedVersions = new LongAdder();
   private volatile long appliedIndex;
 
   /**
@@ -99,6 +101,11 @@ final class ColumnFamily {
 
   long appliedIndex() {
     return appliedIndex;
+  }
+
+  /** Cursors add to it, and a compaction resets it. */
+  LongAdder skippedVersions() {
+    return skippedVersions;
   }
 
   long durableIndex() {
@@ -205,6 +212,7 @@ final class ColumnFamily {
 
   void compact(BooleanSupplier isCancelled) {
     long mark = garbage.mark();
+    skippedVersions.reset();
     flush();
     try {
       if (compaction.run(isCancelled)) {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.disk.LibraryCursor;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
@@ -21,6 +22,10 @@ import org.rocksdb.Snapshot;
  */
 final class RocksDbCursor extends LibraryCursor {
 
+  /** Counting replaced values takes two more native calls a row, so one of so many cursors does. */
+  private static final int VERSION_SAMPLING = 16;
+
+  private final boolean countsVersions = ThreadLocalRandom.current().nextInt(VERSION_SAMPLING) == 0;
   private final ColumnFamily columnFamily;
   private final Direction direction;
   private final Slice lower;
@@ -86,9 +91,23 @@ final class RocksDbCursor extends LibraryCursor {
     db.setPerfLevel(PerfLevel.ENABLE_COUNT);
     PerfContext counts = db.getPerfContext();
     long before = counts.getInternalDeleteSkippedCount();
-    move();
+    if (countsVersions) {
+      moveAndCountVersions(counts);
+    } else {
+      move();
+    }
     skippedDeletions += counts.getInternalDeleteSkippedCount() - before;
     db.setPerfLevel(PerfLevel.DISABLE);
+  }
+
+  /** RocksDB also counts the pair that a move leaves. */
+  private void moveAndCountVersions(PerfContext counts) {
+    long before = counts.getInternalKeySkippedCount();
+    move();
+    long versions = counts.getInternalKeySkippedCount() - before - 1;
+    if (versions > 0) {
+      columnFamily.skippedVersions().add(versions * VERSION_SAMPLING);
+    }
   }
 
   private void move() {

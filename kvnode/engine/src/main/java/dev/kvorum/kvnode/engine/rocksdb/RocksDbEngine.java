@@ -41,7 +41,7 @@ public final class RocksDbEngine implements Engine {
 
   @Override
   public View view() {
-    return RocksDbView.of(acquire());
+    return new RocksDbView(acquire());
   }
 
   @Override
@@ -149,6 +149,11 @@ public final class RocksDbEngine implements Engine {
     } finally {
       used.release();
     }
+  }
+
+  @Override
+  public long skippedVersions() {
+    return columnFamily.skippedVersions().sum();
   }
 
   /**

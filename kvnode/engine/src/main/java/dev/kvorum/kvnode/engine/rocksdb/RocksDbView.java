@@ -9,6 +9,8 @@ import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.OpenCursors;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
@@ -17,43 +19,41 @@ final class RocksDbView implements View {
 
   private final ColumnFamily columnFamily;
   private final Snapshot snapshot;
-  private final ReadOptions reads;
-  private final long appliedIndex;
   private final OpenCursors cursors = new OpenCursors();
-  private boolean closed;
 
-  private RocksDbView(
-      ColumnFamily columnFamily, Snapshot snapshot, ReadOptions reads, long appliedIndex) {
-    this.columnFamily = columnFamily;
-    this.snapshot = snapshot;
-    this.reads = reads;
-    this.appliedIndex = appliedIndex;
-  }
+  /** Made for the first get: a scan needs none. */
+  private @Nullable ReadOptions reads;
+
+  private OptionalLong appliedIndex = OptionalLong.empty();
+  private boolean closed;
 
   /**
    * @param columnFamily acquired by the caller, released by {@link #close}
    */
-  static RocksDbView of(ColumnFamily columnFamily) {
-    Snapshot snapshot = columnFamily.database().db().getSnapshot();
-    ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
-    try {
-      return new RocksDbView(
-          columnFamily, snapshot, reads, columnFamily.storedIndex(reads).orElse(0L));
-    } catch (RuntimeException e) {
-      release(columnFamily, snapshot, reads);
-      throw e;
-    }
+  RocksDbView(ColumnFamily columnFamily) {
+    this.columnFamily = columnFamily;
+    snapshot = columnFamily.database().db().getSnapshot();
   }
 
   @Override
   public long appliedIndex() {
-    return appliedIndex;
+    if (appliedIndex.isEmpty()) {
+      appliedIndex = OptionalLong.of(columnFamily.storedIndex(reads()).orElse(0L));
+    }
+    return appliedIndex.getAsLong();
   }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
+    return columnFamily.get(reads(), StoredKey.of(key));
+  }
+
+  private ReadOptions reads() {
     checkOpen();
-    return columnFamily.get(reads, StoredKey.of(key));
+    if (reads == null) {
+      reads = new ReadOptions().setSnapshot(snapshot);
+    }
+    return reads;
   }
 
   @Override
@@ -67,14 +67,12 @@ final class RocksDbView implements View {
     if (!closed) {
       closed = true;
       cursors.close();
-      release(columnFamily, snapshot, reads);
+      if (reads != null) {
+        reads.close();
+      }
+      columnFamily.database().db().releaseSnapshot(snapshot);
+      columnFamily.release();
     }
-  }
-
-  private static void release(ColumnFamily columnFamily, Snapshot snapshot, ReadOptions reads) {
-    reads.close();
-    columnFamily.database().db().releaseSnapshot(snapshot);
-    columnFamily.release();
   }
 
   private void checkOpen() {

@@ -28,17 +28,14 @@ public record HttpLimits(
    * @param inFlightMax requests per listener, without watches
    * @param largeBytesMax memory for large values in request bodies; as much again for responses,
    *     and for pages of scans
-   * @param gatheredBytesMax memory for the rows that several shards return to a scan, until they
-   *     are merged into a page
    */
-  public record Concurrency(
-      int connectionsMax, int inFlightMax, int largeBytesMax, int gatheredBytesMax) {
+  public record Concurrency(int connectionsMax, int inFlightMax, int largeBytesMax) {
 
     public static final Concurrency DEFAULT = of(HeapBudget.ofThisJvm());
 
     public static Concurrency of(HeapBudget heap) {
       int share = Math.clamp(heap.account(HeapShare.REQUESTS).limitBytes(), 1, Integer.MAX_VALUE);
-      return new Concurrency(10_000, 2_048, share / 5, share / 2);
+      return new Concurrency(10_000, 2_048, share / 5);
     }
   }
 

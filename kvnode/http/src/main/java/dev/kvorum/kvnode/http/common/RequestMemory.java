@@ -13,11 +13,6 @@ import java.util.concurrent.Semaphore;
  * other.
  */
 public final class RequestMemory {
-  /**
-   * With it the largest batch fits on the smallest node, unless other shares have borrowed much.
-   */
-  private static final int CLIENT_OVERDRAFT_BYTES = 10 << 20;
-
   private static final int ADMIN_OVERDRAFT_BYTES = 2 << 20;
 
   private final HeapAccount account;
@@ -25,17 +20,17 @@ public final class RequestMemory {
 
   /** For admin requests. */
   public RequestMemory(HeapBudget heap) {
-    this(heap, ADMIN_OVERDRAFT_BYTES);
+    this(heap, new Semaphore(ADMIN_OVERDRAFT_BYTES));
   }
 
-  private RequestMemory(HeapBudget heap, int overdraftBytes) {
+  private RequestMemory(HeapBudget heap, Semaphore overdraft) {
     account = heap.account(HeapShare.REQUESTS);
-    overdraft = new Semaphore(overdraftBytes);
+    this.overdraft = overdraft;
   }
 
   /** A node has one, for all client ports. */
   public static RequestMemory ofClients(HeapBudget heap) {
-    return new RequestMemory(heap, CLIENT_OVERDRAFT_BYTES);
+    return new RequestMemory(heap, heap.requestOverdraft());
   }
 
   /**

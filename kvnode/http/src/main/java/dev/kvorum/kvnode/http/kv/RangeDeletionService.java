@@ -17,7 +17,6 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RangeDeletion;
@@ -55,14 +54,11 @@ final class RangeDeletionService {
   RangeDeletionService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.limits = limits;
     deletions = memory.stage(limits.requests().largeBytesMax(), 1);
-    var pages = new ScanPages(store, limits, memory);
+
     deletion =
         new RangeDeletion(
             store,
-            (keyspace, request, deadlineNanos) ->
-                pages
-                    .read(keyspace, request, deadlineNanos)
-                    .orElseGet(() -> new ScanResult.Refused(new Outcome.Busy())),
+            store::scan,
             task -> Thread.ofVirtual().name("kvorum-range-deletion").start(task),
             Clock.SYSTEM,
             PAGE_ROWS_MAX);

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
+import com.fasterxml.jackson.core.io.SerializedString;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.kvorum.kvnode.http.common.Etag;
 import dev.kvorum.kvnode.shard.machine.Projection;
@@ -26,7 +28,9 @@ import java.util.Optional;
  */
 final class ScanLines {
 
-  private final JsonLines lines = new JsonLines();
+  private static final SerializedString ETAG = new SerializedString("etag");
+
+private final JsonLines lines = new JsonLines();
   private final LineFormat format;
   private final Projection projection;
   private final OutputStream out;
@@ -45,8 +49,7 @@ final class ScanLines {
   }
 
   /** Never holds the complete text, which may be six times as long as the values. */
-  void rows(List<ScanResult.Row> rows) throws IOException {
-    try (JsonGenerator json = lines.open(out)) {
+  void rows(List<ScanResult.Row> rows, OutputStream to) throws IOException { try (JsonGenerator json = lines.open(to)) {
       for (ScanResult.Row row : rows) {
         beginRow(json);
         Optional<byte[]> folder = projection.folderOf(row.key());
@@ -66,7 +69,9 @@ final class ScanLines {
       case VALUES -> lines.member(json, "value", row.value());
       case SIZES -> json.writeNumberField("bytes", row.valueBytes());
     }
-    json.writeStringField("etag", Etag.text(row.version()));
+    byte[] etag = ("\\\"" + Long.toUnsignedString(row.version()) + "\\\"").getBytes(StandardCharsets.US_ASCII);
+json.writeFieldName(ETAG);
+json.writeRawUTF8String(etag, 0, etag.length);
     if (row.ttlMillis().isPresent()) {
       json.writeNumberField("ttlMs", row.ttlMillis().getAsLong());
     }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
+import java.util.regex.Pattern;
+
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpLimits;
@@ -43,7 +45,8 @@ public record ScanParameters(
           "timeout",
           "explain");
 
-  private static final String ROWS_DEFAULT = "1000";
+  private static final int ROWS_DEFAULT = 1000;
+private static final Pattern POSITIVE = Pattern.compile("0*[1-9]\\d*");
 
   static Set<String> with(Collection<String> names, String... more) {
     return Stream.concat(names.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
@@ -117,8 +120,8 @@ public record ScanParameters(
   }
 
   private static int rowsMax(QueryParameters queryParameters, HttpLimits limits) {
-    String text = queryParameters.text("limit").orElse(ROWS_DEFAULT);
-    if (!text.matches("0*[1-9]\\d*")) {
+    if (!queryParameters.has("limit")) { return Math.min(ROWS_DEFAULT, limits.scanRowsMax()); }
+String text = queryParameters.text("limit").orElseThrow(); if (!POSITIVE.matcher(text).matches()) {
       throw QueryParameters.bad(
           "limit", "is a number from 1 on, not '" + QueryParameters.quoted(text) + "'.");
     }

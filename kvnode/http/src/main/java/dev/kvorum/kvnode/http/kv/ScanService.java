@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
+import java.io.BufferedOutputStream;
+
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.CacheControl;
@@ -39,7 +41,7 @@ import java.util.Optional;
 final class ScanService {
 
   /** Per page: small compared to the heap, and enough to amortise the cost of a call. */
-  private static final int PAGE_ROWS_MAX = 512;
+  private static final int PAGE_ROWS_MAX = 1024;
 
   /** Keys and values per page; a single larger row still fits. */
   private static final int PAGE_BYTES_MAX = 1 << 20;
@@ -53,21 +55,21 @@ final class ScanService {
    */
   private static final int LISTING_GROWTH = 16;
 
-  /** Of the objects of one row. */
-  private static final int ROW_BYTES = 64;
+  /** A page goes to the socket in pieces of this size. */
+private static final int WRITE_BYTES_MAX = 64 << 10;
 
-  /** Per response: then it ends with a cursor. */
+/** Per response: then it ends with a cursor. */
   private static final int ANSWER_BYTES_MAX = 32 << 20;
 
   private final KeyValueStore store;
   private final HttpLimits limits;
-  private final ScanPages reader;
+
   private final ValueMemory pages;
 
   ScanService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.store = store;
     this.limits = limits;
-    reader = new ScanPages(store, limits, memory);
+
     pages = memory.stage(limits.requests().largeBytesMax(), 1);
   }
 
@@ -81,7 +83,7 @@ final class ScanService {
             keyspace,
             ScanParameters.of(keyspace, queryParameters, limits, store, caller),
             deadlineNanos);
-    return switch (pagedScan.read().orElseThrow(HeapProblems.REQUESTS::asException)) {
+    return switch (pagedScan.read()) {
       case ScanResult.Refused refused -> OutcomeResponses.of(refused.why());
       case ScanResult.Page first when !pages.hasRoom(heapBytes(first)) ->
           Problems.answer(HeapProblems.REQUESTS);
@@ -94,11 +96,12 @@ final class ScanService {
   }
 
   private static int heapBytes(ScanResult.Page page) {
-    int bytes = page.bytes();
-    return bytes <= ValueMemory.SMALL_BYTES_MAX ? bytes : bytes + page.rows().size() * ROW_BYTES;
-  }
+ int bytes = page.bytes();
+ return bytes <= ValueMemory.SMALL_BYTES_MAX ? bytes : bytes + page.rows().size() * ScanResult.Row.OBJECT_BYTES + bufferBytes(bytes); }
 
-  /** One scan, page by page. */
+private static int bufferBytes(int pageBytes) { return Math.min(2 * pageBytes, WRITE_BYTES_MAX); }
+
+/** One scan, page by page. */
   private final class PagedScan {
     private final String keyspace;
     private final ScanParameters parameters;
@@ -120,8 +123,8 @@ final class ScanService {
       pageRowsMax = parameters.isCount() ? COUNTED_ROWS_MAX : PAGE_ROWS_MAX;
     }
 
-    /** Reads the next page; empty if there is no memory for that in time. */
-    Optional<ScanResult> read() {
+    /** Reads the next page. */
+    ScanResult read() {
       var request =
           new ScanRequest(
               rest,
@@ -130,8 +133,8 @@ final class ScanService {
               Math.min(rowsLeft(), pageRowsMax),
               PAGE_BYTES_MAX,
               parameters.projection());
-      Optional<ScanResult> result = reader.read(keyspace, request, deadlineNanos);
-      due = result.filter(ScanResult.Page.class::isInstance).map(ScanResult.Page.class::cast);
+      ScanResult result = store.scan(keyspace, request, deadlineNanos);
+      due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
       return result;
     }
 
@@ -161,11 +164,13 @@ final class ScanService {
         if (parameters.isCount()) {
           valueBytes += page.rows().stream().mapToLong(ScanResult.Row::valueBytes).sum();
         } else {
-          lines.rows(page.rows());
-          written += page.bytes();
-          if (page.bytes() > ValueMemory.SMALL_BYTES_MAX) {
-            out.flush(); // Helidon buffers the first part of a response until there is a second
-          }
+          int bytes = page.bytes();
+if (bytes > ValueMemory.SMALL_BYTES_MAX) {
+ var buffered = new BufferedOutputStream(out, bufferBytes(bytes));
+ lines.rows(page.rows(), buffered);
+ buffered.flush(); // Helidon buffers the first part of a response until there is a second
+} else { lines.rows(page.rows(), out); }
+written += bytes;
         }
       } finally {
         pages.release(heapBytes(page));

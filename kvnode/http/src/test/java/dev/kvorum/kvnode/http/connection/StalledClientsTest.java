@@ -39,7 +39,7 @@ class StalledClientsTest {
         1024,
         1 << 20,
         10_000,
-        new HttpLimits.Concurrency(100, IN_FLIGHT_MAX, 64 << 20, 1 << 20),
+        new HttpLimits.Concurrency(100, IN_FLIGHT_MAX, 64 << 20),
         new HttpLimits.Timeouts(
             Duration.ofSeconds(5), Duration.ofSeconds(60), idleConnection, stalledClient));
   }

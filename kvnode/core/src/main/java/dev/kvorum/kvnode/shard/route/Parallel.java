@@ -1,0 +1,39 @@
+package dev.kvorum.kvnode.shard.route;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Calls that wait for other nodes or a disk, made at the same time. */
+final class Parallel {
+
+  private Parallel() {}
+
+  /**
+   * Returns the results in order once all calls have ended, or throws what one of them has thrown.
+   * The first call is made on this thread.
+   */
+  static <T, R> List<R> map(List<T> items, Function<T, R> call, Executor threads) {
+    List<CompletableFuture<R>> others =
+        items.stream()
+            .skip(1)
+            .map(item -> CompletableFuture.supplyAsync(() -> call.apply(item), threads))
+            .toList();
+    List<R> results = new ArrayList<>(items.size());
+    try {
+      items.stream().limit(1).map(call).forEach(results::add);
+    } finally {
+      others.forEach(other -> other.exceptionally(_ -> null).join());
+    }
+    for (CompletableFuture<R> other : others) {
+      if (other.isCompletedExceptionally()
+          && other.exceptionNow() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      results.add(other.join());
+    }
+    return results;
+  }
+}

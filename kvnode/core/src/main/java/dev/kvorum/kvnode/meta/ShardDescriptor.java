@@ -72,8 +72,12 @@ public record ShardDescriptor(
   }
 
   public Optional<Placement> placeOn(long node) {
-    for (Placement place : replicas) { if (place.node() == node) { return Optional.of(place); } }
-return Optional.empty();
+    for (Placement place : replicas) {
+      if (place.node() == node) {
+        return Optional.of(place);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The replica on a node, unless it has left. */

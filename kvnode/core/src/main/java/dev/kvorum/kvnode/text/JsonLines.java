@@ -1,9 +1,5 @@
 package dev.kvorum.kvnode.text;
 
-import java.lang.invoke.VarHandle;
-import java.lang.invoke.MethodHandles;
-import java.nio.ByteOrder;
-
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
@@ -14,7 +10,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
@@ -35,10 +34,11 @@ public final class JsonLines {
   private static final int COPIED_BYTES_MAX = 8 << 10;
 
   private static final long ONES = 0x0101010101010101L;
-private static final long HIGH_BITS = ONES << 7;
-private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+  private static final long HIGH_BITS = ONES << 7;
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
-/** Reports invalid UTF-8, where {@code new String} would replace and lose bytes. */
+  /** Reports invalid UTF-8, where {@code new String} would replace and lose bytes. */
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
 
   /** Closing it leaves {@code out} open. */
@@ -49,10 +49,14 @@ private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long
   /** Writes bytes that aren't UTF-8 as the member {@code name64}. */
   public void member(JsonGenerator json, String name, byte[] bytes) throws IOException {
     long marks = marks(bytes);
-if ((marks & HIGH_BITS) == 0) {
- json.writeFieldName(name);
- if (marks == 0) { json.writeRawUTF8String(bytes, 0, bytes.length); } else { json.writeUTF8String(bytes, 0, bytes.length); }
-} else if (bytes.length > COPIED_BYTES_MAX) {
+    if ((marks & HIGH_BITS) == 0) {
+      json.writeFieldName(name);
+      if (marks == 0) {
+        json.writeRawUTF8String(bytes, 0, bytes.length);
+      } else {
+        json.writeUTF8String(bytes, 0, bytes.length);
+      }
+    } else if (bytes.length > COPIED_BYTES_MAX) {
       longMember(json, name, bytes);
     } else {
       CharBuffer text = CharBuffer.allocate(bytes.length);
@@ -66,28 +70,35 @@ if ((marks & HIGH_BITS) == 0) {
   }
 
   /**
- * Looks at eight bytes at a time. One of {@link #HIGH_BITS} is set if a byte is not ASCII, and
- * another bit if one needs an escape.
- */
-private static long marks(byte[] bytes) {
- long all = 0;
- long escaped = 0;
- for (int at = 0; at < bytes.length; at += Long.BYTES) {
-  long word = wordAt(bytes, at);
-  all |= word;
-  // A byte that is less than what is subtracted gets its high bit.
-  escaped |= (word - ONES * ' ') | ((word ^ (ONES * '"')) - ONES) | ((word ^ (ONES * '\\')) - ONES);
- }
- return (all & HIGH_BITS) | (escaped & HIGH_BITS) >>> 1; }
+   * Looks at eight bytes at a time. One of {@link #HIGH_BITS} is set if a byte is not ASCII, and
+   * another bit if one needs an escape.
+   */
+  private static long marks(byte[] bytes) {
+    long all = 0;
+    long escaped = 0;
+    for (int at = 0; at < bytes.length; at += Long.BYTES) {
+      long word = wordAt(bytes, at);
+      all |= word;
+      // A byte that is less than what is subtracted gets its high bit.
+      escaped |=
+          (word - ONES * ' ') | ((word ^ (ONES * '"')) - ONES) | ((word ^ (ONES * '\\')) - ONES);
+    }
+    return (all & HIGH_BITS) | (escaped & HIGH_BITS) >>> 1;
+  }
 
-/** Blanks stand for bytes beyond the end. */
-private static long wordAt(byte[] bytes, int at) {
- if (bytes.length - at >= Long.BYTES) { return (long) WORDS.get(bytes, at); }
- long word = ONES * ' ';
- for (int i = at; i < bytes.length; i++) { word = word << Byte.SIZE | (bytes[i] & 0xff); }
- return word; }
+  /** Blanks stand for bytes beyond the end. */
+  private static long wordAt(byte[] bytes, int at) {
+    if (bytes.length - at >= Long.BYTES) {
+      return (long) WORDS.get(bytes, at);
+    }
+    long word = ONES * ' ';
+    for (int i = at; i < bytes.length; i++) {
+      word = word << Byte.SIZE | (bytes[i] & 0xff);
+    }
+    return word;
+  }
 
-private static void longMember(JsonGenerator json, String name, byte[] bytes) throws IOException {
+  private static void longMember(JsonGenerator json, String name, byte[] bytes) throws IOException {
     if (utf8Length(bytes) == bytes.length) {
       json.writeFieldName(name);
       json.writeString(

@@ -48,6 +48,9 @@ final class SpaceReclaimer {
   /** Even the smallest compaction writes and syncs files. */
   private static final int SKIPPED_VERSIONS_MIN = 100_000;
 
+  /** Snapshots wait for a compaction, which takes some seconds up to this size. */
+  private static final long SCANNED_BYTES_MAX = 256 << 20;
+
   /** Instead of an applied index: the compaction is repeated even without changes. */
   private static final long FAILED = -1;
 
@@ -206,7 +209,10 @@ final class SpaceReclaimer {
         .filter(
             each ->
                 !isSpaceShort()
-                    && each.bytes() <= room.freeBytes() - bytesToLeave(each, Reason.SLOW_SCANS))
+                    && each.bytes()
+                        <= Math.min(
+                            SCANNED_BYTES_MAX,
+                            room.freeBytes() - bytesToLeave(each, Reason.SLOW_SCANS)))
         .max(Comparator.comparingLong(each -> each.engine().skippedVersions()));
   }
 

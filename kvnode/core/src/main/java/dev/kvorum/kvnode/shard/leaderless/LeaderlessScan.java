@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.machine.ShardScan;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
+import dev.kvorum.kvnode.shard.route.ScanMemory;
 import dev.kvorum.kvnode.shard.route.Scanner;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,20 +57,27 @@ record LeaderlessScan(
 
   @Override
   public Attempt<ScanResult> send(List<ShardDescriptor> shards, int attempt, long deadlineNanos) {
-    Optional<ScanResult> page;
-    try (var memory = context.node().local().scanMemory().open(shards.getFirst().keyspace())) {
-      if (!memory.awaitLargestPage(deadlineNanos)) {
-        return new Attempt.Done<>(new ScanResult.Refused(new Outcome.Busy()), true);
-      }
-      page = scanner.page(shards, request, (shard, part) -> scan(shard, part, deadlineNanos));
-    }
+    Optional<ScanResult> page =
+        context
+            .node()
+            .local()
+            .scanMemory()
+            .gather(
+                shards.getFirst().keyspace(),
+                deadlineNanos,
+                memory ->
+                    scanner.page(
+                        shards,
+                        request,
+                        (shard, part) -> scan(shard, part, memory, deadlineNanos)));
     return page.filter(found -> !(found instanceof ScanResult.Refused(Outcome.NoQuorum _)))
         .<Attempt<ScanResult>>map(found -> new Attempt.Done<>(found, true))
         .orElseGet(Attempt.NoLeader::new);
   }
 
   /** Goes on until there is a row, or deleted keys have taken too long. */
-  private ShardScan scan(ShardDescriptor shard, ScanRequest part, long deadlineNanos) {
+  private ShardScan scan(
+      ShardDescriptor shard, ScanRequest part, ScanMemory.Reservation memory, long deadlineNanos) {
     KeyRange rest = part.range();
     // A listing drops all rows of a folder but one.
     int rowsMin = part.projection().hasFolders() ? 1 : ROWS_MIN;
@@ -78,7 +86,7 @@ record LeaderlessScan(
     long scanUntil = context.attemptUntil(deadlineNanos);
     while (!rest.isEmpty()) {
       long until = context.attemptUntil(deadlineNanos);
-      Optional<RegisterPage> page = new ShardPage(shard, batch.within(rest), until).read();
+      Optional<RegisterPage> page = new ShardPage(shard, batch.within(rest), until).read(memory);
       if (page.isEmpty()) {
         return new ShardScan.Refused(new Outcome.NoQuorum(0, shard.votingNodes().size()));
       }
@@ -102,6 +110,17 @@ record LeaderlessScan(
               Math.min(2 * batch.rowsMax(), ROWS_MAX), Math.min(2 * batch.bytesMax(), BYTES_MAX));
     }
     return new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
+  }
+
+  private static int heapBytes(RegisterPage page) {
+    int bytes = 0;
+    for (RegisterPage.Row row : page.rows()) {
+      bytes +=
+          ScanResult.Row.OBJECT_BYTES
+              + row.key().length
+              + row.value().value().map(value -> value.length).orElse(0);
+    }
+    return bytes;
   }
 
   private static List<ScanResult.Row> live(RegisterPage page) {
@@ -146,15 +165,17 @@ record LeaderlessScan(
       order = part.order();
     }
 
-    /** Empty if too few replicas answer. */
-    Optional<RegisterPage> read() {
+    /** Empty if too few replicas answer, or the memory is short. */
+    Optional<RegisterPage> read(ScanMemory.Reservation memory) {
       var first = new Round<ReplicaReply>(nodes.voters(), 1);
       context
           .calls()
           .ask(first, _ -> compare(part.range(), level == ConsistencyLevel.ONE, NO_DIGEST), until);
       Optional<Map.Entry<Long, ReplicaReply>> answer =
           first.answers().entrySet().stream().findFirst();
-      if (answer.isEmpty() || !(answer.get().getValue() instanceof ReplicaReply.Rows(var page))) {
+      if (answer.isEmpty()
+          || !(answer.get().getValue() instanceof ReplicaReply.Rows(var page))
+          || !memory.add(heapBytes(page))) {
         return Optional.empty();
       }
       return level == ConsistencyLevel.ONE

@@ -14,9 +14,9 @@ public final class RowMerge {
   private static final int LEFT_OUT_BYTES_MAX = 16 << 20;
 
   /** The heap of rows is reserved when it has come to so much. */
-private static final int RESERVED_BYTES_MIN = 4 << 10;
+  private static final int RESERVED_BYTES_MIN = 4 << 10;
 
-private RowMerge() {}
+  private RowMerge() {}
 
   /**
    * @param reserve gets the heap of the rows as they are read; if it refuses, the page ends
@@ -39,7 +39,7 @@ private RowMerge() {}
     long bytes = 0;
     long leftOutBytes = 0;
     int unreservedBytes = 0;
-boolean isFull = false;
+    boolean isFull = false;
     for (ShardRows first = waiting.poll(); first != null; first = waiting.poll()) {
       if (rows.isEmpty() || !projection.areInOneFolder(rows.getLast().key(), first.key())) {
         if (isFull) {
@@ -50,8 +50,12 @@ boolean isFull = false;
         bytes += row.bytes();
         leftOutBytes += row.valueBytes() - row.value().length;
         unreservedBytes += row.heapBytes();
-if (unreservedBytes >= RESERVED_BYTES_MIN) { isFull = !reserve.test(unreservedBytes); unreservedBytes = 0; }
-isFull |=  rows.size() >= request.rowsMax()
+        if (unreservedBytes >= RESERVED_BYTES_MIN) {
+          isFull = !reserve.test(unreservedBytes);
+          unreservedBytes = 0;
+        }
+        isFull |=
+            rows.size() >= request.rowsMax()
                 || bytes >= request.bytesMax()
                 || leftOutBytes >= LEFT_OUT_BYTES_MAX;
         if (isFull && !waiting.isEmpty() && !projection.hasFolders()) {

@@ -16,8 +16,11 @@ public sealed interface ScanResult {
     /** Of keys and values. */
     public int bytes() {
       int bytes = 0;
-for (Row row : rows) { bytes += row.bytes(); }
-return bytes; }
+      for (Row row : rows) {
+        bytes += row.bytes();
+      }
+      return bytes;
+    }
   }
 
   record Refused(Outcome.Refusal why) implements ScanResult {}
@@ -30,9 +33,9 @@ return bytes; }
   record Row(byte[] key, byte[] value, long version, OptionalLong ttlMillis, int valueBytes) {
 
     private static final byte[] LEFT_OUT = {};
-    
-/** The heap of a row besides its key and value. */
-public static final int OBJECT_BYTES = 64;
+
+    /** The heap of a row besides its key and value. */
+    public static final int OBJECT_BYTES = 64;
 
     public Row {
       if (valueBytes < 0 || value.length > 0 && value.length != valueBytes) {

@@ -1,8 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import java.lang.invoke.VarHandle;
 import java.lang.invoke.MethodHandles;
-
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -29,9 +28,10 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   private static final int DEADLINE_BYTES = PLAIN_BYTES + Long.BYTES;
   private static final int PROLONGED_BYTES = DEADLINE_BYTES + Long.BYTES;
 
-  private static final VarHandle NUMBERS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle NUMBERS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-/** A value that doesn't expire. */
+  /** A value that doesn't expire. */
   public StoredValue(long version, byte[] value) {
     this(version, NEVER, value);
   }

@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,16 +50,23 @@ public final class DeadlineWatch implements Runnable {
 
   /** Sends a request to a node and waits for the response, until the deadline at most. */
   public PeerResponse await(Peers peers, long node, byte[] payload, long deadlineNanos) {
-    return await(peers, node, payload, deadlineNanos, NEVER);
+    return await(peers, node, payload, deadlineNanos, NEVER, UnaryOperator.identity());
   }
 
   /**
    * @param isOver ends the wait early; this watch's thread asks it every 20 ms
+   * @param onArrival may replace the response before it waits for this thread; must not block
    */
   PeerResponse await(
-      Peers peers, long node, byte[] payload, long deadlineNanos, BooleanSupplier isOver) {
+      Peers peers,
+      long node,
+      byte[] payload,
+      long deadlineNanos,
+      BooleanSupplier isOver,
+      UnaryOperator<PeerResponse> onArrival) {
     var answer = new ResultWaiter<PeerResponse>();
-    PendingRequest request = peers.request(node, payload, answer::accept);
+    PendingRequest request =
+        peers.request(node, payload, response -> answer.accept(onArrival.apply(response)));
     return await(answer, new Watched(request, deadlineNanos, isOver));
   }
 

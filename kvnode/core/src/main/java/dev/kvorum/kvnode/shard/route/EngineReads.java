@@ -48,9 +48,12 @@ final class EngineReads implements ReadLimit {
     }
   }
 
-  @Override public int processors() { return carrierThreads.defaultCount(); }
+  @Override
+  public int processors() {
+    return carrierThreads.defaultCount();
+  }
 
-int active() {
+  int active() {
     return readsMax - permits.availablePermits();
   }
 

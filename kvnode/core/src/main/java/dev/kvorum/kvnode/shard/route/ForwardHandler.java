@@ -111,7 +111,7 @@ public final class ForwardHandler implements RequestHandler {
     try (var memory = local.scanMemory().open(ScanMemory.FORWARDED)) {
       ShardScan page =
           new LocalScan(local, threads, shards, scan.request().consistency(), deadline)
-              .read(scan.request(), memory::add);
+              .read(scan.request(), memory);
       return page instanceof ShardScan.Unavailable && shards.size() == 1
           ? notServedHere(scan)
           : ReplyCodec.encode(page);

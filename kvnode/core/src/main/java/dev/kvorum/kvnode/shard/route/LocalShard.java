@@ -406,7 +406,7 @@ public final class LocalShard implements Shard {
    * The consistency to read with again when a permission has expired during the read. A bounded
    * stale read stays one: it asks the leader if its replica is too old.
    */
-  static Consistency stricter(Consistency consistency) {
+  private static Consistency stricter(Consistency consistency) {
     return consistency instanceof Consistency.Stale ? consistency : Consistency.LINEARIZABLE;
   }
 

@@ -27,7 +27,7 @@ public final class LocalShards {
   private final LocalSweeps sweeps;
   private final KnownHealth health = new KnownHealth();
   private final ScanMemory scanMemory;
-private final ScanBatcher scanBatcher;
+  private final ScanBatcher scanBatcher;
   private final SlowSeeks slowSeeks = new SlowSeeks();
 
   public LocalShards(Clock clock, BooleanSupplier hasRoom) {
@@ -40,7 +40,7 @@ private final ScanBatcher scanBatcher;
   public LocalShards(Clock clock, BooleanSupplier hasRoom, ReadLimit limit, HeapBudget heap) {
     this.clock = clock;
     scanMemory = new ScanMemory(heap, clock);
-scanBatcher = new ScanBatcher(clock, limit.processors());
+    scanBatcher = new ScanBatcher(clock, limit.processors());
     sweeps = new LocalSweeps(clock);
     this.hasRoom = hasRoom;
     this.limit = limit;
@@ -80,9 +80,11 @@ scanBatcher = new ScanBatcher(clock, limit.processors());
     return scanMemory;
   }
 
-  ScanBatcher scanBatcher() { return scanBatcher; }
+  ScanBatcher scanBatcher() {
+    return scanBatcher;
+  }
 
-SlowSeeks slowSeeks() {
+  SlowSeeks slowSeeks() {
     return slowSeeks;
   }
 

@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Merges the answers of shards into one page in key order, a few shards at a time. It keeps no more
@@ -64,14 +63,20 @@ final class PageBuilder {
   synchronized void merge(List<ShardScan.Page> answers) {
     Optional<byte[]> horizon = nearestEnd(answers);
     List<Row> certain = new ArrayList<>(rows);
-answers.forEach(answer -> certain.addAll(answer.rows()));
-if (answers.size() > 1 || !rows.isEmpty()) { certain.sort((left, right) -> inOrder.compare(left.key(), right.key())); }
-while (horizon.isPresent() && !certain.isEmpty() && inOrder.compare(certain.getLast().key(), horizon.get()) > 0) { certain.removeLast(); }
-List<Row> kept = request.projection().isAll() ? certain : projected(certain);
-int fitting = countFitting(kept);
-rows = List.copyOf(kept.subList(0, fitting)); // a view would keep the others
-last = fitting == kept.size() ? horizon : Optional.of(rows.getLast().key());
-answers.forEach(answer -> covered.addAll(answer.covered()));
+    answers.forEach(answer -> certain.addAll(answer.rows()));
+    if (answers.size() > 1 || !rows.isEmpty()) {
+      certain.sort((left, right) -> inOrder.compare(left.key(), right.key()));
+    }
+    while (horizon.isPresent()
+        && !certain.isEmpty()
+        && inOrder.compare(certain.getLast().key(), horizon.get()) > 0) {
+      certain.removeLast();
+    }
+    List<Row> kept = request.projection().isAll() ? certain : projected(certain);
+    int fitting = countFitting(kept);
+    rows = List.copyOf(kept.subList(0, fitting)); // a view would keep the others
+    last = fitting == kept.size() ? horizon : Optional.of(rows.getLast().key());
+    answers.forEach(answer -> covered.addAll(answer.covered()));
   }
 
   /** Merges the pages among the answers, unless one has failed: returns that one. */
@@ -110,12 +115,16 @@ answers.forEach(answer -> covered.addAll(answer.covered()));
 
   private Optional<byte[]> nearestEnd(List<ShardScan.Page> answers) {
     Optional<byte[]> nearest = last;
-for (ShardScan.Page answer : answers) {
- Optional<byte[]> end = answer.last();
- if (end.isPresent() && (nearest.isEmpty() || inOrder.compare(end.get(), nearest.get()) < 0)) { nearest = end; } }
-return nearest; }
+    for (ShardScan.Page answer : answers) {
+      Optional<byte[]> end = answer.last();
+      if (end.isPresent() && (nearest.isEmpty() || inOrder.compare(end.get(), nearest.get()) < 0)) {
+        nearest = end;
+      }
+    }
+    return nearest;
+  }
 
-private List<Row> projected(List<Row> sorted) {
+  private List<Row> projected(List<Row> sorted) {
     Projection projection = request.projection();
     List<Row> kept = new ArrayList<>(sorted.size());
     for (Row row : sorted) {

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.Projection;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * One page of a range, from the shards of its keyspace that can have keys in it. It asks each other
@@ -21,16 +24,12 @@ import java.util.function.Supplier;
  * begins again with another one. A cursor holds only keys, so the next page may come from other
  * shards.
  */
-final class PageRequest implements RequestRetry.Request<PageRequest.Shards, ScanResult> {
+final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, ScanResult> {
 
-  /**
-   * The shards of a keyspace.
-   *
-   * @param owners the shards whose ranges cover all hashes
-   * @param planned shards that may have taken a range over from one of the owners
-   */
-  record Shards(List<ShardDescriptor> owners, Supplier<List<ShardDescriptor>> planned) {}
+  /** How many other nodes are asked at once; each sends a row at least, however large. */
+  private static final int WAVE_NODES = 16;
 
+  private final ShardOwners owners;
   private final NodeContext node;
   private final ReplicaSelector replicas;
   private final Executor threads;
@@ -40,17 +39,21 @@ final class PageRequest implements RequestRetry.Request<PageRequest.Shards, Scan
   /** By shard, how often its replicas have failed this request. */
   private final Map<Long, Integer> failures = new HashMap<>();
 
+  /** How often the answers made no page: any of the replicas may be behind. */
+  private int incompleteRounds;
+
   /**
    * @param threads runs each task on a thread of its own
    * @param withoutKeyspace the outcome if the map has no such keyspace
    */
   PageRequest(
-      NodeContext node,
+      ShardOwners owners,
       ReplicaSelector replicas,
       Executor threads,
       ScanRequest request,
       Supplier<Outcome.Refusal> withoutKeyspace) {
-    this.node = node;
+    this.owners = owners;
+    node = owners.node();
     this.replicas = replicas;
     this.threads = threads;
     this.request = request;
@@ -58,20 +61,15 @@ final class PageRequest implements RequestRetry.Request<PageRequest.Shards, Scan
   }
 
   @Override
-  public Attempt<ScanResult> send(Shards shards, int attempt, long deadlineNanos) {
-    try (var memory = node.local().scanMemory().open(shards.owners().getFirst().keyspace())) {
-      Optional<ScanResult> result = new Round(memory, attempt, deadlineNanos).read(shards);
-      if (memory.isShort()) {
-
-        result =
-            memory.awaitLargestPage(deadlineNanos)
-                ? new Round(memory, attempt, deadlineNanos).read(shards)
-                : Optional.of(new ScanResult.Refused(new Outcome.Busy()));
-      }
-      return result
-          .<Attempt<ScanResult>>map(found -> new Attempt.Done<>(found, true))
-          .orElseGet(Attempt.NoLeader::new);
-    }
+  public Attempt<ScanResult> send(List<ShardDescriptor> shards, int attempt, long deadlineNanos) {
+    return node.local()
+        .scanMemory()
+        .gather(
+            shards.getFirst().keyspace(),
+            deadlineNanos,
+            memory -> new Round(memory, attempt, deadlineNanos).read(shards))
+        .<Attempt<ScanResult>>map(found -> new Attempt.Done<>(found, true))
+        .orElseGet(Attempt.NoLeader::new);
   }
 
   @Override
@@ -85,7 +83,7 @@ final class PageRequest implements RequestRetry.Request<PageRequest.Shards, Scan
   }
 
   private int failuresOf(ShardDescriptor shard) {
-    return failures.getOrDefault(shard.id(), 0);
+    return incompleteRounds + failures.getOrDefault(shard.id(), 0);
   }
 
   /** Asks one replica of each shard. */
@@ -93,22 +91,32 @@ final class PageRequest implements RequestRetry.Request<PageRequest.Shards, Scan
 
     private final PageBuilder draft = new PageBuilder(request);
     private final ScanMemory.Reservation memory;
-    private final long untilNanos;
+    private final int attempt;
+    private final long deadlineNanos;
 
     Round(ScanMemory.Reservation memory, int attempt, long deadlineNanos) {
       this.memory = memory;
-      untilNanos = replicas.attemptUntil(deadlineNanos, attempt);
+      this.attempt = attempt;
+      this.deadlineNanos = deadlineNanos;
     }
 
-    /** Empty if the caller must try again. */
-    Optional<ScanResult> read(Shards shards) {
-      List<ShardDescriptor> owners = draft.stillToAsk(shards.owners());
-      Optional<ShardScan> failure = ask(owners, owners.size());
-      if (failure.isEmpty() && !memory.isShort() && !draft.isWhole()) {
-        failure = ask(draft.stillToAsk(shards.planned().get()), owners.size());
-      }
+    /**
+     * Empty if the caller must try again. Shards that have failed come first: while one has no
+     * leader, no rows of the others are read or held.
+     */
+    Optional<ScanResult> read(List<ShardDescriptor> shards) {
+      List<ShardDescriptor> asked = draft.stillToAsk(shards);
+      Map<Boolean, List<ShardDescriptor>> byFailure =
+          asked.stream()
+              .collect(Collectors.partitioningBy(shard -> failures.containsKey(shard.id())));
+      Optional<ShardScan> failure =
+          ask(byFailure.getOrDefault(true, List.of()), asked.size())
+              .or(() -> ask(byFailure.getOrDefault(false, List.of()), asked.size()))
+              .or(() -> draft.isWhole() ? Optional.empty() : ask(successors(asked), asked.size()));
       if (failure.isEmpty()) {
-        return memory.isShort() ? Optional.empty() : draft.page();
+        Optional<ScanResult> page = draft.page();
+        incompleteRounds += page.isEmpty() ? 1 : 0;
+        return page;
       }
       return failure.get() instanceof ShardScan.Refused(Outcome.Refusal why)
               && !(why instanceof Outcome.NoLeader)
@@ -116,61 +124,72 @@ final class PageRequest implements RequestRetry.Request<PageRequest.Shards, Scan
           : Optional.empty();
     }
 
-    /**
-     * Returns the first failure. Within the memory of the largest page it asks one node at a time.
-     */
-    private Optional<ShardScan> ask(List<ShardDescriptor> shards, int allShards) {
-      ScanTargets targets =
-          ScanTargets.select(shards, replicas, PageRequest.this::failuresOf, node);
-      List<ScanTargets.Group<RemoteShard>> others = targets.remote();
-      Optional<LocalScan> here =
-          targets
-              .local()
-              .map(
-                  group ->
-                      new LocalScan(
-                          node.local(),
-                          threads,
-                          group.replicas(),
-                          request.consistency(),
-                          untilNanos));
-      if (!others.isEmpty()) { here.ifPresent(LocalScan::prepare); }
-int wave = memory.isForLargestPage() ? 1 : others.size();
-      for (int from = 0; from < others.size(); from += wave) {
-        List<ScanTargets.Group<RemoteShard>> groups = others.subList(from, from + wave);
-        List<ShardScan> answers = Parallel.map(groups, group -> askNode(group, allShards), threads);
-        for (int i = 0; i < wave; i++) {
-          note(groups.get(i), answers.get(i));
-        }
-        Optional<ShardScan> failure = draft.mergeUnlessFailed(answers);
-        if (failure.isPresent() || memory.isShort()) {
-          return failure;
-        }
-      }
-      return targets
-          .local()
-          .flatMap(
-              group -> {
-                ShardScan answer = here.orElseThrow().read(shareOf(group, allShards), memory::add);
-                note(group, answer);
-                return draft.mergeUnlessFailed(List.of(answer));
-              });
+    /** The shards that may have taken over what no answer covers, before the map says so. */
+    private List<ShardDescriptor> successors(List<ShardDescriptor> asked) {
+      HashRange hashes = PartitionKey.hashesOf(request.range());
+      return hashes.size() == 1
+          ? owners.successor(asked.getFirst(), (int) hashes.from()).stream().toList()
+          : draft.stillToAsk(owners.planned(asked.getFirst().keyspace()));
     }
 
-    /** Drops an answer for which there is no memory. */
-    private ShardScan askNode(ScanTargets.Group<RemoteShard> group, int allShards) {
+    /** Returns the first failure. In the memory of the largest page it asks one node at a time. */
+    private Optional<ShardScan> ask(List<ShardDescriptor> shards, int allShards) {
+      if (shards.isEmpty()) {
+        return Optional.empty();
+      }
+      ScanTargets targets =
+          ScanTargets.select(shards, replicas, PageRequest.this::failuresOf, node);
+      Optional<LocalScan> early =
+          targets.remote().isEmpty() || memory.isForLargestPage()
+              ? Optional.empty()
+              : targets.local().map(this::localScan);
+      early.ifPresent(LocalScan::prepare);
+      Optional<ShardScan> failure = askOthers(targets.remote(), allShards);
+      if (targets.local().isEmpty()) {
+        return failure;
+      }
+      ScanTargets.Group<LocalShard> here = targets.local().get();
+      if (failure.isPresent()) {
+        early.flatMap(LocalScan::refusal).ifPresent(refusal -> note(here, refusal));
+        return failure;
+      }
       ShardScan answer =
-          group
-              .replicas()
-              .getFirst()
-              .scan(
-                  group.shards().stream().map(ShardDescriptor::id).toList(),
-                  shareOf(group, allShards),
-                  untilNanos);
-      return answer instanceof ShardScan.Page page
-              && !memory.add(page.rows().stream().mapToInt(ScanResult.Row::heapBytes).sum())
-          ? new ShardScan.KeyNotInShard()
-          : answer;
+          early.orElseGet(() -> localScan(here)).read(shareOf(here, allShards), memory);
+      note(here, answer);
+      return draft.mergeUnlessFailed(List.of(answer));
+    }
+
+    private LocalScan localScan(ScanTargets.Group<LocalShard> group) {
+      return new LocalScan(
+          node.local(), threads, group.replicas(), request.consistency(), untilNanos());
+    }
+
+    private Optional<ShardScan> askOthers(
+        List<ScanTargets.Group<RemoteShard>> others, int allShards) {
+      int wave = memory.isForLargestPage() ? 1 : WAVE_NODES;
+      Optional<ShardScan> failure = Optional.empty();
+      for (int from = 0; from < others.size() && failure.isEmpty(); from += wave) {
+        List<ScanTargets.Group<RemoteShard>> groups =
+            others.subList(from, Math.min(others.size(), from + wave));
+        List<ShardScan> answers = Parallel.map(groups, group -> askNode(group, allShards), threads);
+        for (int i = 0; i < groups.size(); i++) {
+          note(groups.get(i), answers.get(i));
+        }
+        failure = draft.mergeUnlessFailed(answers);
+      }
+      return failure;
+    }
+
+    private ShardScan askNode(ScanTargets.Group<RemoteShard> group, int allShards) {
+      List<Long> shards = group.shards().stream().map(ShardDescriptor::id).toList();
+      return group
+          .replicas()
+          .getFirst()
+          .scan(shards, shareOf(group, allShards), memory::add, untilNanos());
+    }
+
+    private long untilNanos() {
+      return replicas.attemptUntil(deadlineNanos, attempt);
     }
 
     private ScanRequest shareOf(ScanTargets.Group<?> group, int allShards) {
@@ -187,7 +206,9 @@ int wave = memory.isForLargestPage() ? 1 : others.size();
             answer instanceof ShardScan.Unavailable(List<Long> failed)
                 ? failed.contains(shard.id())
                 : answer instanceof ShardScan.Refused(Outcome.NoLeader _);
-        replicas.answered(shard, group.replicas().get(i), !hasFailed);
+        if (hasFailed || !(answer instanceof ShardScan.Unavailable)) {
+          replicas.answered(shard, group.replicas().get(i), !hasFailed);
+        }
         if (hasFailed) {
           failures.merge(shard.id(), 1, Integer::sum);
         }

@@ -1,12 +1,11 @@
 package dev.kvorum.kvnode.shard.route;
 
-import java.util.Optional;
-
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks whether the answers of shards cover some hashes, each exactly once, and finds the holes.
@@ -29,12 +28,18 @@ record RangeCoverage(HashRange wanted) {
   /** The shards that have wanted hashes, and none of those that the ranges have. */
   List<ShardDescriptor> shardsInHoles(List<HashRange> ranges, List<ShardDescriptor> shards) {
     List<ShardDescriptor> found = new ArrayList<>(shards.size());
-for (ShardDescriptor shard : shards) {
- Optional<HashRange> part = shard.range().intersect(wanted);
- if (part.isPresent() && (ranges.isEmpty() || ranges.stream().allMatch(each -> each.intersect(part.get()).isEmpty()))) { found.add(shard); } }
-return found; }
+    for (ShardDescriptor shard : shards) {
+      Optional<HashRange> part = shard.range().intersect(wanted);
+      if (part.isPresent()
+          && (ranges.isEmpty()
+              || ranges.stream().allMatch(each -> each.intersect(part.get()).isEmpty()))) {
+        found.add(shard);
+      }
+    }
+    return found;
+  }
 
-private List<HashRange> inOrder(List<HashRange> ranges) {
+  private List<HashRange> inOrder(List<HashRange> ranges) {
     List<HashRange> parts = new ArrayList<>(ranges.size());
     ranges.forEach(range -> range.intersect(wanted).ifPresent(parts::add));
     parts.sort(Comparator.comparingLong(HashRange::from));

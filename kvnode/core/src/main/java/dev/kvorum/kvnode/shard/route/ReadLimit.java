@@ -12,6 +12,8 @@ public interface ReadLimit {
   /** Reads as soon as the limit allows it; empty if it doesn't within the timeout. */
   <T> Optional<T> read(Supplier<T> read, long timeoutNanos);
 
-/** How many reads can compute at once. */
-default int processors() { return 1; }
+  /** How many reads can compute at once. */
+  default int processors() {
+    return 1;
+  }
 }

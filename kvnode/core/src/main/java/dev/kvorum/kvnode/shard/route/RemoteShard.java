@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 
 /** A shard whose requests go to a replica on another node. */
 final class RemoteShard implements Shard {
@@ -162,13 +164,20 @@ final class RemoteShard implements Shard {
 
   /**
    * @param shards this one, and others on its node
+   * @param reserve gets the heap of the answer as it arrives; if it refuses, the scan is busy
    */
-  ShardScan scan(List<Long> shards, ScanRequest request, long deadlineNanos) {
-    return ask(
-        new ForwardedRequest.Scan(shards, remaining(deadlineNanos), request),
-        ReplyCodec::scan,
-        ShardScan.Refused::new,
-        deadlineNanos);
+  ShardScan scan(List<Long> shards, ScanRequest request, IntPredicate reserve, long deadlineNanos) {
+    PeerResponse response =
+        exchange(
+            RequestCodec.encode(
+                new ForwardedRequest.Scan(shards, remaining(deadlineNanos), request)),
+            deadlineNanos,
+            arrived ->
+                arrived instanceof PeerResponse.Replied(byte[] reply)
+                        && !reserve.test(2 * reply.length)
+                    ? new PeerResponse.Busy()
+                    : arrived);
+    return decode(response, ReplyCodec::scan, ShardScan.Refused::new);
   }
 
   @Override
@@ -186,7 +195,12 @@ final class RemoteShard implements Shard {
       Function<byte[], T> codec,
       Function<Outcome.Refusal, T> refused,
       long deadlineNanos) {
-    return switch (sendRequest(request, deadlineNanos)) {
+    return decode(sendRequest(request, deadlineNanos), codec, refused);
+  }
+
+  private static <T> T decode(
+      PeerResponse response, Function<byte[], T> codec, Function<Outcome.Refusal, T> refused) {
+    return switch (response) {
       case PeerResponse.Replied(byte[] reply) ->
           tryDecode(reply, codec).orElseGet(() -> refused.apply(new Outcome.NoLeader()));
       case PeerResponse.Busy _ -> refused.apply(new Outcome.Busy());
@@ -242,6 +256,11 @@ final class RemoteShard implements Shard {
   }
 
   private PeerResponse exchange(byte[] payload, long deadlineNanos) {
-    return watch.await(peers, node, payload, deadlineNanos + GRACE_NANOS, isGivenUp);
+    return exchange(payload, deadlineNanos, UnaryOperator.identity());
+  }
+
+  private PeerResponse exchange(
+      byte[] payload, long deadlineNanos, UnaryOperator<PeerResponse> onArrival) {
+    return watch.await(peers, node, payload, deadlineNanos + GRACE_NANOS, isGivenUp, onArrival);
   }
 }

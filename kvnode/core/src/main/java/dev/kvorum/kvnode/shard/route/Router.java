@@ -174,8 +174,7 @@ public final class Router implements KeyValueStore {
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     var page =
-        new PageRequest(
-            shared.owners().node(), replicas, threads, request, () -> notFound(keyspace));
+        new PageRequest(shared.owners(), replicas, threads, request, () -> notFound(keyspace));
     return RequestRetry.of(shared, () -> shards(keyspace)).run(page, deadlineNanos);
   }
 
@@ -238,12 +237,8 @@ public final class Router implements KeyValueStore {
     return RequestRetry.of(uncounted, () -> map.shard(shard)).run(request, deadlineNanos);
   }
 
-  private Optional<PageRequest.Shards> shards(String keyspace) {
-    ShardOwners owners = shared.owners();
-    List<ShardDescriptor> found = owners.shards(keyspace);
-    return found.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new PageRequest.Shards(found, () -> owners.planned(keyspace)));
+  private Optional<List<ShardDescriptor>> shards(String keyspace) {
+    return Optional.of(shared.owners().shards(keyspace)).filter(found -> !found.isEmpty());
   }
 
   private Outcome.Refusal notAllowed(int featureLevel) {

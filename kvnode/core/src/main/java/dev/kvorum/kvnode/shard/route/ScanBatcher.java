@@ -30,11 +30,12 @@ final class ScanBatcher {
   }
 
   /** Asks for the permissions now or soon, and reads when all are answered. */
-  <T> T read(ReadPermissions permissions, Supplier<T> read) {
+  <T> T read(ReadPermissions permissions, long deadlineNanos, Supplier<T> read) {
     permissions.whenAnswered(reading::incrementAndGet);
     waiting.add(permissions);
     if (reading.get() >= processors) {
-      long until = clock.nanos() + WAIT_NANOS_MAX;
+      long now = clock.nanos();
+      long until = now + Math.min(WAIT_NANOS_MAX, (deadlineNanos - now) / 4);
       while (!permissions.areAnswered() && clock.nanos() - until < 0) {
         clock.parkNanos(this, until - clock.nanos());
       }

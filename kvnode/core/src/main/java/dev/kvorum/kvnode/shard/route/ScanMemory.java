@@ -3,10 +3,14 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.MemoryQueue;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +52,27 @@ public final class ScanMemory {
     keyspaceBytesMax = account.limitBytes() / 4;
   }
 
+  /**
+   * Gathers a page with the memory that is free now. If that runs short, it waits for the memory of
+   * the largest page, and gathers it again.
+   *
+   * @param gather returns empty for no page
+   */
+  public Optional<ScanResult> gather(
+      String keyspace, long deadlineNanos, Function<Reservation, Optional<ScanResult>> gather) {
+    try (var memory = open(keyspace)) {
+      Optional<ScanResult> page = gather.apply(memory).filter(_ -> !memory.isShort());
+      if (!memory.isShort()) {
+        return page;
+      }
+      return memory.awaitLargestPage(deadlineNanos)
+          ? gather.apply(memory)
+          : Optional.of(new ScanResult.Refused(new Outcome.Busy()));
+    }
+  }
+
   /** For one page; the caller closes it. */
-  public Reservation open(String keyspace) {
+  Reservation open(String keyspace) {
     return new Reservation(keyspace);
   }
 
@@ -85,7 +108,7 @@ public final class ScanMemory {
     }
 
     /** Counts rows, without waiting; false once there has been no room for some. */
-    synchronized boolean add(int bytes) {
+    public synchronized boolean add(int bytes) {
       usedBytes += bytes;
       long missing = usedBytes - FREE_BYTES - reservedBytes;
       if (missing > 0 && !isLargest && !isShort) {
@@ -113,7 +136,7 @@ public final class ScanMemory {
      * Gives back what it has, and waits in line for the memory of the largest page; false if the
      * time has passed. Nobody may add meanwhile.
      */
-    public boolean awaitLargestPage(long deadlineNanos) {
+    boolean awaitLargestPage(long deadlineNanos) {
       release();
       isLargest =
           reserve(LARGEST_PAGE_BYTES, queue -> queue.reserve(LARGEST_PAGE_BYTES, deadlineNanos));
@@ -151,6 +174,7 @@ public final class ScanMemory {
 
     @Override
     public synchronized void close() {
+      isShort = true; // a late answer gets nothing
       release();
       if (ofKeyspace != null) {
         ofKeyspace = null;

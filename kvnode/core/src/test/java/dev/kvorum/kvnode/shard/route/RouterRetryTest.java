@@ -36,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -243,6 +245,28 @@ class RouterRetryTest {
         assertInstanceOf(ScanResult.Page.class, router.scan("default", ALL, in(60_000)))
             .rows()
             .size());
+  }
+
+  @Test
+  void aScanWithAHoleGoesOnAtAnotherReplica() {
+    var first = new AtomicLong();
+    peers.script =
+        (node, _) -> {
+          first.compareAndSet(0, node);
+          return rows(node == first.get() ? LOWER : HashRange.ALL);
+        };
+    assertTrue(router.scan("default", ALL, in(10_000)) instanceof ScanResult.Page);
+  }
+
+  @Test
+  void whileOneShardFailsAScanAsksNoOtherAgain() {
+    done();
+    peers.script =
+        (_, request) ->
+            request.shard() == CHILD ? new PeerResponse.NotTaken("it is down") : rows(LOWER);
+    assertEquals(
+        new ScanResult.Refused(new Outcome.NoLeader()), router.scan("default", ALL, in(200)));
+    assertEquals(1, Collections.frequency(peers.shardsAsked, PARENT));
   }
 
   /** A node of an older version refuses the request. */

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.sim.clients;
 
-
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.engine.KeyRange;

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.sim.tests;
 
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -1,8 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
-import com.fasterxml.jackson.core.io.SerializedString;
-
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import dev.kvorum.kvnode.http.common.Etag;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
@@ -30,7 +29,7 @@ final class ScanLines {
 
   private static final SerializedString ETAG = new SerializedString("etag");
 
-private final JsonLines lines = new JsonLines();
+  private final JsonLines lines = new JsonLines();
   private final LineFormat format;
   private final Projection projection;
   private final OutputStream out;
@@ -49,7 +48,8 @@ private final JsonLines lines = new JsonLines();
   }
 
   /** Never holds the complete text, which may be six times as long as the values. */
-  void rows(List<ScanResult.Row> rows, OutputStream to) throws IOException { try (JsonGenerator json = lines.open(to)) {
+  void rows(List<ScanResult.Row> rows, OutputStream to) throws IOException {
+    try (JsonGenerator json = lines.open(to)) {
       for (ScanResult.Row row : rows) {
         beginRow(json);
         Optional<byte[]> folder = projection.folderOf(row.key());
@@ -69,9 +69,9 @@ private final JsonLines lines = new JsonLines();
       case VALUES -> lines.member(json, "value", row.value());
       case SIZES -> json.writeNumberField("bytes", row.valueBytes());
     }
-    byte[] etag = ("\\\"" + Long.toUnsignedString(row.version()) + "\\\"").getBytes(StandardCharsets.US_ASCII);
-json.writeFieldName(ETAG);
-json.writeRawUTF8String(etag, 0, etag.length);
+    byte[] etag = Etag.text(row.version()).getBytes(StandardCharsets.US_ASCII);
+    json.writeFieldName(ETAG);
+    json.writeUTF8String(etag, 0, etag.length);
     if (row.ttlMillis().isPresent()) {
       json.writeNumberField("ttlMs", row.ttlMillis().getAsLong());
     }

@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.http.kv;
 
-import java.util.regex.Pattern;
-
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpLimits;
@@ -16,6 +14,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,7 +45,7 @@ public record ScanParameters(
           "explain");
 
   private static final int ROWS_DEFAULT = 1000;
-private static final Pattern POSITIVE = Pattern.compile("0*[1-9]\\d*");
+  private static final Pattern POSITIVE = Pattern.compile("0*[1-9]\\d*");
 
   static Set<String> with(Collection<String> names, String... more) {
     return Stream.concat(names.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
@@ -120,8 +119,11 @@ private static final Pattern POSITIVE = Pattern.compile("0*[1-9]\\d*");
   }
 
   private static int rowsMax(QueryParameters queryParameters, HttpLimits limits) {
-    if (!queryParameters.has("limit")) { return Math.min(ROWS_DEFAULT, limits.scanRowsMax()); }
-String text = queryParameters.text("limit").orElseThrow(); if (!POSITIVE.matcher(text).matches()) {
+    if (!queryParameters.has("limit")) {
+      return Math.min(ROWS_DEFAULT, limits.scanRowsMax());
+    }
+    String text = queryParameters.text("limit").orElseThrow();
+    if (!POSITIVE.matcher(text).matches()) {
       throw QueryParameters.bad(
           "limit", "is a number from 1 on, not '" + QueryParameters.quoted(text) + "'.");
     }

@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.http.kv;
 
-import java.io.BufferedOutputStream;
-
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.CacheControl;
@@ -18,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -56,9 +55,9 @@ final class ScanService {
   private static final int LISTING_GROWTH = 16;
 
   /** A page goes to the socket in pieces of this size. */
-private static final int WRITE_BYTES_MAX = 64 << 10;
+  private static final int WRITE_BYTES_MAX = 64 << 10;
 
-/** Per response: then it ends with a cursor. */
+  /** Per response: then it ends with a cursor. */
   private static final int ANSWER_BYTES_MAX = 32 << 20;
 
   private final KeyValueStore store;
@@ -96,12 +95,17 @@ private static final int WRITE_BYTES_MAX = 64 << 10;
   }
 
   private static int heapBytes(ScanResult.Page page) {
- int bytes = page.bytes();
- return bytes <= ValueMemory.SMALL_BYTES_MAX ? bytes : bytes + page.rows().size() * ScanResult.Row.OBJECT_BYTES + bufferBytes(bytes); }
+    int bytes = page.bytes();
+    return bytes <= ValueMemory.SMALL_BYTES_MAX
+        ? bytes
+        : bytes + page.rows().size() * ScanResult.Row.OBJECT_BYTES + bufferBytes(bytes);
+  }
 
-private static int bufferBytes(int pageBytes) { return Math.min(2 * pageBytes, WRITE_BYTES_MAX); }
+  private static int bufferBytes(int pageBytes) {
+    return Math.min(2 * pageBytes, WRITE_BYTES_MAX);
+  }
 
-/** One scan, page by page. */
+  /** One scan, page by page. */
   private final class PagedScan {
     private final String keyspace;
     private final ScanParameters parameters;
@@ -165,12 +169,15 @@ private static int bufferBytes(int pageBytes) { return Math.min(2 * pageBytes, W
           valueBytes += page.rows().stream().mapToLong(ScanResult.Row::valueBytes).sum();
         } else {
           int bytes = page.bytes();
-if (bytes > ValueMemory.SMALL_BYTES_MAX) {
- var buffered = new BufferedOutputStream(out, bufferBytes(bytes));
- lines.rows(page.rows(), buffered);
- buffered.flush(); // Helidon buffers the first part of a response until there is a second
-} else { lines.rows(page.rows(), out); }
-written += bytes;
+          if (bytes > ValueMemory.SMALL_BYTES_MAX) {
+            var buffered = new BufferedOutputStream(out, bufferBytes(bytes));
+            lines.rows(page.rows(), buffered);
+            buffered
+                .flush(); // Helidon buffers the first part of a response until there is a second
+          } else {
+            lines.rows(page.rows(), out);
+          }
+          written += bytes;
         }
       } finally {
         pages.release(heapBytes(page));

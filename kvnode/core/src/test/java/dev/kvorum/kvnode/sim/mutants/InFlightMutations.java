@@ -43,7 +43,7 @@ final class InFlightMutations {
     return Mutation.replaces(
         shard,
         "readGroup",
-        shard + ".proveLeadership",
+        shard + ".requestPermission",
         (code, call) -> {
           Mutation.field(code.aload(0), shard, "replica", replica);
           Mutation.field(code.aload(0), shard, "clock", clock);

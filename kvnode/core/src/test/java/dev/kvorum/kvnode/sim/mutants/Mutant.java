@@ -313,7 +313,8 @@ public enum Mutant {
       Scenario.Kind.RESHAPED, Mutation.returns("shard.route.RangeCoverage", "isWhole", true)),
 
   /** A scan that begins within a hash tag asks one shard, wherever it ends (safety rule 23). */
-  SCANS_ONE_SHARD_BEYOND_A_TAG(Mutation.returns("meta.PartitionKey", "endsWithin", true)),
+  SCANS_ONE_SHARD_BEYOND_A_TAG(
+      Scenario.Kind.COUNTED, Mutation.returns("meta.PartitionKey", "endsWithin", true)),
 
   /** A node gives its disk up after a single refusal, without a majority (safety rule 3). */
   BELIEVES_EVERY_REFUSAL(

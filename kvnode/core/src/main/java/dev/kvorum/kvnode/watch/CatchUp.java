@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
 import dev.kvorum.kvnode.shard.machine.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.watch;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.shard.machine.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -13,7 +13,5 @@ public interface ReadLimit {
   <T> Optional<T> read(Supplier<T> read, long timeoutNanos);
 
   /** How many reads can compute at once. */
-  default int processors() {
-    return 1;
-  }
+  int processors();
 }

@@ -113,6 +113,11 @@ final class SimPlatform implements NodePlatform {
   public ReadLimit readLimit() {
     return new ReadLimit() {
       @Override
+      public int processors() {
+        return 1;
+      }
+
+      @Override
       public <T> Optional<T> read(Supplier<T> read, long timeoutNanos) {
         T result = read.get();
         node.carrier().preempt();

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.watch.MemoryQueue;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.concurrent.Semaphore;
 
 /**

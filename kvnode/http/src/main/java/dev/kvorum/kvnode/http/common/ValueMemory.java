@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
-import dev.kvorum.kvnode.watch.MemoryQueue;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.time.Duration;
 
 /**

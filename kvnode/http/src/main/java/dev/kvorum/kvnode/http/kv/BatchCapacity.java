@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.watch.MemoryQueue;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.watch;
+package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -20,7 +20,7 @@ public final class MemoryQueue {
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
   /** A queue that holds no more may always use the overdraft. */
-  static final int LITTLE_BYTES = 512 << 10;
+  public static final int LITTLE_BYTES = 512 << 10;
 
   private final HeapAccount account;
   private final long bytesMax;
@@ -92,7 +92,7 @@ public final class MemoryQueue {
   }
 
   /** A place in line for the current thread, which may do other things while it waits. */
-  synchronized Turn enqueue(long bytes) {
+  public synchronized Turn enqueue(long bytes) {
     var turn = new Turn(bytes);
     waiting.add(turn);
     return turn;
@@ -113,7 +113,7 @@ public final class MemoryQueue {
   }
 
   /** A place in line, and then the reservation. */
-  final class Turn implements AutoCloseable {
+  public final class Turn implements AutoCloseable {
     private final Thread thread = Thread.currentThread();
     private long bytes;
     private boolean isGranted;
@@ -123,7 +123,7 @@ public final class MemoryQueue {
     }
 
     /** Whether the bytes are reserved by then; if not, it keeps its place. */
-    boolean await(long untilNanos) {
+    public boolean await(long untilNanos) {
       while (true) {
         long nanos = untilNanos - clock.nanos();
         synchronized (MemoryQueue.this) {
@@ -140,7 +140,7 @@ public final class MemoryQueue {
     }
 
     /** Gives back what a granted turn has beyond these bytes. */
-    void shrinkTo(long kept) {
+    public void shrinkTo(long kept) {
       long excess = Math.max(0, bytes - kept);
       bytes -= excess;
       release(excess);

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.Batch.Change;
 import dev.kvorum.kvnode.engine.Batch.Delete;
 import dev.kvorum.kvnode.engine.Batch.Put;
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.disk.GarbageEstimate;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
@@ -19,6 +20,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 
 /** The column family of one replica since its last restore: its pairs and their applied index. */
@@ -157,6 +159,16 @@ final class ColumnFamily {
     return sharedDatabase.db().newIterator(handle, options);
   }
 
+  /** Reuses an idle iterator if it can. */
+  BoundedIterator iterator(Snapshot snapshot, KeyRange range) {
+    Optional<BoundedIterator> idle = sharedDatabase.idleIterators().take(this);
+    if (idle.isPresent() && idle.get().tryReuse(snapshot, range)) {
+      return idle.get();
+    }
+    idle.ifPresent(BoundedIterator::close);
+    return new BoundedIterator(this, snapshot, range);
+  }
+
   void apply(Batch batch) {
     GarbageEstimate.Sample sample =
         garbage.sample(batch, key -> get(sharedDatabase.reads(), StoredKey.of(key)));
@@ -216,6 +228,7 @@ final class ColumnFamily {
     flush();
     try {
       if (compaction.run(isCancelled)) {
+        sharedDatabase.idleIterators().closeAll();
         garbage.reclaimed(mark, rawBytes());
       }
     } catch (RocksDBException e) {
@@ -326,6 +339,7 @@ final class ColumnFamily {
   }
 
   private void closeNow() {
+    sharedDatabase.idleIterators().closeAll();
     handle.close();
     sharedDatabase.release();
   }

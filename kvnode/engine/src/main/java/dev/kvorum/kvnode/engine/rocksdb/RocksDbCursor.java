@@ -5,15 +5,12 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.disk.LibraryCursor;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
@@ -25,12 +22,14 @@ final class RocksDbCursor extends LibraryCursor {
   /** Counting replaced values takes two more native calls a row, so one of so many cursors does. */
   private static final int VERSION_SAMPLING = 16;
 
+  /** An iterator that has read a longer value is not reused: it would keep a large block cached. */
+  private static final int REUSED_VALUE_BYTES_MAX = 16 << 10;
+
   private final boolean countsVersions = ThreadLocalRandom.current().nextInt(VERSION_SAMPLING) == 0;
   private final ColumnFamily columnFamily;
   private final Direction direction;
-  private final Slice lower;
-  private final Optional<Slice> upper;
-  private final ReadOptions reads;
+  private final boolean hasEnd;
+  private final BoundedIterator bounded;
   private final RocksIterator iterator;
   private boolean hasBegun;
 
@@ -40,17 +39,15 @@ final class RocksDbCursor extends LibraryCursor {
   private boolean isMoveDue;
 
   private long skippedDeletions;
+  private boolean isReusable = true;
 
   RocksDbCursor(ColumnFamily columnFamily, Snapshot snapshot, KeyRange range, Direction direction) {
     super(columnFamily);
     this.columnFamily = columnFamily;
     this.direction = direction;
-    lower = new Slice(StoredKey.of(range.start()));
-    upper =
-        range.openEnded() ? Optional.empty() : Optional.of(new Slice(StoredKey.of(range.end())));
-    reads = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(lower);
-    upper.ifPresent(reads::setIterateUpperBound);
-    iterator = columnFamily.iterator(reads);
+    hasEnd = !range.openEnded();
+    bounded = columnFamily.iterator(snapshot, range);
+    iterator = bounded.iterator();
     isMoveDue = !range.isEmpty();
   }
 
@@ -61,7 +58,7 @@ final class RocksDbCursor extends LibraryCursor {
 
   @Override
   protected boolean isOnPair() {
-    if (isMoveDue && upper.isPresent()) {
+    if (isMoveDue && hasEnd) {
       moveAndCount();
     } else if (isMoveDue) {
       move(); // scans without an end record no gaps
@@ -72,15 +69,16 @@ final class RocksDbCursor extends LibraryCursor {
   @Override
   protected KeyValue take() {
     isMoveDue = true;
-    return new KeyValue(StoredKey.original(iterator.key()), iterator.value());
+    byte[] value = iterator.value();
+    isReusable &= value.length <= REUSED_VALUE_BYTES_MAX;
+    return new KeyValue(StoredKey.original(iterator.key()), value);
   }
 
   @Override
   protected void release() {
-    iterator.close();
-    reads.close();
-    upper.ifPresent(Slice::close);
-    lower.close();
+    if (!isReusable || !columnFamily.database().idleIterators().offer(columnFamily, bounded)) {
+      bounded.close();
+    }
   }
 
   /**

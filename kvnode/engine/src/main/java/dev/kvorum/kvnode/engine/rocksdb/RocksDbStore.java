@@ -135,6 +135,7 @@ public final class RocksDbStore implements EngineStore {
 
   @Override
   public void maintain(long keptFreeBytes) {
+    sharedDatabase.idleIterators().closeAll();
     sharedDatabase.failure().check();
     if (sharedDatabase.failure().hasHappened()) {
       return;

@@ -33,6 +33,9 @@ final class SharedDatabase {
   /** Adding up the memtables of all families costs too much for each write. */
   private static final long MEASURE_AFTER_BYTES = 512 << 10;
 
+  /** Idle iterators are closed after so many written bytes, since they keep flushed memtables. */
+  private static final long CLOSE_IDLE_AFTER_BYTES = 512 << 10;
+
   private final Path path;
   private final RocksDbTuning rocksDbTuning;
   private final RocksDB db;
@@ -42,6 +45,8 @@ final class SharedDatabase {
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
   private final AtomicLong unmeasuredBytes = new AtomicLong();
+  private final IdleIterators idleIterators = new IdleIterators();
+  private final AtomicLong writtenBytes = new AtomicLong();
 
   /** Families that are not dropped yet because the disk was full. Guarded by this object. */
   private final Deque<ColumnFamily> discarded = new ArrayDeque<>();
@@ -110,6 +115,10 @@ final class SharedDatabase {
     return failure;
   }
 
+  IdleIterators idleIterators() {
+    return idleIterators;
+  }
+
   boolean isInUse() {
     return referenceCount.isUsed();
   }
@@ -126,7 +135,12 @@ final class SharedDatabase {
       failure.note(e);
       throw e;
     }
-    unmeasuredBytes.addAndGet(batch.getDataSize());
+    long bytes = batch.getDataSize();
+    unmeasuredBytes.addAndGet(bytes);
+    if (writtenBytes.addAndGet(bytes) >= CLOSE_IDLE_AFTER_BYTES) {
+      writtenBytes.set(0);
+      idleIterators.closeAll();
+    }
   }
 
   long freeBytes() {

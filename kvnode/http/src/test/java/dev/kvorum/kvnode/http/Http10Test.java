@@ -98,7 +98,7 @@ class Http10Test {
   /** The connection closes in the same way after a complete response. */
   @Test
   void aStreamThatBreaksOffDoesNotEndWithAWholeLine() throws IOException {
-    for (int i = 0; i < 600; i++) { // more than a page
+    for (int i = 0; i < 1100; i++) { // more than a page
       put("key" + i, "v".repeat(100));
     }
     SERVERS.store.pages =

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
@@ -22,6 +23,9 @@ public final class ClusterRequestHandler implements RequestHandler {
   private final JoinQueue joinQueue;
   private final FeatureLevelUpgrade.Preparation levels;
   private final RequestHandler others;
+
+  /** All nodes ask for each new version. */
+  private volatile EncodedMap encoded = new EncodedMap(-1, NOTHING);
 
   /**
    * @param levels prepares this node for a feature level
@@ -83,9 +87,17 @@ public final class ClusterRequestHandler implements RequestHandler {
   }
 
   private byte[] newerMap(long than) {
-    return map.state()
-        .filter(state -> state.version() > than)
-        .map(MetaJson::encode)
-        .orElse(NOTHING);
+    return map.state().filter(state -> state.version() > than).map(this::encode).orElse(NOTHING);
   }
+
+  private byte[] encode(ClusterState state) {
+    EncodedMap known = encoded;
+    if (known.version() != state.version()) {
+      known = new EncodedMap(state.version(), MetaJson.encode(state));
+      encoded = known;
+    }
+    return known.json();
+  }
+
+  private record EncodedMap(long version, byte[] json) {}
 }

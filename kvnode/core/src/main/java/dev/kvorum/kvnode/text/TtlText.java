@@ -19,8 +19,12 @@ public final class TtlText {
   public static Optional<OptionalLong> parse(String text) {
     return text.equals("none")
         ? Optional.of(OptionalLong.of(0))
-        : DurationText.parse(text)
-            .filter(ttl -> ttl.compareTo(MIN) >= 0 && ttl.compareTo(MAX) <= 0)
-            .map(ttl -> OptionalLong.of(ttl.toMillis()));
+        : parseDuration(text).map(ttl -> OptionalLong.of(ttl.toMillis()));
+  }
+
+  /** Empty for {@code none}, too. */
+  public static Optional<Duration> parseDuration(String text) {
+    return DurationText.parse(text)
+        .filter(ttl -> ttl.compareTo(MIN) >= 0 && ttl.compareTo(MAX) <= 0);
   }
 }

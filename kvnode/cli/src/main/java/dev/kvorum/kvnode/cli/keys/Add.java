@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -126,12 +125,12 @@ public final class Add implements Callable<Integer> {
   }
 
   private dev.kvorum.client.Option ttlIfNone(String text) {
-    long millis = TtlText.parse(text).orElse(OptionalLong.empty()).orElse(0);
-    if (millis == 0 || ttl.isPresent()) {
+    Optional<Duration> duration = TtlText.parseDuration(text);
+    if (duration.isEmpty() || ttl.isPresent()) {
       throw CommandFailedException.usage(
           "--ttl-if-none takes 1s to 3650d, in place of --ttl", "For example: --ttl-if-none 1m");
     }
-    return dev.kvorum.client.Option.ttlIfNone(Duration.ofMillis(millis));
+    return dev.kvorum.client.Option.ttlIfNone(duration.get());
   }
 
   private static long number(String name, String text) {

@@ -52,8 +52,8 @@ record Increment(long by, long min, long max, OptionalLong ttlIfNoneMillis) {
     if (texts.apply("ttl").isPresent()) {
       throw refusal.apply(name, "and ttl are given: give one of them.");
     }
-    return text.flatMap(TtlText::parse)
-        .filter(millis -> millis.orElse(0) > 0)
+    return text.flatMap(TtlText::parseDuration)
+        .map(ttl -> OptionalLong.of(ttl.toMillis()))
         .orElseThrow(
             () ->
                 refusal.apply(

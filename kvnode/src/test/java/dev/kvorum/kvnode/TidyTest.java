@@ -158,6 +158,22 @@ class TidyTest {
   }
 
   @Test
+  void onlyTheTableOfRoutesSpellsOutAdminPaths() {
+    assertEquals(
+        List.of("AdminRoutes.java", "CrossSiteFilter.java", "Upstream.java"),
+        sources("src/main/java").stream()
+            .filter(source -> !source.fullPackageName().startsWith("dev.kvorum.chaos"))
+            .filter(
+                source ->
+                    Pattern.compile("\"(\\w+ )?/admin/")
+                        .matcher(withoutComments(source.text()))
+                        .find())
+            .map(source -> source.file().getFileName().toString())
+            .sorted()
+            .toList());
+  }
+
+  @Test
   void raftAndEnginesDependOnNothingOfOurs() {
     for (String alone : List.of("raft", "leaderless", "engine")) {
       for (Source source : sources(MAIN + alone)) {

@@ -3,6 +3,7 @@ package dev.kvorum.operator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import java.io.IOException;
@@ -65,9 +66,9 @@ class IdleConnectionsTest {
       var client =
           new NodeAdminClient(
               HttpClient.newHttpClient(), Duration.ofMinutes(1), Duration.ofMinutes(1));
-      client.get(AdminEndpoint.plain(address[0]), "/admin/status");
+      client.send(AdminEndpoint.plain(address[0]), AdminRoutes.STATUS.of());
       Thread.sleep(Duration.ofSeconds(6));
-      client.get(AdminEndpoint.plain(address[0]), "/admin/status");
+      client.send(AdminEndpoint.plain(address[0]), AdminRoutes.STATUS.of());
     }
   }
 }

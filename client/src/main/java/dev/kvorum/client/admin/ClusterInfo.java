@@ -21,13 +21,13 @@ public record ClusterInfo(
     boolean conductorHeard,
     List<Node> nodes,
     List<String> leaderZones,
+    Optional<Topology> topology,
+    Optional<Survival> survives,
     List<KeyspaceInfo> keyspaces,
     List<Shard> shards,
     List<OperationInfo> operations,
     List<OperationInfo.Waiting> waiting,
     Optional<Permit> permit,
-    Optional<Topology> topology,
-    Optional<Survival> survives,
     Optional<ComparisonInfo> comparison) {
 
   ClusterInfo(JsonMembers json) {
@@ -37,13 +37,13 @@ public record ClusterInfo(
         json.flag("conductorHeard"),
         json.list("nodes", Node::new),
         json.texts("leaderZones"),
+        json.optional("topology", Topology::new),
+        json.optional("survives", Survival::new),
         json.list("keyspaces", KeyspaceInfo::new),
         json.list("shards", Shard::new),
         json.list("operations", OperationInfo::new),
         json.list("waiting", OperationInfo.Waiting::new),
         json.optional("permit", Permit::new),
-        json.optional("topology", Topology::new),
-        json.optional("survives", Survival::new),
         json.optional("comparison", ComparisonInfo::new));
   }
 
@@ -56,10 +56,9 @@ public record ClusterInfo(
   }
 
   /**
-   * A member of the cluster. The figures of its disk and {@code replicasMax} are 0 before feature
-   * level 3.
+   * A member of the cluster. The figures of its disk and {@code replicasMax} are empty before
+   * feature level 3.
    *
-   * @param majorityRoundTripMicros 0 if unknown
    * @param shouldNotLead the reason
    */
   public record Node(
@@ -71,12 +70,12 @@ public record ClusterInfo(
       boolean reachable,
       int replicas,
       int leaders,
-      long majorityRoundTripMicros,
+      Optional<Long> majorityRoundTripMicros,
       Optional<String> shouldNotLead,
-      long diskBytes,
-      long diskFreeBytes,
-      boolean diskFull,
-      int replicasMax) {
+      Optional<Long> diskBytes,
+      Optional<Long> diskFreeBytes,
+      Optional<Boolean> diskFull,
+      Optional<Integer> replicasMax) {
 
     Node(JsonMembers json) {
       this(
@@ -88,12 +87,12 @@ public record ClusterInfo(
           json.flag("reachable"),
           json.intValue("replicas"),
           json.intValue("leaders"),
-          json.longValue("majorityRoundTripMicros"),
+          json.optionalLong("majorityRoundTripMicros"),
           json.optionalText("shouldNotLead"),
-          json.longValue("diskBytes"),
-          json.longValue("diskFreeBytes"),
-          json.flag("diskFull"),
-          json.intValue("replicasMax"));
+          json.optionalLong("diskBytes"),
+          json.optionalLong("diskFreeBytes"),
+          json.optionalFlag("diskFull"),
+          json.optionalInt("replicasMax"));
     }
 
     public boolean isDraining() {
@@ -114,7 +113,7 @@ public record ClusterInfo(
       long hashFrom,
       long hashTo,
       long epoch,
-      String mode,
+      Optional<String> mode,
       String phase,
       String change,
       Optional<String> leaderNode,
@@ -127,7 +126,7 @@ public record ClusterInfo(
           json.longValue("hashFrom"),
           json.longValue("hashTo"),
           json.longValue("epoch"),
-          json.text("mode"),
+          json.optionalText("mode"),
           json.text("phase"),
           json.text("change"),
           json.optionalText("leaderNode"),
@@ -135,32 +134,32 @@ public record ClusterInfo(
     }
 
     public boolean isLeaderless() {
-      return mode.equals("leaderless");
+      return mode.equals(Optional.of("leaderless"));
     }
   }
 
   /**
    * @param heard whether its leader hears it; empty if the coordinator has no report of it
-   * @param lag in entries; 0 if unknown
+   * @param lag in entries
    */
   public record Replica(
       String replica,
       String node,
       String standing,
+      Optional<Boolean> suspect,
       Optional<Boolean> heard,
-      long lag,
-      boolean adopting,
-      boolean suspect) {
+      Optional<Long> lag,
+      Optional<Boolean> adopting) {
 
     Replica(JsonMembers json) {
       this(
           json.text("replica"),
           json.text("node"),
           json.text("standing"),
+          json.optionalFlag("suspect"),
           json.optionalFlag("heard"),
-          json.longValue("lag"),
-          json.flag("adopting"),
-          json.flag("suspect"));
+          json.optionalLong("lag"),
+          json.optionalFlag("adopting"));
     }
 
     public boolean isVoter() {

@@ -21,7 +21,7 @@ public record ComparisonInfo(
     Optional<Long> oldestAtMillis,
     int shardsComparable,
     int shardsCompared,
-    List<Shard> shards) {
+    Optional<List<Shard>> shards) {
 
   ComparisonInfo(JsonMembers json) {
     this(
@@ -32,7 +32,7 @@ public record ComparisonInfo(
         json.optionalLong("oldestAtMillis"),
         json.intValue("shardsComparable"),
         json.intValue("shardsCompared"),
-        json.list("shards", Shard::new));
+        json.optionalList("shards", Shard::new));
   }
 
   public boolean isEqual() {
@@ -52,23 +52,23 @@ public record ComparisonInfo(
   public record Shard(
       String id,
       String keyspace,
-      long round,
+      Optional<Long> round,
       Optional<Long> atMillis,
       List<String> suspects,
-      boolean onlySuspects,
+      Optional<Boolean> onlySuspects,
       Optional<String> failure,
-      List<Key> keys) {
+      Optional<List<Key>> keys) {
 
     Shard(JsonMembers json) {
       this(
           json.text("id"),
           json.text("keyspace"),
-          json.longValue("round"),
+          json.optionalLong("round"),
           json.optionalLong("atMillis"),
           json.texts("suspects"),
-          json.flag("onlySuspects"),
+          json.optionalFlag("onlySuspects"),
           json.optionalText("failure"),
-          json.list("keys", Key::new));
+          json.optionalList("keys", Key::new));
     }
   }
 
@@ -77,9 +77,9 @@ public record ComparisonInfo(
    *
    * @param key64 in place of {@code key}, if that isn't UTF-8
    */
-  public record Key(String kind, Optional<String> key, String key64) {
+  public record Key(String kind, Optional<String> key, Optional<String> key64) {
     Key(JsonMembers json) {
-      this(json.text("kind"), json.optionalText("key"), json.text("key64"));
+      this(json.text("kind"), json.optionalText("key"), json.optionalText("key64"));
     }
   }
 }

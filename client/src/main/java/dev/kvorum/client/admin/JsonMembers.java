@@ -59,6 +59,10 @@ record JsonMembers(JsonNode json) {
     return json.path(name).valueStream().map(JsonMembers::new).map(reader).toList();
   }
 
+  <T> Optional<List<T>> optionalList(String name, Function<JsonMembers, T> reader) {
+    return member(name).map(present -> list(name, reader));
+  }
+
   Map<String, Long> longsByName(String name) {
     return byName(name, JsonNode::asLong);
   }

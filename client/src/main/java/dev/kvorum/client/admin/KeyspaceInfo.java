@@ -24,9 +24,9 @@ public record KeyspaceInfo(
     String defaultTtl,
     long quotaBytes,
     String history,
-    boolean full,
-    long deletedInHours,
     int replicationPending,
+    Optional<Boolean> full,
+    Optional<Long> deletedInHours,
     Optional<Long> bytes) {
 
   public KeyspaceInfo {
@@ -47,9 +47,9 @@ public record KeyspaceInfo(
         json.text("defaultTtl"),
         json.longValue("quotaBytes"),
         json.text("history"),
-        json.flag("full"),
-        json.longValue("deletedInHours"),
         json.intValue("replicationPending"),
+        json.optionalFlag("full"),
+        json.optionalLong("deletedInHours"),
         json.optionalLong("bytes"));
   }
 }

@@ -101,7 +101,7 @@ public record StatusInfo(
       long hashFrom,
       long hashTo,
       long epoch,
-      String mode,
+      Optional<String> mode,
       Optional<String> leaderNode,
       List<String> nodes,
       Optional<Replica> local,
@@ -115,7 +115,7 @@ public record StatusInfo(
           json.longValue("hashFrom"),
           json.longValue("hashTo"),
           json.longValue("epoch"),
-          json.text("mode"),
+          json.optionalText("mode"),
           json.optionalText("leaderNode"),
           json.texts("nodes"),
           json.optional("local", Replica::new),
@@ -124,7 +124,7 @@ public record StatusInfo(
     }
 
     public boolean isLeaderless() {
-      return mode.equals("leaderless");
+      return mode.equals(Optional.of("leaderless"));
     }
   }
 
@@ -132,6 +132,7 @@ public record StatusInfo(
    * @param sweep only in a leaderless shard
    */
   public record Replica(
+      Optional<Sweep> sweep,
       String replica,
       String role,
       long term,
@@ -141,11 +142,11 @@ public record StatusInfo(
       long logBytes,
       long engineBytes,
       int queued,
-      boolean quiet,
-      Optional<Sweep> sweep) {
+      boolean quiet) {
 
     Replica(JsonMembers json) {
       this(
+          json.optional("sweep", Sweep::new),
           json.text("replica"),
           json.text("role"),
           json.longValue("term"),
@@ -155,8 +156,7 @@ public record StatusInfo(
           json.longValue("logBytes"),
           json.longValue("engineBytes"),
           json.intValue("queued"),
-          json.flag("quiet"),
-          json.optional("sweep", Sweep::new));
+          json.flag("quiet"));
     }
   }
 

@@ -7,16 +7,22 @@ import java.util.Optional;
  * A user: {@code GET} and {@code PUT /admin/users/NAME}.
  *
  * @param admin its level on the admin port
+ * @param silentNodes in the answer to a change
  */
 public record UserInfo(
-    String name, List<Grant> grants, Optional<String> admin, List<TokenInfo> tokens) {
+    String name,
+    List<Grant> grants,
+    Optional<String> admin,
+    List<TokenInfo> tokens,
+    Optional<List<AccessChange.Node>> silentNodes) {
 
   UserInfo(JsonMembers json) {
     this(
         json.text("name"),
         json.list("grants", Grant::new),
         json.optionalText("admin"),
-        json.list("tokens", TokenInfo::new));
+        json.list("tokens", TokenInfo::new),
+        json.optionalList("silentNodes", AccessChange.Node::new));
   }
 
   /**

@@ -1,10 +1,11 @@
 /**
- * The answers of the admin API as records, which {@link dev.kvorum.client.admin.AdminJson} reads
- * from JSON. Nothing here sends a request: {@code kv} and the operator have their own transports.
+ * The definition of the admin API, which nodes, {@code kv} and the operator share: its {@link
+ * dev.kvorum.client.admin.AdminRoutes}, and the records of their requests and answers. Nothing here
+ * sends a request.
  *
- * <p>A component has the name of its JSON member. Unknown members are ignored, and phases, states
- * and kinds are strings, so that the answer of a newer node can be read. A member that a node may
- * omit is an {@code Optional}, unless "", 0, false or an empty list means the same. Ids are decimal
- * strings of 64 bits without a sign.
+ * <p>A component has the name of its JSON member. Members are added, never renamed or removed.
+ * Unknown ones are ignored, and phases, states and kinds are strings, so that the answer of a newer
+ * node can be read. A member that a node may omit is an {@code Optional}. Ids are decimal strings,
+ * since they use all 64 bits and JSON numbers keep 53.
  */
 package dev.kvorum.client.admin;

@@ -4,8 +4,8 @@ import dev.kvorum.client.call.RetryRules.Step;
 import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.Response;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +18,7 @@ public final class Call implements AutoCloseable {
   private final Exchanges exchanges;
   private @Nullable Writer writer;
   private String requestId = "";
+  private Predicate<Failure> isWorthRepeating = failure -> true;
 
   Call(Transport transport, long deadlineNanos) {
     this.transport = transport;
@@ -48,16 +49,23 @@ public final class Call implements AutoCloseable {
     }
   }
 
-  Response open(Request request) throws CallFailedException {
-    var rules = new RetryRules(Repetition.ALWAYS);
-    Attempt<Response> attempt;
+  /** Adds no parameter. An answer without a value, as a failed condition, is a failure here. */
+  <T> T value(Request request, Exchanges.Mode mode, Repetition repetition, AnswerReader<T> reader)
+      throws CallFailedException {
+    var rules = new RetryRules(repetition);
+    Attempt<T> attempt;
     do {
-      attempt = exchanges.attempt(request, Exchanges.Mode.STREAM, response -> response);
+      attempt = exchanges.attempt(request, mode, reader);
     } while (!isResult(attempt, rules));
     if (attempt.value().isEmpty()) {
       throw new CallFailedException(attempt.failure().orElseThrow(), Step.NOT_DONE);
     }
     return attempt.value().get();
+  }
+
+  /** From now on a repeat that the rules allow is made only if the predicate agrees. */
+  void repeatOnlyAfter(Predicate<Failure> failures) {
+    isWorthRepeating = failures;
   }
 
   /** Returns false when it is time for the next attempt. */
@@ -68,7 +76,7 @@ public final class Call implements AutoCloseable {
     }
     Failure failure = attempt.failure().orElseThrow();
     boolean goesOn = rules.giveUp() == Step.UNKNOWN || !transport.retriesOnlyInDoubt();
-    if (step == Step.AGAIN && goesOn && pauseAfter(failure)) {
+    if (step == Step.AGAIN && goesOn && isWorthRepeating.test(failure) && pauseAfter(failure)) {
       return false;
     }
     throw new CallFailedException(failure, rules.giveUp());

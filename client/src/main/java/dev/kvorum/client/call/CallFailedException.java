@@ -1,6 +1,7 @@
 package dev.kvorum.client.call;
 
 import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,5 +49,15 @@ public final class CallFailedException extends Exception {
   @Override
   public String getMessage() {
     return String.valueOf(super.getMessage());
+  }
+
+  /** The answer to the last attempt; empty if none came. */
+  public Optional<ProblemDetail> problem() {
+    return failure.flatMap(Failure::problem);
+  }
+
+  /** Whether a node has answered the last attempt with this type of problem. */
+  public boolean is(String problemType) {
+    return problem().filter(problem -> problem.is(problemType)).isPresent();
   }
 }

@@ -27,6 +27,8 @@ final class ConnectionPool {
 
   private final List<Endpoint> endpoints;
   private final LongSupplier clock;
+  private final Duration connectTimeout;
+  private final boolean isSticky;
   private final IdleConnections idle;
   private final AtomicInteger turns = new AtomicInteger();
 
@@ -42,6 +44,20 @@ final class ConnectionPool {
    * @param clock for the age of connections, in nanoseconds
    */
   ConnectionPool(List<Endpoint> endpoints, int connectionsMax, LongSupplier clock) {
+    this(endpoints, connectionsMax, clock, CONNECT_TIMEOUT, false);
+  }
+
+  /**
+   * @param isSticky whether new connections go to the same address until it fails
+   */
+  ConnectionPool(
+      List<Endpoint> endpoints,
+      int connectionsMax,
+      LongSupplier clock,
+      Duration connectTimeout,
+      boolean isSticky) {
+    this.connectTimeout = connectTimeout;
+    this.isSticky = isSticky;
     this.endpoints = endpoints;
     this.clock = clock;
     idle = new IdleConnections(connectionsMax);
@@ -72,7 +88,7 @@ final class ConnectionPool {
   }
 
   private Connection next(Reuse reuse, long deadlineNanos) throws Endpoints.NoneReachable {
-    int turn = turns.getAndIncrement() & (Integer.MAX_VALUE >> 1);
+    int turn = turns.getAndAdd(isSticky ? 0 : 1) & (Integer.MAX_VALUE >> 1);
     Map<String, ConnectFailedException> failures = new LinkedHashMap<>();
     List<Target> avoided = new ArrayList<>();
     for (int i = turn; i < turn + endpoints.size(); i++) {
@@ -129,7 +145,7 @@ final class ConnectionPool {
   private @Nullable Connection open(
       Target target, long deadlineNanos, Map<String, ConnectFailedException> failures) {
     // An address that is silent must leave time for the next one.
-    long nanos = Math.min(CONNECT_TIMEOUT.toNanos(), (deadlineNanos - System.nanoTime()) / 2);
+    long nanos = Math.min(connectTimeout.toNanos(), (deadlineNanos - System.nanoTime()) / 2);
     try {
       var http = HttpConnection.open(target.endpoint(), target.address(), Duration.ofNanos(nanos));
       idle.opened();
@@ -188,7 +204,12 @@ final class ConnectionPool {
   }
 
   void avoid(InetSocketAddress address, Duration time) {
+    turns.addAndGet(isSticky ? 1 : 0);
     idle.avoid(address, clock.getAsLong(), time.toNanos());
+  }
+
+  void closeIdle() {
+    idle.discardAll(connection -> true);
   }
 
   void close() {

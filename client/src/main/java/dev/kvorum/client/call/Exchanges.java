@@ -79,7 +79,9 @@ final class Exchanges {
     REPEATABLE,
     /** It waits for the answer until the deadline. */
     ONCE,
-    /** As {@code REPEATABLE}, but without {@code timeout}; a success keeps the connection. */
+    /** As {@code REPEATABLE}, but without {@code timeout}. */
+    PLAIN,
+    /** As {@code PLAIN}, and a success keeps the connection. */
     STREAM
   }
 
@@ -190,7 +192,7 @@ final class Exchanges {
     long attemptNanos = Math.min(leftNanos, settings.attemptTime().toNanos());
     connection.http.limit(
         Duration.ofNanos(mode == Mode.ONCE ? leftNanos : attemptNanos), deadlineNanos);
-    if (mode == Mode.STREAM) {
+    if (mode == Mode.PLAIN || mode == Mode.STREAM) {
       return request;
     }
     long nodeNanos = attemptNanos - Math.min(ANSWER_NANOS, attemptNanos / 4);

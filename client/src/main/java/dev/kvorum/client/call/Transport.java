@@ -36,18 +36,19 @@ public final class Transport implements AutoCloseable {
   }
 
   Transport(TransportSettings settings, WriterPool writers, LongSupplier poolClock) {
-    this(settings, writers, poolClock, 0);
+    this(
+        settings,
+        writers,
+        new ConnectionPool(settings.endpoints(), settings.connectionsMax(), poolClock),
+        0);
   }
 
-  private Transport(
-      TransportSettings settings,
-      WriterPool writers,
-      LongSupplier poolClock,
-      int foreignAnswersMax) {
+  Transport(
+      TransportSettings settings, WriterPool writers, ConnectionPool pool, int foreignAnswersMax) {
     this.foreignAnswersMax = foreignAnswersMax;
     this.settings = settings;
     this.writers = writers;
-    pool = new ConnectionPool(settings.endpoints(), settings.connectionsMax(), poolClock);
+    this.pool = pool;
     slots = new Semaphore(settings.connectionsMax(), true);
   }
 
@@ -66,7 +67,7 @@ public final class Transport implements AutoCloseable {
             attemptTime,
             settings.failsWhenUnreachable()),
         writers,
-        System::nanoTime,
+        new ConnectionPool(settings.endpoints(), 1, System::nanoTime),
         settings.endpoints().size() - 1);
   }
 
@@ -114,7 +115,8 @@ public final class Transport implements AutoCloseable {
   public OpenResponse open(Request request, Duration timeout, Duration silence)
       throws CallFailedException {
     try (Call call = begin(System.nanoTime() + timeout.toNanos())) {
-      Response response = call.open(request);
+      Response response =
+          call.value(request, Exchanges.Mode.STREAM, Repetition.ALWAYS, open -> open);
       response.connection().limit(silence);
       return new OpenResponse(response);
     }

@@ -2,8 +2,6 @@ package dev.kvorum.client.http;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -12,40 +10,9 @@ import java.util.stream.Collectors;
  * Nodes that can answer the same request. The first that takes a connection gets the request. The
  * next is tried only if no connection could be made, since then nothing was sent.
  *
- * @param turn where to begin: it counts through the endpoints, and after each round through the
- *     addresses of their hosts
+ * @param timeout for a connection, and for each wait for bytes
  */
-public record Endpoints(List<Endpoint> all, Duration timeout, int turn) {
-
-  public Endpoints(List<Endpoint> all, Duration timeout) {
-    this(all, timeout, 0);
-  }
-
-  Endpoint first() {
-    return all.get(turn % all.size());
-  }
-
-  /** How often all endpoints have had their turn. */
-  int round() {
-    return turn / all.size();
-  }
-
-  /** With the first one as the last. */
-  Endpoints rotated() {
-    return new Endpoints(all, timeout, turn + 1);
-  }
-
-  /** With this one as the last. */
-  Endpoints startingAfter(Endpoint one) {
-    return new Endpoints(all, timeout, turn + inOrder().indexOf(one) + 1);
-  }
-
-  List<Endpoint> inOrder() {
-    List<Endpoint> inOrder = new ArrayList<>(all);
-    Collections.rotate(inOrder, -turn);
-    return inOrder;
-  }
-
+public record Endpoints(List<Endpoint> all, Duration timeout) {
   /** No endpoint took a connection, so nothing was sent. */
   public static final class NoneReachable extends IOException {
 

@@ -5,16 +5,27 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An HTTP request, for any endpoint.
  *
  * @param target path and query, already encoded: ASCII without spaces
  * @param body empty where there is none
+ * @param expected empty for keys and watches, where method and target tell it
  */
-public record Request(String method, String target, Map<String, String> headers, byte[] body) {
+public record Request(
+    String method,
+    String target,
+    Map<String, String> headers,
+    byte[] body,
+    Optional<ExpectedAnswer> expected) {
 
   private static final String USER_AGENT = "kvorum/".concat(version());
+
+  public Request(String method, String target, Map<String, String> headers, byte[] body) {
+    this(method, target, headers, body, Optional.empty());
+  }
 
   public static Request get(String target) {
     return of("GET", target);
@@ -44,7 +55,7 @@ public record Request(String method, String target, Map<String, String> headers,
   public Request with(String header, String value) {
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(header, checkHeader(header, value));
-    return new Request(method, target, more, body);
+    return new Request(method, target, more, body, expected);
   }
 
   /**
@@ -56,14 +67,15 @@ public record Request(String method, String target, Map<String, String> headers,
     }
     Map<String, String> all = new LinkedHashMap<>(headers);
     all.putAll(more);
-    return new Request(method, target, all, body);
+    return new Request(method, target, all, body, expected);
   }
 
   /**
    * @param parameter {@code name=value}, encoded
    */
   public Request withParameter(String parameter) {
-    return new Request(method, QueryBuilder.append(target, List.of(parameter)), headers, body);
+    return new Request(
+        method, QueryBuilder.append(target, List.of(parameter)), headers, body, expected);
   }
 
   /** Head and body as they go over the wire, in one piece so that they leave in one write. */

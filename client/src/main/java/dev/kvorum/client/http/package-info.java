@@ -8,11 +8,8 @@
  * before them, not for the web: HTTP/1.1, no redirects, no cookies.
  *
  * <p>{@link dev.kvorum.client.http.AnswerJudge} decides for all verbs whether an answer is a node's
- * success. The public API sends its requests by {@link dev.kvorum.client.call.Transport}. {@link
- * dev.kvorum.client.http.RetryLoop} sends those of administration, backups and imports, and picks
- * the node for each attempt as the caller's {@link dev.kvorum.client.http.RetryPolicy} decides.
- * Callers get a success or a {@link dev.kvorum.client.http.RequestFailedException}, and never see a
- * status alone.
+ * success. Requests are sent, and repeated, by {@link dev.kvorum.client.call.Transport}. Callers
+ * get a success or an exception, and never see a status alone.
  *
  * <p>The calling thread does all the work; a connection belongs to one thread at a time. Of
  * Jackson, only {@code jackson-core} may be used here.

@@ -2,13 +2,12 @@ package dev.kvorum.client.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,8 +22,6 @@ class AdminJsonTest {
 
   private static final Path GOLDEN = Path.of("../kvnode/http/src/test/resources/http");
   private static final Path GOLDEN_0_1_0 = Path.of("src/test/resources/admin/0.1.0");
-  private static final Path SERVER = Path.of("../kvnode/http/src/main/java/dev/kvorum/kvnode/http");
-  private static final Path RECORDS = Path.of("src/main/java/dev/kvorum/client/admin");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** By a pattern of the golden file's name. */
@@ -55,35 +52,39 @@ class AdminJsonTest {
     }
   }
 
-  /** Finds a misspelt component also where no golden file has its member. */
-  @Test
-  void eachComponentHasANameThatTheServerWrites() throws Exception {
-    StringBuilder server = new StringBuilder();
-    for (String folder : List.of("admin", "common", "overview")) {
-      for (Path source : files(SERVER.resolve(folder))) {
-        server.append(Files.readString(source));
-      }
-    }
-    List<String> unknown = new ArrayList<>();
-    for (Class<? extends Record> type : records()) {
-      for (RecordComponent component : type.getRecordComponents()) {
-        if (server.indexOf('"' + component.getName() + '"') < 0) {
-          unknown.add(type.getName() + "." + component.getName());
-        }
-      }
-    }
-    assertEquals(List.of(), unknown);
-  }
-
   /** So no record reads a member under another name, or into the wrong component. */
   @Test
-  void eachComponentIsReadFromTheMemberOfItsName() throws Exception {
+  void eachRecordIsWrittenAsItWasRead() throws Exception {
     for (Class<? extends Record> type : answers()) {
       for (int bit = 0; bit < 8; bit++) {
         JsonNode json = new SampleJson(bit).of(type);
-        assertHolds(json, AdminJson.read(json, type), type.getSimpleName() + ": ");
+        assertEquals(
+            json.toString(),
+            AdminJson.write(AdminJson.read(json, type)).toString(),
+            type.getName());
       }
     }
+  }
+
+  @Test
+  void theProofOfEachRouteIsInItsAnswer() throws Exception {
+    for (AdminRoute<?, ?> route : routes()) {
+      if (route.answer().isRecord() && route != AdminRoutes.OVERVIEW) {
+        assertTrue(
+            route.proof().stream().anyMatch(new SampleJson(0).of(route.answer())::has),
+            route::toString);
+      }
+    }
+  }
+
+  @Test
+  void aNameStaysOneSegmentAndAValueOneParameter() {
+    assertEquals(
+        "/admin/keyspaces/a%2F%7Bb%7D?confirm=a%26b",
+        AdminRoutes.DROP_KEYSPACE.of("a/{b}").withParameter("confirm", "a&b").http().target());
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> AdminRoutes.STATUS.of().withParameter("confirm", "a"));
   }
 
   @Test
@@ -130,7 +131,8 @@ class AdminJsonTest {
             "orders",
             List.of(new UserInfo.Grant("default", "o/", List.of("read"))),
             Optional.of("view"),
-            List.of(new TokenInfo("0123456789ab", "CI", "2026-01-01T00:00:00Z", Optional.empty()))),
+            List.of(new TokenInfo("0123456789ab", "CI", "2026-01-01T00:00:00Z", Optional.empty())),
+            Optional.empty()),
         read(json, UserInfo.class));
   }
 
@@ -161,27 +163,22 @@ class AdminJsonTest {
     }
   }
 
-  private static List<Class<? extends Record>> answers()
-      throws IOException, ClassNotFoundException {
-    return records().stream().filter(type -> !type.isMemberClass()).toList();
-  }
-
-  /** All public records of the package, with the nested ones. */
-  private static List<Class<? extends Record>> records()
-      throws IOException, ClassNotFoundException {
-    List<Class<?>> classes = new ArrayList<>();
-    for (Path source : files(RECORDS)) {
-      if (!name(source).equals("package-info.java")) {
-        String simpleName = name(source).replace(".java", "");
-        Class<?> type = Class.forName(AdminJson.class.getPackageName() + "." + simpleName);
-        classes.addAll(List.of(type.getNestMembers()));
-      }
-    }
-    assertTrue(classes.contains(StatusInfo.Sweep.class));
-    return classes.stream()
-        .filter(type -> type.isRecord() && Modifier.isPublic(type.getModifiers()))
+  private static List<Class<? extends Record>> answers() throws IllegalAccessException {
+    return Stream.<Class<?>>concat(
+            routes().stream().map(AdminRoute::answer),
+            Stream.of(AccessChange.class, AdminProblem.class, TokenInfo.class))
+        .filter(Class::isRecord)
+        .distinct()
         .<Class<? extends Record>>map(type -> type.asSubclass(Record.class))
         .toList();
+  }
+
+  private static List<AdminRoute<?, ?>> routes() throws IllegalAccessException {
+    List<AdminRoute<?, ?>> routes = new ArrayList<>();
+    for (var field : AdminRoutes.class.getFields()) {
+      routes.add((AdminRoute<?, ?>) field.get(null));
+    }
+    return routes;
   }
 
   private static <T extends Record> T read(String json, Class<T> type) throws IOException {

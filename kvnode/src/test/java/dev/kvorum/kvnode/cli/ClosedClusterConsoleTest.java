@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.AccessMode;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.Token;

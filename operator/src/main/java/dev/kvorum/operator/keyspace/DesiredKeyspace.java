@@ -1,78 +1,54 @@
 package dev.kvorum.operator.keyspace;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
 import dev.kvorum.operator.model.Durations;
 import io.fabric8.kubernetes.api.model.Quantity;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * The settings that a resource names, as the nodes' admin port takes them.
  *
  * @param body of a request that makes or changes the keyspace
  */
-record DesiredKeyspace(String name, ObjectNode body) {
+record DesiredKeyspace(String name, KeyspaceSettings body) {
   static final String TTL = "defaultTtl";
   static final String HISTORY = "history";
-  static final String QUOTA = "quotaBytes";
 
   /** The keyspace whose shards and replication factor the KVCluster sets. It can't be dropped. */
   static final String DEFAULT = "default";
 
   static DesiredKeyspace of(KVKeyspace keyspace) {
     KVKeyspaceSpec spec = keyspace.getSpec();
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    if (spec.shards() != null && !keyspace.keyspace().equals(DEFAULT)) {
-      body.put("shards", spec.shards());
-    }
-    if (spec.defaultTtl() != null) {
-      body.put(TTL, Durations.withOneUnit(spec.defaultTtl()));
-    }
-    if (spec.history() != null) {
-      body.put(HISTORY, Durations.withOneUnit(spec.history()));
-    }
-    if (spec.quota() != null) {
-      body.put(QUOTA, Quantity.getAmountInBytes(new Quantity(spec.quota())).longValue());
-    }
-    if (spec.mode() != null) {
-      body.put("mode", spec.mode().text());
-    }
-    if (spec.engine() != null) {
-      body.put("engine", spec.engine().text());
-    }
-    if (spec.replicationFactor() != null && !keyspace.keyspace().equals(DEFAULT)) {
-      body.put("replicationFactor", spec.replicationFactor());
-    }
-    return new DesiredKeyspace(keyspace.keyspace(), body);
-  }
-
-  static String path(String nameOrId) {
-    return "/admin/keyspaces/" + nameOrId;
+    boolean isSized = !keyspace.keyspace().equals(DEFAULT);
+    return new DesiredKeyspace(
+        keyspace.keyspace(),
+        new KeyspaceSettings(
+            Optional.ofNullable(spec.shards()).filter(_ -> isSized),
+            Optional.ofNullable(spec.defaultTtl()).map(Durations::withOneUnit),
+            Optional.ofNullable(spec.history()).map(Durations::withOneUnit),
+            Optional.ofNullable(spec.quota())
+                .map(quota -> Quantity.getAmountInBytes(new Quantity(quota)).longValue()),
+            Optional.ofNullable(spec.mode()).map(mode -> mode.text()),
+            Optional.ofNullable(spec.engine()).map(engine -> engine.text()),
+            Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized)));
   }
 
   /** Whether a keyspace has all of these settings, or is on its way there. */
   boolean isMetBy(KeyspaceInfo current) {
-    KeyspaceInfo wanted = AdminJson.read(body, KeyspaceInfo.class);
-    return body.propertyStream()
-        .map(Map.Entry::getKey)
-        .allMatch(setting -> isMet(setting, wanted, current));
+    return isMet(body.shards(), current.shardsWanted())
+        && isMet(body.defaultTtl().map(DesiredKeyspace::duration), duration(current.defaultTtl()))
+        && isMet(body.history().map(DesiredKeyspace::duration), duration(current.history()))
+        && isMet(body.quotaBytes(), current.quotaBytes())
+        && isMet(body.mode(), current.mode().orElse(""))
+        && isMet(body.engine(), current.engine())
+        && isMet(body.replicationFactor(), current.replicationFactor());
   }
 
-  private static boolean isMet(String setting, KeyspaceInfo wanted, KeyspaceInfo current) {
-    return switch (setting) {
-      case "shards" -> wanted.shards() == current.shardsWanted();
-      case TTL -> duration(wanted.defaultTtl()).equals(duration(current.defaultTtl()));
-      case HISTORY -> duration(wanted.history()).equals(duration(current.history()));
-      case QUOTA -> wanted.quotaBytes() == current.quotaBytes();
-      case "mode" -> wanted.mode().equals(current.mode());
-      case "engine" -> wanted.engine().equals(current.engine());
-      case "replicationFactor" -> wanted.replicationFactor() == current.replicationFactor();
-      default -> throw new IllegalStateException("the setting " + setting + " is not compared");
-    };
+  private static <T> boolean isMet(Optional<T> wanted, T current) {
+    return wanted.map(current::equals).orElse(true);
   }
 
   private static String duration(String text) {

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.keyspace;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
@@ -46,9 +47,8 @@ final class KeyspaceDrop {
   }
 
   private void drop(KVKeyspace resource, KVCluster cluster) throws IOException {
-    AdminResponse read =
-        nodes.ask(
-            cluster, (admin, node) -> admin.get(node, DesiredKeyspace.path(resource.keyspace())));
+    AdminResponse<KeyspaceInfo> read =
+        nodes.ask(cluster, AdminRoutes.KEYSPACE.of(resource.keyspace()));
     if (read.status() == HttpURLConnection.HTTP_NOT_FOUND) {
       // The answer to an earlier attempt may have been lost.
       dropped(
@@ -61,15 +61,15 @@ final class KeyspaceDrop {
       throw new IOException(read.why());
     }
     // A restore changes the id, and 0.2.0 didn't always record it: then the settings must fit.
-    KeyspaceInfo current = read.as(KeyspaceInfo.class);
+    KeyspaceInfo current = read.value();
     String id = current.id();
     if (!RecordedStatus.of(resource).id().equals(Optional.of(id))
         && !DesiredKeyspace.of(resource).isMetBy(current)) {
       kept(resource, NEVER_ACCEPTED);
       return;
     }
-    String path = DesiredKeyspace.path(id) + "?confirm=" + id;
-    AdminResponse end = nodes.ask(cluster, (admin, node) -> admin.delete(node, path));
+    AdminResponse<?> end =
+        nodes.ask(cluster, AdminRoutes.DROP_KEYSPACE.of(id).withParameter("confirm", id));
     if (!end.isSuccess()) {
       throw new IOException(end.why());
     }

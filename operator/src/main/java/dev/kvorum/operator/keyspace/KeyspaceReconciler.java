@@ -1,5 +1,7 @@
 package dev.kvorum.operator.keyspace;
 
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
@@ -132,20 +134,20 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   }
 
   private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
-    String path = DesiredKeyspace.path(desired.name());
-    AdminResponse current = nodes.ask(cluster, (admin, node) -> admin.get(node, path));
-    boolean isThere = current.isSuccess() && desired.isMetBy(current.as(KeyspaceInfo.class));
+    AdminResponse<KeyspaceInfo> current =
+        nodes.ask(cluster, AdminRoutes.KEYSPACE.of(desired.name()));
+    boolean isThere = current.isSuccess() && desired.isMetBy(current.value());
     if (isThere || !current.isSuccess() && current.status() != NOT_FOUND) {
       return KeyspaceState.of(current);
     }
-    AdminResponse changed =
-        nodes.ask(cluster, (admin, node) -> admin.put(node, path, desired.body().toString()));
+    AdminResponse<KeyspaceInfo> changed =
+        nodes.ask(cluster, AdminRoutes.PUT_KEYSPACE.with(desired.body(), desired.name()));
     LOG.log(
         Level.INFO,
         "keyspace {0} of {1}: asked for {2}: HTTP {3}",
         desired.name(),
         cluster.getMetadata().getName(),
-        desired.body(),
+        AdminJson.write(desired.body()),
         changed.status());
     return KeyspaceState.of(changed).orAsIn(current);
   }

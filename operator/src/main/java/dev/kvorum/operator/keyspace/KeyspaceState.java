@@ -37,7 +37,7 @@ record KeyspaceState(
     return new KeyspaceState(true, false, reason, message, Optional.empty());
   }
 
-  static KeyspaceState of(AdminResponse response) {
+  static KeyspaceState of(AdminResponse<KeyspaceInfo> response) {
     if (!response.isSuccess()) {
       return response.isRefusal()
           ? refused("Refused", response.why())
@@ -61,12 +61,12 @@ record KeyspaceState(
         keyspace);
   }
 
-  private static Optional<KeyspaceInfo> keyspaceIn(AdminResponse success) {
-    return Optional.of(success.as(KeyspaceInfo.class)).filter(shown -> !shown.engine().isEmpty());
+  private static Optional<KeyspaceInfo> keyspaceIn(AdminResponse<KeyspaceInfo> success) {
+    return Optional.of(success.value()).filter(shown -> !shown.engine().isEmpty());
   }
 
   /** A refusal, or the start of a reshard, doesn't show the keyspace: the read before it does. */
-  KeyspaceState orAsIn(AdminResponse read) {
+  KeyspaceState orAsIn(AdminResponse<KeyspaceInfo> read) {
     return keyspace.isEmpty() && read.isSuccess()
         ? new KeyspaceState(isAccepted, isReady, reason, message, keyspaceIn(read))
         : this;

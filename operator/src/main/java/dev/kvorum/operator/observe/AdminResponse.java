@@ -8,11 +8,15 @@ import java.net.HttpURLConnection;
 import java.util.List;
 
 /** A response from a node's admin port. */
-public record AdminResponse(int status, JsonNode body) {
-
-  /** The body as a record of the admin API. */
-  public <T extends Record> T as(Class<T> type) {
+public record AdminResponse<A>(int status, JsonNode body, Class<A> type) {
+  /** Its members are empty unless this is a success. */
+  public A value() {
     return AdminJson.read(body, type);
+  }
+
+  /** The body as another record of the admin API. */
+  public <T extends Record> T as(Class<T> other) {
+    return AdminJson.read(body, other);
   }
 
   public boolean isSuccess() {

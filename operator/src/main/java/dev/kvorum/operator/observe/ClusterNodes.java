@@ -1,5 +1,6 @@
 package dev.kvorum.operator.observe;
 
+import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.tls.CertificateProblem;
@@ -22,26 +23,20 @@ public final class ClusterNodes {
     this.endpoints = new AdminEndpoints(client);
   }
 
-  /** A request to one node. */
-  @FunctionalInterface
-  public interface NodeRequest {
-    AdminResponse send(NodeAdminClient admin, AdminEndpoint node) throws IOException;
-  }
-
   /** Throws {@link IOException} if no node answers. */
-  public AdminResponse ask(KVCluster cluster, NodeRequest request) throws IOException {
+  public <A> AdminResponse<A> ask(KVCluster cluster, AdminRequest<A> request) throws IOException {
     return ask(cluster, pods(cluster), request);
   }
 
   /** For several requests, with the result of {@link #pods}. */
-  public AdminResponse ask(KVCluster cluster, List<Pod> pods, NodeRequest request)
+  public <A> AdminResponse<A> ask(KVCluster cluster, List<Pod> pods, AdminRequest<A> request)
       throws IOException {
     IOException last = new IOException("no node runs");
     for (Pod pod : pods) {
       try {
         Optional<AdminEndpoint> node = endpoints.of(cluster, pod);
         if (node.isPresent()) {
-          return request.send(admin, node.get());
+          return admin.send(node.get(), request);
         }
       } catch (IOException e) {
         last = e;

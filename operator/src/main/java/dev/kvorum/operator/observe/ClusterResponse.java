@@ -70,24 +70,25 @@ public final class ClusterResponse {
   private static String operation(OperationInfo operation, Map<String, String> pods) {
     StringBuilder text = new StringBuilder(operation.kind());
     append(text, "keyspace", operation.keyspace());
-    append(text, "shards", operation.shards() == 0 ? "" : String.valueOf(operation.shards()));
+    append(text, "shards", operation.shards().map(String::valueOf));
     append(text, "shard", operation.shard());
     append(text, "receiver", operation.receiver());
     append(text, "donor", operation.donor());
-    operation.from().ifPresent(node -> append(text, "from", pods.getOrDefault(node, node)));
-    append(text, "to", pods.getOrDefault(operation.to(), operation.to()));
-    append(text, "in place of replica", operation.replaces().orElse(""));
+    append(text, "from", operation.from().map(node -> pods.getOrDefault(node, node)));
+    append(text, "to", operation.to().map(node -> pods.getOrDefault(node, node)));
+    append(text, "in place of replica", operation.replaces());
     text.append(": ").append(operation.phase());
     operation.progress().ifPresent(progress -> text.append(", ").append(progress));
-    operation.waiting().forEach(each -> text.append("; waits: ").append(each.why()));
+    operation
+        .waiting()
+        .orElse(List.of())
+        .forEach(each -> text.append("; waits: ").append(each.why()));
     return text.toString();
   }
 
   /** Each kind of operation has only some of the members. */
-  private static void append(StringBuilder text, String label, String value) {
-    if (!value.isEmpty()) {
-      text.append(' ').append(label).append(' ').append(value);
-    }
+  private static void append(StringBuilder text, String label, Optional<String> value) {
+    value.ifPresent(present -> text.append(' ').append(label).append(' ').append(present));
   }
 
   private static Member member(ClusterInfo.Node node, Set<String> behind) {
@@ -110,7 +111,7 @@ public final class ClusterResponse {
       }
       int voters = 0;
       for (ClusterInfo.Replica replica : shard.replicas()) {
-        if (!replica.heard().orElse(false) || replica.lag() > LAG_MAX) {
+        if (!replica.heard().orElse(false) || replica.lag().orElse(0L) > LAG_MAX) {
           return false;
         }
         voters += replica.isVoter() ? 1 : 0;
@@ -129,7 +130,7 @@ public final class ClusterResponse {
     Set<String> behind = new HashSet<>();
     for (ClusterInfo.Shard shard : info.shards()) {
       for (ClusterInfo.Replica replica : shard.replicas()) {
-        if (replica.isSilent() || replica.lag() > LAG_MAX) {
+        if (replica.isSilent() || replica.lag().orElse(0L) > LAG_MAX) {
           behind.add(replica.node());
         }
       }

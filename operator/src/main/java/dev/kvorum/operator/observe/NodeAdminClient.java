@@ -1,10 +1,10 @@
 package dev.kvorum.operator.observe;
 
+import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.http.DurationText;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -15,11 +15,6 @@ import java.util.concurrent.TimeoutException;
 /**
  * A client for a node's admin port. It doesn't retry: the next reconciliation decides again what to
  * ask.
- *
- * <pre>{@code
- * curl http://10.0.0.1:9080/admin/status
- * curl -X POST http://10.0.0.1:9080/admin/nodes/7/permit
- * }</pre>
  */
 public final class NodeAdminClient {
 
@@ -52,36 +47,22 @@ public final class NodeAdminClient {
     this.changeTimeout = changeTimeout;
   }
 
-  public AdminResponse get(AdminEndpoint node, String path) throws IOException {
-    return ask("GET", node, path, BodyPublishers.noBody(), readTimeout);
-  }
-
-  public AdminResponse post(AdminEndpoint node, String path) throws IOException {
-    return ask("POST", node, path, BodyPublishers.noBody(), changeTimeout);
-  }
-
-  public AdminResponse post(AdminEndpoint node, String path, String body) throws IOException {
-    return ask("POST", node, path, BodyPublishers.ofString(body), changeTimeout);
-  }
-
-  public AdminResponse put(AdminEndpoint node, String path, String body) throws IOException {
-    return ask("PUT", node, path, BodyPublishers.ofString(body), changeTimeout);
-  }
-
-  public AdminResponse delete(AdminEndpoint node, String path) throws IOException {
-    return ask("DELETE", node, path, BodyPublishers.noBody(), changeTimeout);
-  }
-
-  private AdminResponse ask(
-      String method, AdminEndpoint node, String path, BodyPublisher body, Duration deadline)
-      throws IOException {
+  public <A> AdminResponse<A> send(AdminEndpoint node, AdminRequest<A> wanted) throws IOException {
     String address = node.address();
-    HttpRequest request = HttpRequest.newBuilder(node.uri(path)).method(method, body).build();
+    Duration deadline = wanted.isRead() ? readTimeout : changeTimeout;
+    byte[] body = wanted.http().body();
+    HttpRequest request =
+        HttpRequest.newBuilder(node.uri(wanted.http().target()))
+            .method(
+                wanted.route().method(),
+                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
+            .build();
     // The request's own timeout covers only the time until the response begins. If the machine
     // failed in the middle of one, the wait would never end.
     var answer = node.tls().orElse(http).sendAsync(request, BodyHandlers.ofByteArray());
     try {
-      return AdminAnswers.of(answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS));
+      return AdminAnswers.of(
+          wanted.route(), answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException e) {
       throw new IOException(
           "%s has not answered within %s".formatted(address, DurationText.of(deadline)), e);

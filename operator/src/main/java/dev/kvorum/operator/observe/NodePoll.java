@@ -1,5 +1,6 @@
 package dev.kvorum.operator.observe;
 
+import dev.kvorum.client.admin.AdminRequest;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,30 +26,30 @@ record NodePoll<T extends Record>(
 
   /** Asks all nodes at once, and waits for them. */
   static <T extends Record> NodePoll<T> of(
-      NodeAdminClient admin, SortedMap<Integer, AdminEndpoint> nodes, String path, Class<T> type) {
+      NodeAdminClient admin, SortedMap<Integer, AdminEndpoint> nodes, AdminRequest<T> request) {
     NodePoll<T> poll = new NodePoll<>(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       nodes.forEach(
-          (ordinal, node) -> threads.execute(() -> poll.ask(admin, ordinal, node, path, type)));
+          (ordinal, node) -> threads.execute(() -> poll.ask(admin, ordinal, node, request)));
     }
     return poll;
   }
 
   private void ask(
-      NodeAdminClient admin, int ordinal, AdminEndpoint node, String path, Class<T> type) {
+      NodeAdminClient admin, int ordinal, AdminEndpoint node, AdminRequest<T> request) {
     try {
-      AdminResponse answer = admin.get(node, path);
+      AdminResponse<T> answer = admin.send(node, request);
       if (answer.isSuccess()) {
-        answers.put(ordinal, answer.as(type));
+        answers.put(ordinal, answer.value());
         return;
       }
       if (answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
         unverified.put(ordinal, "it doesn't take the operator's certificate");
       }
-      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), path, answer.why());
+      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), request.http().target(), answer.why());
     } catch (IOException e) {
       distrust(e).ifPresent(why -> unverified.put(ordinal, why));
-      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), path, e.toString());
+      LOG.log(Level.DEBUG, "{0}{1}: {2}", node.address(), request.http().target(), e.toString());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.observe;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.api.KVCluster;
@@ -103,7 +104,7 @@ public final class Observer {
         unverified.put(pod.getKey(), String.valueOf(e.getMessage()));
       }
     }
-    NodePoll<StatusInfo> poll = NodePoll.of(admin, running, "/admin/status", StatusInfo.class);
+    NodePoll<StatusInfo> poll = NodePoll.of(admin, running, AdminRoutes.STATUS.of());
     unverified.putAll(poll.unverified());
     SortedMap<Integer, StatusInfo> statuses = poll.answers();
     Optional<ConfigMap> record =
@@ -121,7 +122,7 @@ public final class Observer {
         .keySet()
         .removeIf(each -> Objects.requireNonNull(statuses.get(each)).clusterId().isEmpty());
     SortedMap<Integer, ClusterInfo> clusters =
-        NodePoll.of(admin, joined, "/admin/cluster", ClusterInfo.class).answers();
+        NodePoll.of(admin, joined, AdminRoutes.CLUSTER.of()).answers();
     Optional<Integer> best = best(clusters);
     ObservedState observedState =
         new ObservedState(

@@ -2,8 +2,7 @@ package dev.kvorum.operator.reconcile;
 
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.ClusterInfo.Topology;
 import dev.kvorum.operator.api.KVCluster;
@@ -80,10 +79,7 @@ final class ClusterTopology {
   }
 
   private Optional<Step.Refuse> send(Topology wanted, AdminEndpoint contact) throws IOException {
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    wanted.machines().forEach(body.putObject("machines")::put);
-    body.put("spreadOverZones", wanted.spreadOverZones());
-    AdminResponse answer = admin.put(contact, "/admin/topology", body.toString());
+    AdminResponse<?> answer = admin.send(contact, AdminRoutes.SET_TOPOLOGY.with(wanted));
     if (answer.isSuccess() || answer.isNotAvailable()) {
       return Optional.empty();
     }

@@ -42,7 +42,7 @@ final class ComparisonCondition {
     List<String> suspects = new ArrayList<>();
     for (ClusterInfo.Shard shard : cluster.shards()) {
       shard.replicas().stream()
-          .filter(ClusterInfo.Replica::suspect)
+          .filter(replica -> replica.suspect().orElse(false))
           .flatMap(replica -> cluster.node(replica.node()).stream())
           .map(
               node -> "shard %s on %s".formatted(shard.id(), ObjectNames.pod(name, node.ordinal())))

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.client.admin.OperationList;
 import dev.kvorum.operator.api.KVClusterStatus.ReceiptView;
@@ -29,7 +30,7 @@ final class LastOperation {
     }
     try {
       OperationList all =
-          admin.get(observation.contact().get(), "/admin/operations").as(OperationList.class);
+          admin.send(observation.contact().get(), AdminRoutes.OPERATIONS.of()).value();
       return Stream.concat(all.running().stream(), all.ended().stream())
           .filter(OperationInfo::isReshard)
           .flatMap(
@@ -45,7 +46,10 @@ final class LastOperation {
     return new ReceiptView(
         "%s %s to %s, %s"
             .formatted(
-                operation.kind(), operation.keyspace(), operation.shards(), operation.state()),
+                operation.kind(),
+                operation.keyspace().orElse(""),
+                operation.shards().orElse(0),
+                operation.state()),
         receipt.requests(),
         receipt.failed(),
         receipt.longestPauseMillis(),

@@ -2,9 +2,9 @@ package dev.kvorum.operator.reconcile;
 
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.PreferredZones;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.TopologySpread;
 import dev.kvorum.operator.observe.AdminEndpoint;
@@ -73,9 +73,8 @@ final class LeaderZones {
     List<String> machines = observed.nodes().stream().map(ClusterInfo.Node::zone).toList();
     List<String> wanted = machinesIn(zones, machines);
     if (!wanted.equals(observed.leaderZones())) {
-      ObjectNode body = JsonNodeFactory.instance.objectNode();
-      wanted.forEach(body.putArray("zones")::add);
-      AdminResponse answer = admin.put(contact, "/admin/leader-zones", body.toString());
+      AdminResponse<?> answer =
+          admin.send(contact, AdminRoutes.SET_LEADER_ZONES.with(new PreferredZones(wanted)));
       if (UNSUPPORTED_STATUSES.contains(answer.status())) {
         return unmet(
             Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0 or later: " + answer.why());

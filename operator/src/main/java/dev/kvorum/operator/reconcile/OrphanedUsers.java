@@ -1,5 +1,6 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.TokenInfo;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.client.admin.UserList;
@@ -56,7 +57,7 @@ final class OrphanedUsers {
           .filter(user -> !user.isMarkedForDeletion())
           .forEach(user -> users.remove(user.user()));
       for (String user : users) {
-        AdminResponse answer = admin.delete(node, "/admin/users/" + user);
+        AdminResponse<?> answer = admin.send(node, AdminRoutes.REMOVE_USER.of(user));
         if (answer.isSuccess()) {
           events.publish(
               cluster,
@@ -84,12 +85,12 @@ final class OrphanedUsers {
   }
 
   private Set<String> usersWithOperatorToken(AdminEndpoint node) throws IOException {
-    AdminResponse answer = admin.get(node, "/admin/users");
+    AdminResponse<UserList> answer = admin.send(node, AdminRoutes.USERS.of());
     if (!answer.isSuccess() && !answer.isNotAvailable()) {
       throw new IOException(answer.why());
     }
     Set<String> users = new TreeSet<>();
-    for (UserInfo user : answer.as(UserList.class).users()) {
+    for (UserInfo user : answer.value().users()) {
       for (TokenInfo token : user.tokens()) {
         if (token.note().equals(ObjectNames.TOKEN_NOTE)) {
           users.add(user.name());

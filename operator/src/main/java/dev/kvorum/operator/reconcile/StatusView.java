@@ -200,7 +200,7 @@ final class StatusView {
     long lag = 0;
     for (ClusterInfo.Replica replica : shard.replicas()) {
       replicas.add(name(replica.node()));
-      lag = Math.max(lag, replica.lag());
+      lag = Math.max(lag, replica.lag().orElse(0L));
     }
     return new ShardView(
         shard.id(),

@@ -1,5 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BootstrapRecordObject;
@@ -74,7 +76,8 @@ final class StepExecutor {
         case Step.Drain drain -> drain(drain, observation);
         case Step.Undrain undrain -> undrain(undrain, observation);
         case Step.Remove remove ->
-            answered(step, admin.delete(contact(observation), "/admin/nodes/" + remove.node()));
+            answered(
+                step, admin.send(contact(observation), AdminRoutes.REMOVE_NODE.of(remove.node())));
         case Step.Discard discard -> discard(discard, observation);
       };
     } catch (KubernetesClientException e) {
@@ -219,8 +222,8 @@ final class StepExecutor {
       return StepOutcome.waiting(Reason.OVERTAKEN, "a pod was evicted meanwhile");
     }
     if (step.permitOf().isPresent()) {
-      AdminResponse permit =
-          admin.post(contact(observation), "/admin/nodes/" + step.permitOf().get() + "/permit");
+      AdminResponse<?> permit =
+          admin.send(contact(observation), AdminRoutes.PERMIT_STOP.of(step.permitOf().get()));
       if (permit.status() == 409) {
         return StepOutcome.waiting(
             Reason.NO_PERMIT,
@@ -267,9 +270,7 @@ final class StepExecutor {
   }
 
   private StepOutcome reshard(Step.Reshard step, Observation observation) throws IOException {
-    AdminResponse answer =
-        admin.put(
-            contact(observation), "/admin/keyspaces/default", "{\"shards\":" + step.shards() + "}");
+    AdminResponse<?> answer = resize(observation, Optional.of(step.shards()), Optional.empty());
     return answer.status() == 409
         ? StepOutcome.refused(new Step.Refuse(Reason.SHARDS_REFUSED, answer.why()))
         : answered(step, answer);
@@ -277,8 +278,9 @@ final class StepExecutor {
 
   /** Nodes before 0.3.0, which report no topology, say that the factor can never change. */
   private StepOutcome replicate(Step.Replicate step, Observation observation) throws IOException {
-    String body = "{\"replicationFactor\":" + step.replicationFactor() + "}";
-    AdminResponse answer = admin.put(contact(observation), "/admin/keyspaces/default", body);
+
+    AdminResponse<?> answer =
+        resize(observation, Optional.empty(), Optional.of(step.replicationFactor()));
     if (!answer.isRefusal() && !answer.isNotAvailable()) {
       return answered(step, answer);
     }
@@ -288,15 +290,22 @@ final class StepExecutor {
         new Step.Refuse(Reason.REPLICATION_REFUSED, step.because() + ": " + why));
   }
 
+  private AdminResponse<?> resize(
+      Observation observation, Optional<Integer> shards, Optional<Integer> replicas)
+      throws IOException {
+    return admin.send(
+        contact(observation),
+        AdminRoutes.PUT_KEYSPACE.with(KeyspaceSettings.ofSize(shards, replicas), "default"));
+  }
+
   private StepOutcome drain(Step.Drain step, Observation observation) throws IOException {
     journalWriter.draining(observation.record().orElseThrow(), OptionalInt.of(step.ordinal()));
-    return answered(
-        step, admin.post(contact(observation), "/admin/nodes/" + step.node() + "/drain"));
+    return answered(step, admin.send(contact(observation), AdminRoutes.DRAIN_NODE.of(step.node())));
   }
 
   private StepOutcome undrain(Step.Undrain step, Observation observation) throws IOException {
     for (String node : step.nodes()) {
-      AdminResponse answer = admin.post(contact(observation), "/admin/nodes/" + node + "/undrain");
+      AdminResponse<?> answer = admin.send(contact(observation), AdminRoutes.UNDRAIN_NODE.of(node));
       if (!answer.isSuccess()) {
         return StepOutcome.failed(step, answer.why());
       }
@@ -328,7 +337,7 @@ final class StepExecutor {
         options.build());
   }
 
-  private static StepOutcome answered(Step step, AdminResponse answer) {
+  private static StepOutcome answered(Step step, AdminResponse<?> answer) {
     return answer.isSuccess() ? StepOutcome.done(step) : StepOutcome.failed(step, answer.why());
   }
 

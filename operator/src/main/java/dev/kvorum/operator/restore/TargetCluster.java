@@ -1,9 +1,9 @@
 package dev.kvorum.operator.restore;
 
+import dev.kvorum.client.admin.AdminRoute;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
-import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.admin.RestoreInfo;
-import dev.kvorum.client.admin.RestoreList;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec.KeyspaceId;
@@ -23,27 +23,26 @@ import java.util.Set;
 record TargetCluster(KVCluster resource, ClusterNodes nodes) {
 
   Optional<RestoreInfo> recordOf(KVRestore restore) throws IOException {
-    return get("/admin/restores")
-        .as(RestoreList.class)
+    return get(AdminRoutes.RESTORES)
         .find(RestoreJob.recordName(restore), RestoreJob.backupIds(restore).getFirst());
   }
 
   List<KeyspaceInfo> keyspaces() throws IOException {
-    return get("/admin/keyspaces").as(KeyspaceList.class).keyspaces();
+    return get(AdminRoutes.KEYSPACES).keyspaces();
   }
 
   /** The ids of the cluster, and of those of these keyspaces that it has. */
   Replacement idsOf(Set<String> names) throws IOException {
     return new Replacement(
-        get("/admin/status").body().path("clusterId").asText(),
+        get(AdminRoutes.STATUS).clusterId().orElse(""),
         keyspaces().stream()
             .filter(each -> names.contains(each.name()))
             .map(each -> new KeyspaceId(each.name(), each.id()))
             .toList());
   }
 
-  private AdminResponse get(String path) throws IOException {
-    AdminResponse response = nodes.ask(resource, (admin, node) -> admin.get(node, path));
+  private <A> A get(AdminRoute<Void, A> route) throws IOException {
+    AdminResponse<A> response = nodes.ask(resource, route.of());
     if (response.status() == HttpURLConnection.HTTP_BAD_METHOD || response.isNotAvailable()) {
       throw new IOException(
           "a KVRestore needs nodes from 0.3.0 on: change the cluster's spec.image");
@@ -51,6 +50,6 @@ record TargetCluster(KVCluster resource, ClusterNodes nodes) {
     if (!response.isSuccess()) {
       throw new IOException(response.why());
     }
-    return response;
+    return response.value();
   }
 }

@@ -1,9 +1,6 @@
 package dev.kvorum.operator.user;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies.UserRights;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserSpec;
@@ -11,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,39 +16,31 @@ import java.util.Set;
  *
  * @param body of a request that makes the user or replaces its rights
  */
-record DesiredUser(String name, ObjectNode body) {
-
+record DesiredUser(String name, UserRights body) {
   static DesiredUser of(KVUser user) {
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    ArrayNode grants = body.putArray("grants");
-    for (KVUserSpec.Grant grant : user.getSpec().grants()) {
-      ArrayNode may =
-          grants
-              .addObject()
-              .put("keyspace", grant.keyspace())
-              .put("prefix", Objects.requireNonNullElse(grant.prefix(), ""))
-              .putArray("may");
-      grant.may().stream().distinct().forEach(right -> may.add(word(right)));
-    }
-    if (user.getSpec().admin() != null) {
-      body.put("admin", word(user.getSpec().admin()));
-    }
-    return new DesiredUser(user.user(), body);
+    return new DesiredUser(
+        user.user(),
+        new UserRights(
+            user.getSpec().grants().stream().map(DesiredUser::grant).toList(),
+            Optional.ofNullable(user.getSpec().admin()).map(DesiredUser::word)));
   }
 
-  String path() {
-    return "/admin/users/" + name;
+  private static UserInfo.Grant grant(KVUserSpec.Grant grant) {
+    return new UserInfo.Grant(
+        grant.keyspace(),
+        Objects.requireNonNullElse(grant.prefix(), ""),
+        grant.may().stream().distinct().map(DesiredUser::word).toList());
   }
 
   /** Whether a user has exactly these rights, in whatever order. */
   boolean isMetBy(UserInfo current) {
-    UserInfo wanted = AdminJson.read(body, UserInfo.class);
-    return rights(wanted).equals(rights(current)) && wanted.admin().equals(current.admin());
+    return rights(body.grants()).equals(rights(current.grants()))
+        && body.admin().equals(current.admin());
   }
 
-  private static Set<List<String>> rights(UserInfo user) {
+  private static Set<List<String>> rights(List<UserInfo.Grant> grants) {
     Set<List<String>> rights = new HashSet<>();
-    for (UserInfo.Grant grant : user.grants()) {
+    for (UserInfo.Grant grant : grants) {
       for (String may : grant.may()) {
         rights.add(List.of(grant.keyspace(), grant.prefix(), may));
       }

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.user;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
@@ -112,7 +113,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
   private UserState sync(KVUser user, KVCluster cluster, Context<KVUser> context)
       throws IOException {
     List<Pod> pods = nodes.pods(cluster);
-    UserSync sync = new UserSync(request -> nodes.ask(cluster, pods, request), user);
+    UserSync sync = new UserSync(nodes, cluster, pods, user);
     ConnectionKeys connection =
         ConnectionKeys.of(
             cluster,
@@ -162,7 +163,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
       if (cluster.isEmpty()) {
         return Optional.empty();
       }
-      if (!new UserSync(request -> nodes.ask(cluster.get(), request), user).mayRemove()) {
+      if (!new UserSync(nodes, cluster.get(), nodes.pods(cluster.get()), user).mayRemove()) {
         events.publish(
             user,
             Level.WARNING,
@@ -170,8 +171,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
             "user %s is not removed: this resource was not accepted for it".formatted(user.user()));
         return Optional.empty();
       }
-      String path = DesiredUser.of(user).path();
-      AdminResponse end = nodes.ask(cluster.get(), (admin, node) -> admin.delete(node, path));
+      AdminResponse<?> end = nodes.ask(cluster.get(), AdminRoutes.REMOVE_USER.of(user.user()));
       if (end.isSuccess()) {
         events.publish(
             cluster.get(),

@@ -48,7 +48,7 @@ record UserState(
   }
 
   /** The state after a node's answer that is no success. */
-  static UserState of(AdminResponse failure) {
+  static UserState of(AdminResponse<?> failure) {
     if (failure.isNotAvailable()) {
       return refused(
           "NotAvailable",
@@ -60,7 +60,7 @@ record UserState(
   }
 
   /** The pods that an answer names as silent. */
-  static List<String> silentNodes(String cluster, AdminResponse answer) {
+  static List<String> silentNodes(String cluster, AdminResponse<?> answer) {
     return answer.as(AccessChange.class).silentNodes().stream()
         .map(node -> ObjectNames.pod(cluster, node.ordinal()))
         .toList();

@@ -1,20 +1,24 @@
 package dev.kvorum.operator.user;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.CreatedToken;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
-import dev.kvorum.operator.observe.ClusterNodes.NodeRequest;
+import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Optional;
 
 /** Gives one user its rights, and its Secret a valid token. */
@@ -22,16 +26,15 @@ final class UserSync {
 
   private static final Logger LOG = System.getLogger(UserSync.class.getName());
 
-  /** Sends a request to a node of the user's cluster. */
-  interface Nodes {
-    AdminResponse ask(NodeRequest request) throws IOException;
-  }
-
-  private final Nodes nodes;
+  private final ClusterNodes nodes;
+  private final KVCluster cluster;
+  private final List<Pod> pods;
   private final KVUser user;
   private final DesiredUser desired;
 
-  UserSync(Nodes nodes, KVUser user) {
+  UserSync(ClusterNodes nodes, KVCluster cluster, List<Pod> pods, KVUser user) {
+    this.cluster = cluster;
+    this.pods = pods;
     this.nodes = nodes;
     this.user = user;
     this.desired = DesiredUser.of(user);
@@ -50,8 +53,8 @@ final class UserSync {
    * @param onAccepted runs once the user has its rights, and before it gets a token
    */
   UserState rightsAndToken(TokenSecret secret, Runnable onAccepted) throws IOException {
-    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
-    UserInfo current = read.as(UserInfo.class);
+    AdminResponse<UserInfo> read = ask(AdminRoutes.USER.of(desired.name()));
+    UserInfo current = read.value();
     if (read.isSuccess() && wouldTakeOverUnasked(current)) {
       return UserState.refused(
           Reason.NAME_TAKEN.word(),
@@ -67,13 +70,13 @@ final class UserSync {
       secret.update();
       return ready(plan.kept().orElseThrow(), read);
     }
-    AdminResponse written = putRights(read);
+    AdminResponse<UserInfo> written = putRights(read);
     if (!written.isSuccess()) {
       return UserState.of(written);
     }
     onAccepted.run();
     Optional<String> restored = secret.restoredToken();
-    return restored.isPresent() && !hasOperatorToken(written.as(UserInfo.class))
+    return restored.isPresent() && !hasOperatorToken(written.value())
         ? restore(restored.get(), written, secret)
         : settleTokens(written, secret);
   }
@@ -91,18 +94,18 @@ final class UserSync {
    * Gives a user that has no token of the operator the one of its restored Secret. A user that has
    * one has got it later: the Secret's token was replaced, perhaps after a leak, and stays revoked.
    */
-  private UserState restore(String token, AdminResponse before, TokenSecret secret)
+  private UserState restore(String token, AdminResponse<UserInfo> before, TokenSecret secret)
       throws IOException {
-    AdminResponse added = addToken(tokenRequest().put("token", token));
+    AdminResponse<CreatedToken> added = addToken(Optional.of(token));
     if (added.isSuccess()) {
-      log("has token " + added.as(CreatedToken.class).id() + " of its restored Secret");
+      log("has token " + added.value().id() + " of its restored Secret");
     } else if (added.isRefusal()) {
       log("can't get the token of its restored Secret: " + added.why());
     } else {
       return UserState.of(added);
     }
     // A repeated request is refused too, so only the answer to another write tells the result.
-    AdminResponse written = putRights(before);
+    AdminResponse<UserInfo> written = putRights(before);
     return written.isSuccess() ? settleTokens(written, secret) : UserState.of(written);
   }
 
@@ -114,9 +117,9 @@ final class UserSync {
     if (UserState.wasReady(user)) {
       return true;
     }
-    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
+    AdminResponse<UserInfo> read = ask(AdminRoutes.USER.of(desired.name()));
     if (read.isSuccess()) {
-      UserInfo current = read.as(UserInfo.class);
+      UserInfo current = read.value();
       return desired.isMetBy(current) || hasOperatorToken(current);
     }
     if (read.status() == HttpURLConnection.HTTP_NOT_FOUND || read.isNotAvailable()) {
@@ -132,26 +135,27 @@ final class UserSync {
    * @return the state if that fails
    */
   Optional<UserState> rightsAlone() throws IOException {
-    AdminResponse read = nodes.ask((admin, node) -> admin.get(node, desired.path()));
-    return read.isSuccess() && !desired.isMetBy(read.as(UserInfo.class))
+    AdminResponse<UserInfo> read = ask(AdminRoutes.USER.of(desired.name()));
+    return read.isSuccess() && !desired.isMetBy(read.value())
         ? Optional.of(putRights(read)).filter(answer -> !answer.isSuccess()).map(UserState::of)
         : Optional.empty();
   }
 
-  private AdminResponse putRights(AdminResponse read) throws IOException {
-    AdminResponse written =
-        nodes.ask((admin, node) -> admin.put(node, desired.path(), desired.body().toString()));
-    if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.as(UserInfo.class)))) {
-      log("has the rights " + desired.body());
+  private AdminResponse<UserInfo> putRights(AdminResponse<UserInfo> read) throws IOException {
+    AdminResponse<UserInfo> written =
+        ask(AdminRoutes.PUT_USER.with(desired.body(), desired.name()));
+    if (written.isSuccess() && !(read.isSuccess() && desired.isMetBy(read.value()))) {
+      log("has the rights " + AdminJson.write(desired.body()));
     }
     return written;
   }
 
-  private UserState settleTokens(AdminResponse written, TokenSecret secret) throws IOException {
-    TokenPlan plan = TokenPlan.of(written.as(UserInfo.class), secret.tokenId());
-    AdminResponse last = written;
+  private UserState settleTokens(AdminResponse<UserInfo> written, TokenSecret secret)
+      throws IOException {
+    TokenPlan plan = TokenPlan.of(written.value(), secret.tokenId());
+    AdminResponse<?> last = written;
     for (String id : plan.revoked()) {
-      AdminResponse revoked = nodes.ask((admin, node) -> admin.delete(node, "/admin/tokens/" + id));
+      AdminResponse<?> revoked = ask(AdminRoutes.REVOKE_TOKEN.of(id));
       if (revoked.isSuccess()) {
         last = revoked;
         log("has lost token " + id + ", which its Secret doesn't have");
@@ -169,24 +173,26 @@ final class UserSync {
   /** A token that doesn't reach the Secret is revoked by the next reconciliation. */
   private UserState newToken(TokenSecret secret) throws IOException {
     secret.checkWritable();
-    AdminResponse made = addToken(tokenRequest());
+    AdminResponse<CreatedToken> made = addToken(Optional.empty());
     if (!made.isSuccess()) {
       return UserState.of(made);
     }
-    CreatedToken token = made.as(CreatedToken.class);
+    CreatedToken token = made.value();
     secret.write(token.token());
     String id = token.id();
     log("has the new token " + id);
     return ready(id, made);
   }
 
-  private AdminResponse addToken(ObjectNode request) throws IOException {
-    return nodes.ask(
-        (admin, node) -> admin.post(node, desired.path() + "/tokens", request.toString()));
+  private AdminResponse<CreatedToken> addToken(Optional<String> token) throws IOException {
+    return ask(
+        AdminRoutes.ADD_TOKEN.with(
+            new AdminBodies.NewToken(ObjectNames.TOKEN_NOTE, Optional.empty(), token),
+            desired.name()));
   }
 
-  private static ObjectNode tokenRequest() {
-    return JsonNodeFactory.instance.objectNode().put("note", ObjectNames.TOKEN_NOTE);
+  private <A> AdminResponse<A> ask(AdminRequest<A> request) throws IOException {
+    return nodes.ask(cluster, pods, request);
   }
 
   private static boolean hasOperatorToken(UserInfo user) {
@@ -196,7 +202,7 @@ final class UserSync {
   /**
    * @param last a node that has confirmed the last change has all before it, too
    */
-  private UserState ready(String tokenId, AdminResponse last) {
+  private UserState ready(String tokenId, AdminResponse<?> last) {
     return UserState.ready(tokenId, UserState.silentNodes(user.getSpec().cluster(), last));
   }
 

@@ -38,28 +38,27 @@ class DesiredKeyspaceTest {
 
   @Test
   void aRequestHasWhatTheSpecNames() {
-    assertEquals("{}", of("").body().toString());
+    assertEquals("{}", body(""));
     assertEquals("other", of("name: other").name());
     assertEquals(
         "{\"shards\":4,\"defaultTtl\":\"30m\",\"history\":\"1h\",\"quotaBytes\":10737418240,\"engine\":\"lmdb\",\"replicationFactor\":1}",
-        of("shards: 4, defaultTtl: 30m, history: 1h, quota: 10Gi, engine: lmdb, replicationFactor:"
-                + " 1")
-            .body()
-            .toString());
+        body(
+            "shards: 4, defaultTtl: 30m, history: 1h, quota: 10Gi, engine: lmdb, replicationFactor:"
+                + " 1"));
   }
 
   @Test
   void durationsOfGoAreSentAsOldNodesParseThem() {
     assertEquals(
         "{\"defaultTtl\":\"720h\",\"history\":\"90m\"}",
-        of("defaultTtl: 720h0m0s, history: 1h30m").body().toString());
+        body("defaultTtl: 720h0m0s, history: 1h30m"));
     assertTrue(isMet("defaultTtl: 0.5h, history: 1h0m0s"));
     assertFalse(isMet("defaultTtl: 30m0.5s"));
   }
 
   @Test
   void aLeaderlessKeyspaceIsAskedFor() {
-    assertEquals("{\"mode\":\"leaderless\"}", of("mode: leaderless").body().toString());
+    assertEquals("{\"mode\":\"leaderless\"}", body("mode: leaderless"));
     assertFalse(isMet("mode: leaderless"));
     assertTrue(isMet("mode: raft"));
   }
@@ -76,5 +75,9 @@ class DesiredKeyspaceTest {
     assertFalse(isMet("quota: '0'"));
     assertFalse(isMet("engine: memory"));
     assertFalse(isMet("replicationFactor: 1"));
+  }
+
+  private static String body(String spec) {
+    return AdminJson.write(of(spec).body()).toString();
   }
 }

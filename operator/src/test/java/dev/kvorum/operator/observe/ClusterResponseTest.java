@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.StatusInfo;
+import dev.kvorum.client.admin.StopPermit;
 import dev.kvorum.operator.plan.ObservedState.Cluster;
 import dev.kvorum.operator.plan.ObservedState.Member;
 import java.io.IOException;
@@ -94,10 +95,10 @@ class ClusterResponseTest {
 
   @Test
   void refusalIsToldInTheNodesWords() throws IOException {
-    AdminResponse refused = new AdminResponse(409, golden("not-safe-to-stop.json"));
+    var refused = new AdminResponse<>(409, golden("not-safe-to-stop.json"), StopPermit.class);
     assertFalse(refused.isSuccess());
     assertEquals("shard 1: node 9 lacks 31 entries", refused.why());
-    assertEquals("HTTP 500", new AdminResponse(500, JSON.nullNode()).why());
+    assertEquals("HTTP 500", new AdminResponse<>(500, JSON.nullNode(), StopPermit.class).why());
   }
 
   private static Cluster cluster(JsonNode json) {

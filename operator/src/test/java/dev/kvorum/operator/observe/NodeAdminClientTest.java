@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.client.admin.AdminRoutes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +36,8 @@ class NodeAdminClientTest {
           Duration.ofMinutes(5),
           () ->
               assertThrows(
-                  IOException.class, () -> new NodeAdminClient().get(address, "/admin/cluster")));
+                  IOException.class,
+                  () -> new NodeAdminClient().send(address, AdminRoutes.CLUSTER.of())));
     } finally {
       node.stop(0);
     }
@@ -77,7 +79,7 @@ class NodeAdminClientTest {
               IOException.class,
               () ->
                   new NodeAdminClient()
-                      .post(AdminEndpoint.plain(address), "/admin/nodes/7/permit"));
+                      .send(AdminEndpoint.plain(address), AdminRoutes.PERMIT_STOP.of("7")));
       assertEquals(
           "the answer of %s to POST /admin/nodes/7/permit is not from a node (%s), so the outcome is unknown: check for a proxy or service mesh before the admin port"
               .formatted(address, shown),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
@@ -73,7 +74,8 @@ class ClusterTopologyTest {
   /** Otherwise each change would be logged as a failure, though the nodes have it. */
   @Test
   void theConfirmationCountsAsANodesAnswer() throws IOException {
-    assertTrue(new NodeAdminClient().put(node.endpoint(), "/admin/topology", "{}").isSuccess());
+    assertTrue(
+        new NodeAdminClient().send(node.endpoint(), AdminRoutes.SET_TOPOLOGY.of()).isSuccess());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.access;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

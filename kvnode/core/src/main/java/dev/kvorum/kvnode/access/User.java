@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.access;
 
+import dev.kvorum.client.admin.AdminLevel;
 import java.util.List;
 import java.util.regex.Pattern;
 

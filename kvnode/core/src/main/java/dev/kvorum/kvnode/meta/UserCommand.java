@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.AccessState;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.kvorum.client.admin.AdminLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

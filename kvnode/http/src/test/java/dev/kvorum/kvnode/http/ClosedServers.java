@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.tls.ClientTls;
 import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.access.AccessMode;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.access.AccessMode;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.ClusterState;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.access.AccessMode;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.Token;

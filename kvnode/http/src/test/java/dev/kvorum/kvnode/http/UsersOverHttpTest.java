@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.access.AccessState;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.http.RawConnection.Response;

@@ -1,23 +1,19 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AccessChange;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.PlainTransport;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
-import dev.kvorum.client.http.RetryPolicy;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +25,10 @@ import java.util.Optional;
  */
 public final class AdminClient {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /** Nodes may restart during a change, and a restarted one may not know of it yet. */
+  private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration PROGRESS_PAUSE = Duration.ofMillis(300);
   private static final String IF_UNKNOWN =
       "The outcome is unknown. 'kv status' and 'kv operations' show what has begun; asking for the same again does no harm.";
 
@@ -48,7 +47,7 @@ public final class AdminClient {
   }
 
   /** The newest state of the cluster that a node has. */
-  JsonNode cluster() {
+  AdminAnswer<ClusterInfo> cluster() {
     return newest().orElseThrow(this::whyNoState);
   }
 
@@ -74,40 +73,27 @@ public final class AdminClient {
   }
 
   /** The newest state of the cluster; empty where no node that belongs to a cluster answers. */
-  public Optional<JsonNode> newest() {
+  public Optional<AdminAnswer<ClusterInfo>> newest() {
     refusal = Optional.empty();
     failures.clear();
-    Optional<JsonNode> newest = Optional.empty();
-    long newestVersion = -1;
+    Optional<AdminAnswer<ClusterInfo>> newest = Optional.empty();
     for (Endpoint endpoint : List.copyOf(endpoints)) {
-      Optional<JsonNode> told = cluster(endpoint);
-      long version = versionOf(told);
-      if (version > newestVersion) {
-        newest = told;
-        newestVersion = version;
-        endpoints.remove(endpoint);
-        endpoints.addFirst(endpoint);
+      try {
+        AdminAnswer<ClusterInfo> told = sendTo(List.of(endpoint), AdminRoutes.CLUSTER.of());
+        if (newest.isEmpty() || told.value().version() > newest.get().value().version()) {
+          newest = Optional.of(told);
+          endpoints.remove(endpoint);
+          endpoints.addFirst(endpoint);
+        }
+      } catch (CallFailedException failed) {
+        note(failed.failure().orElseThrow());
       }
     }
     return newest;
   }
 
   ClusterInfo clusterInfo() {
-    return AdminJson.read(cluster(), ClusterInfo.class);
-  }
-
-  private static long versionOf(Optional<JsonNode> cluster) {
-    return cluster.map(told -> AdminJson.read(told, ClusterInfo.class).version()).orElse(-1L);
-  }
-
-  private Optional<JsonNode> cluster(Endpoint endpoint) {
-    try {
-      return Optional.of(
-          send(List.of(endpoint), Request.get("/admin/cluster"), RetryPolicies.once()));
-    } catch (RequestFailedException failed) {
-      note(failed.failure());
-      return Optional.empty();
-    }
+    return cluster().value();
   }
 
   private void note(Failure failure) {
@@ -133,48 +119,41 @@ public final class AdminClient {
     return List.copyOf(endpoints);
   }
 
-  /** As {@link #get}, for a caller that can do without the answer. */
-  JsonNode tryGet(String path) throws RequestFailedException {
-    return send(endpoints(), Request.get(path), RetryPolicies.once());
-  }
-
-  JsonNode get(String path) {
-    return send(Request.get(path));
+  /** As {@link #send}, for a caller that can do without the answer. */
+  <A> AdminAnswer<A> trySend(AdminRequest<A> request) throws CallFailedException {
+    return sendTo(endpoints(), request);
   }
 
   /**
-   * Reads the progress of a change that a node has accepted, and retries through restarts.
+   * Reads the progress of a change that a node has accepted, also through restarts.
    *
    * @param change for the message if that fails: the outcome is then unknown
    */
-  JsonNode poll(String path, String change, String advice) {
+  <A> AdminAnswer<A> poll(AdminRequest<A> request, String change, String advice) {
+    return new ProgressPoller(System.err, PROGRESS_PAUSE)
+        .until(
+            poller -> {
+              try {
+                return Optional.of(trySend(request));
+              } catch (CallFailedException failed) {
+                if (poller.hasWaited(PROGRESS_TIMEOUT)) {
+                  throw new CommandFailedException(
+                      ExitCode.UNKNOWN,
+                      change + " may still be running: " + failed.getMessage(),
+                      advice);
+                }
+                newest();
+                return Optional.empty();
+              }
+            });
+  }
+
+  /** Sends the request once. */
+  <A> AdminAnswer<A> send(AdminRequest<A> request) {
     try {
-      return send(endpoints(), Request.get(path), RetryPolicies.progress(this::newestFirst));
-    } catch (RequestFailedException failed) {
-      throw new CommandFailedException(
-          ExitCode.UNKNOWN, change + " may still be running: " + failed.getMessage(), advice);
-    }
-  }
-
-  private Endpoints newestFirst() {
-    newest();
-    return new Endpoints(endpoints(), timeout);
-  }
-
-  JsonNode send(String method, String path) {
-    return send(Request.of(method, path));
-  }
-
-  JsonNode send(String method, String path, JsonNode body) {
-    byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
-    return send(Request.of(method, path, bytes));
-  }
-
-  JsonNode send(Request request) {
-    try {
-      return send(endpoints(), request, RetryPolicies.once());
-    } catch (RequestFailedException failed) {
-      throw switch (failed.failure()) {
+      return trySend(request);
+    } catch (CallFailedException failed) {
+      throw switch (failed.failure().orElseThrow()) {
         case Failure.Unreachable nobody ->
             new CommandFailedException(
                 ExitCode.FAILED,
@@ -182,7 +161,7 @@ public final class AdminClient {
                 "Nothing was sent. Is a cluster running? --admin or KVORUM_ADMIN say where its admin ports"
                     + " are.");
         case Failure.Lost lost ->
-            isRead(request)
+            request.isRead()
                 ? new CommandFailedException(
                     ExitCode.FAILED, lost.reason(), "Reading changes nothing: try again.")
                 : new CommandFailedException(ExitCode.UNKNOWN, lost.reason(), IF_UNKNOWN);
@@ -191,32 +170,23 @@ public final class AdminClient {
     }
   }
 
-  private JsonNode send(List<Endpoint> nodes, Request request, RetryPolicy policy)
-      throws RequestFailedException {
-    return json(new RetryLoop(new Endpoints(nodes, timeout)).send(request, policy).body());
+  private <A> AdminAnswer<A> sendTo(List<Endpoint> nodes, AdminRequest<A> request)
+      throws CallFailedException {
+    return AdminAnswer.read(
+        PlainTransport.once(new Endpoints(nodes, timeout), request.http()),
+        request.route().answer());
   }
 
-  private static CommandFailedException refused(Request request, Failure.Answered answered) {
+  private static CommandFailedException refused(
+      AdminRequest<?> request, Failure.Answered answered) {
     ProblemDetail problem = answered.detail();
     if (problem.isFailedCondition() || problem.type().matches("(keyspace|user|token)-not-found")) {
-      SilentNodes.refuseIfAny(problem, json(answered.body()));
+      SilentNodes.refuseIfAny(
+          problem, AdminAnswer.read(answered.body(), AccessChange.class).value());
       return RequestFailures.of(problem, ExitCode.NOT_FOUND);
     }
-    return isRead(request)
+    return request.isRead()
         ? RequestFailures.of(problem)
         : RequestFailures.ofWrite(problem, IF_UNKNOWN);
-  }
-
-  private static boolean isRead(Request request) {
-    return request.method().equals("GET");
-  }
-
-  private static JsonNode json(byte[] body) {
-    try {
-      return JSON.readTree(body);
-    } catch (IOException e) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "the answer is not JSON", "Is this an admin port?");
-    }
   }
 }

@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -24,13 +22,13 @@ final class ClusterListing {
       BiFunction<ClusterInfo, NodeNames, String> table,
       CommandEnvironment commandEnvironment) {
     AdminClient client = target.client(commandEnvironment);
-    JsonNode answer = client.cluster();
-    ClusterInfo cluster = AdminJson.read(answer, ClusterInfo.class);
+    AdminAnswer<ClusterInfo> answer = client.cluster();
+    ClusterInfo cluster = answer.value();
     commandEnvironment
         .out()
         .print(
             output.isJson()
-                ? answer.path(part) + "\n"
+                ? answer.json().path(part) + "\n"
                 : table.apply(cluster, NodeNames.of(client, cluster)));
     return ExitCode.OK;
   }

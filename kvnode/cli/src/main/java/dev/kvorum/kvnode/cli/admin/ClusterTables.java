@@ -74,16 +74,16 @@ public final class ClusterTables {
     if (!replica.isVoter()) {
       remarks.add(replica.standing());
     }
-    if (replica.suspect()) {
+    if (replica.suspect().orElse(false)) {
       remarks.add("suspect");
     }
     if (replica.isSilent()) {
       remarks.add("silent");
     }
-    if (replica.lag() > 0) {
-      remarks.add("lag=" + replica.lag());
+    if (replica.lag().orElse(0L) > 0) {
+      remarks.add("lag=" + replica.lag().orElseThrow());
     }
-    if (replica.adopting()) {
+    if (replica.adopting().orElse(false)) {
       remarks.add("copying");
     }
     String name = names.of(replica.node());
@@ -131,11 +131,13 @@ public final class ClusterTables {
         .map(ComparisonText::verdict)
         .ifPresent(text::append);
     for (ClusterInfo.Node node : cluster.nodes()) {
-      if (node.diskFull()) {
+      if (node.diskFull().orElse(false)) {
         text.append(
             "The disk of %s is full (%d of %d MiB are free): delete keys, enlarge its volume, or add a node%n"
                 .formatted(
-                    names.of(node.id()), node.diskFreeBytes() >> 20, node.diskBytes() >> 20));
+                    names.of(node.id()),
+                    node.diskFreeBytes().orElse(0L) >> 20,
+                    node.diskBytes().orElse(0L) >> 20));
       }
       if (!node.state().equals("member")) {
         text.append(
@@ -199,16 +201,17 @@ public final class ClusterTables {
 
   static String what(OperationInfo operation, NodeNames names) {
     return switch (operation.kind()) {
-      case "reshard" -> operation.keyspace() + " to " + operation.shards();
-      case "merge" -> operation.donor() + " into " + operation.receiver();
+      case "reshard" -> operation.keyspace().orElse("") + " to " + operation.shards().orElse(0);
+      case "merge" -> operation.donor().orElse("") + " into " + operation.receiver().orElse("");
       default ->
           operation.replaces().isPresent()
-              ? "shard %s anew on %s".formatted(operation.shard(), names.of(operation.to()))
+              ? "shard %s anew on %s"
+                  .formatted(operation.shard().orElse(""), names.of(operation.to().orElse("")))
               : "shard %s from %s to %s"
                   .formatted(
-                      operation.shard(),
+                      operation.shard().orElse(""),
                       operation.from().map(names::of).orElse("nowhere"),
-                      names.of(operation.to()));
+                      names.of(operation.to().orElse("")));
     };
   }
 
@@ -232,7 +235,7 @@ public final class ClusterTables {
         .progress()
         .ifPresent(
             progress -> text.append("phase %s: %s%n".formatted(operation.phase(), progress)));
-    text.append(waiting(operation.waiting()));
+    text.append(waiting(operation.waiting().orElse(List.of())));
     operation
         .receipt()
         .ifPresent(receipt -> text.append(impact(receipt, begunAtMillis(operation))));

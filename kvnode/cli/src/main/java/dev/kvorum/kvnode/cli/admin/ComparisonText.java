@@ -57,7 +57,7 @@ final class ComparisonText {
   static String result(ComparisonInfo comparison, NodeNames names, String kv) {
     StringBuilder text = new StringBuilder();
     Map<String, List<String>> failed = new LinkedHashMap<>();
-    for (ComparisonInfo.Shard shard : comparison.shards()) {
+    for (ComparisonInfo.Shard shard : comparison.shards().orElse(List.of())) {
       shard
           .failure()
           .ifPresent(why -> failed.computeIfAbsent(why, _ -> new ArrayList<>()).add(shard.id()));
@@ -79,11 +79,12 @@ final class ComparisonText {
         new StringBuilder(
             "shard %s of %s differs on %s%n"
                 .formatted(shard.id(), shard.keyspace(), String.join(", ", nodes)));
-    for (ComparisonInfo.Key key : shard.keys()) {
-      String shown = key.key().map(PrintableText::escaped).orElse(key.key64() + " (base64url)");
+    for (ComparisonInfo.Key key : shard.keys().orElse(List.of())) {
+      String shown =
+          key.key().map(PrintableText::escaped).orElse(key.key64().orElse("") + " (base64url)");
       text.append("  %s %s%n".formatted(key.kind(), shown));
     }
-    if (shard.onlySuspects()) {
+    if (shard.onlySuspects().orElse(false)) {
       return text
           + "  no majority agrees: find out which replica is right, transfer the leadership to it, and replace the others\n";
     }

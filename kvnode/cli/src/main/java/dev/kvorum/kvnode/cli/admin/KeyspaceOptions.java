@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.kvnode.text.SizeText;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
@@ -45,13 +44,8 @@ final class KeyspaceOptions {
     }
   }
 
-  /** The members of a request that has those that were given. */
-  ObjectNode json() {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    shards.ifPresent(number -> json.put("shards", number));
-    ttl.ifPresent(time -> json.put("defaultTtl", time));
-    history.ifPresent(time -> json.put("history", time));
-    quota.ifPresent(bytes -> json.put("quotaBytes", bytes));
-    return json;
+  KeyspaceSettings with(
+      Optional<String> mode, Optional<String> engine, Optional<Integer> replicas) {
+    return new KeyspaceSettings(shards, ttl, history, quota, mode, engine, replicas);
   }
 }

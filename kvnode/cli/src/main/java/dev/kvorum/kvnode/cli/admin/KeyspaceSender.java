@@ -1,19 +1,18 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
-import dev.kvorum.client.http.KeyTarget;
-import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import java.nio.charset.StandardCharsets;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /** Sends a request about a keyspace, and waits until it is carried out. */
 record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment) {
@@ -23,65 +22,62 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns the answer; one of a resharding has the operation that was begun. */
-  JsonNode put(String name, String condition, JsonNode body) {
+  AdminAnswer<KeyspaceInfo> put(String name, String condition, KeyspaceSettings settings) {
     return settled(
-        client.send(
-            new Request(
-                "PUT",
-                path(name),
-                Map.of(condition, "*"),
-                body.toString().getBytes(StandardCharsets.UTF_8))));
+        AdminRoutes.PUT_KEYSPACE.with(settings, checked(name)).withHeader(condition, "*"));
   }
 
-  /** The path of a keyspace by its name or id. */
-  static String path(String keyspace) {
+  /**
+   * @param keyspace a name or an id
+   */
+  static String checked(String keyspace) {
     if (keyspace.isEmpty()) {
       throw CommandFailedException.usage("the keyspace has no name", "");
     }
-    return Keyspaces.PATH + "/" + encoded(keyspace);
+    return keyspace;
   }
 
-  /** A text as it may stand in a path or a query. */
-  static String encoded(String text) {
-    return KeyTarget.queryValue(text.getBytes(StandardCharsets.UTF_8));
+  /** Sends the request, and waits while its keyspace is made, changed or closed. */
+  AdminAnswer<KeyspaceInfo> settled(AdminRequest<KeyspaceInfo> request) {
+    var last = new AtomicReference<>(client.send(request));
+    return new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL)
+        .until(
+            poller -> {
+              KeyspaceInfo now = last.get().value();
+              if (!UNDER_WAY.contains(now.phase())) {
+                return Optional.of(last.get());
+              }
+              poller.print("keyspace %s: %s%n".formatted(now.name(), now.phase()));
+              if (poller.hasWaited(TIMEOUT)) {
+                throw new CommandFailedException(
+                    ExitCode.UNKNOWN,
+                    "keyspace " + now.name() + " is still " + now.phase(),
+                    "It goes on by itself. 'kv status' shows what it waits for.");
+              }
+              Optional<AdminAnswer<KeyspaceInfo>> next =
+                  find(
+                      client.poll(
+                          AdminRoutes.KEYSPACES.of(),
+                          "the change",
+                          "'kv keyspaces list' shows the keyspace's phase."),
+                      each -> each.id().equals(now.id()));
+              next.ifPresentOrElse(last::set, () -> checkMayBeDeleted(now));
+              return Optional.of(last.get())
+                  .filter(each -> next.isEmpty() || !UNDER_WAY.contains(each.value().phase()));
+            });
   }
 
-  /** Waits while a keyspace is made, changed or closed. */
-  JsonNode settled(JsonNode answer) {
-    JsonNode json = answer;
-    KeyspaceInfo now = AdminJson.read(json, KeyspaceInfo.class);
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    String phase = "";
-    while (UNDER_WAY.contains(now.phase())) {
-      if (!now.phase().equals(phase)) {
-        phase = now.phase();
-        commandEnvironment.err().println("keyspace " + now.name() + ": " + phase);
-      }
-      if (System.nanoTime() - deadline >= 0) {
-        throw new CommandFailedException(
-            ExitCode.UNKNOWN,
-            "keyspace " + now.name() + " is still " + phase,
-            "It goes on by itself. 'kv status' shows what it waits for.");
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      Optional<JsonNode> next = find(now.id());
-      if (next.isEmpty()) {
-        checkMayBeDeleted(now);
-        return json;
-      }
-      json = next.get();
-      now = AdminJson.read(json, KeyspaceInfo.class);
-    }
-    return json;
-  }
-
-  /** Returns the node's own JSON, for {@code --json}. */
-  private Optional<JsonNode> find(String id) {
-    return client
-        .poll(Keyspaces.PATH, "the change", "'kv keyspaces list' shows the keyspace's phase.")
+  /**
+   * @param answer one that lists keyspaces
+   */
+  static Optional<AdminAnswer<KeyspaceInfo>> find(
+      AdminAnswer<?> answer, Predicate<KeyspaceInfo> isWanted) {
+    return answer
+        .json()
         .path("keyspaces")
         .valueStream()
-        .filter(keyspace -> AdminJson.read(keyspace, KeyspaceInfo.class).id().equals(id))
+        .map(json -> AdminAnswer.of(json, KeyspaceInfo.class))
+        .filter(each -> isWanted.test(each.value()))
         .findFirst();
   }
 

@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
       "  kv keyspaces undrop 3"
     })
 public final class Keyspaces implements Runnable {
-  static final String PATH = "/admin/keyspaces";
 
   @Mixin private HelpOption help;
   @Spec private CommandSpec spec;

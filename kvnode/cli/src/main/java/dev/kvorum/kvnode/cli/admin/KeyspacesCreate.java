@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -65,15 +64,13 @@ final class KeyspacesCreate implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ObjectNode body = options.json();
-    engine.ifPresent(kind -> body.put("engine", kind));
-    mode.ifPresent(text -> body.put("mode", text));
-    replicas.ifPresent(number -> body.put("replicationFactor", number));
     AdminClient client = target.newestClient(commandEnvironment);
-    JsonNode made = new KeyspaceSender(client, commandEnvironment).put(name, "If-None-Match", body);
+    AdminAnswer<KeyspaceInfo> made =
+        new KeyspaceSender(client, commandEnvironment)
+            .put(name, "If-None-Match", options.with(mode, engine, replicas));
     commandEnvironment
         .out()
-        .println(output.isJson() ? made.toString() : "keyspace " + name + " is there");
+        .println(output.isJson() ? made.json().toString() : "keyspace " + name + " is there");
     return ExitCode.OK.number();
   }
 }

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -57,33 +56,30 @@ final class KeyspacesDrop implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
-    String path = KeyspaceSender.path(name);
+    String keyspace = KeyspaceSender.checked(name);
     if (!isConfirmed) {
-      confirm(AdminJson.read(client.get(path), KeyspaceInfo.class));
+      confirm(client.send(AdminRoutes.KEYSPACE.of(keyspace)).value());
     }
-    JsonNode dropped =
+    AdminAnswer<KeyspaceInfo> dropped =
         new KeyspaceSender(client, commandEnvironment)
             .settled(
-                client.send(
-                    "DELETE",
-                    "%s?confirm=%s&keep=%s"
-                        .formatted(
-                            path, KeyspaceSender.encoded(name), KeyspaceSender.encoded(keep))));
+                AdminRoutes.DROP_KEYSPACE
+                    .of(keyspace)
+                    .withParameter("confirm", keyspace)
+                    .withParameter("keep", keep));
     commandEnvironment
         .out()
-        .println(
-            output.isJson()
-                ? dropped.toString()
-                : text(AdminJson.read(dropped, KeyspaceInfo.class)));
+        .println(output.isJson() ? dropped.json().toString() : text(dropped.value()));
     return ExitCode.OK.number();
   }
 
   private static String text(KeyspaceInfo dropped) {
     String id = dropped.id();
-    return dropped.deletedInHours() == 0
+    long hours = dropped.deletedInHours().orElse(0L);
+    return hours == 0
         ? "keyspace " + id + " is deleted"
         : "dropped; its data is kept for %s hours. To restore it: kv keyspaces undrop %s"
-            .formatted(dropped.deletedInHours(), id);
+            .formatted(hours, id);
   }
 
   private void confirm(KeyspaceInfo keyspace) {

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -40,13 +39,13 @@ final class KeyspacesList implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
-    JsonNode answer = client.get(Keyspaces.PATH);
+    AdminAnswer<KeyspaceList> answer = client.send(AdminRoutes.KEYSPACES.of());
     commandEnvironment
         .out()
         .print(
             output.isJson()
-                ? answer.path("keyspaces") + "\n"
-                : table(AdminJson.read(answer, KeyspaceList.class).keyspaces()));
+                ? answer.json().path("keyspaces") + "\n"
+                : table(answer.value().keyspaces()));
     return ExitCode.OK.number();
   }
 
@@ -95,8 +94,8 @@ final class KeyspacesList implements Callable<Integer> {
   private static String phase(KeyspaceInfo keyspace) {
     String phase = keyspace.phase();
     return switch (phase) {
-      case "dropped" -> "dropped, deleted in " + keyspace.deletedInHours() + " h";
-      case "active" -> keyspace.full() ? "full" : phase;
+      case "dropped" -> "dropped, deleted in " + keyspace.deletedInHours().orElse(0L) + " h";
+      case "active" -> keyspace.full().orElse(false) ? "full" : phase;
       default -> phase;
     };
   }

@@ -1,7 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -50,19 +51,19 @@ final class KeyspacesSet implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ObjectNode body = options.json();
-    replicas.ifPresent(number -> body.put("replicationFactor", number));
-    if (body.isEmpty()) {
+    KeyspaceSettings body = options.with(Optional.empty(), Optional.empty(), replicas);
+    if (AdminJson.write(body).isEmpty()) {
       throw CommandFailedException.usage(
           "there is nothing to set", "Give --shards, --replicas, --ttl, --history or --quota.");
     }
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
-    JsonNode changed = new KeyspaceSender(client, commandEnvironment).put(name, "If-Match", body);
+    JsonNode changed =
+        new KeyspaceSender(client, commandEnvironment).put(name, "If-Match", body).json();
     boolean reshards = WaitingCommand.operationIn(changed).isPresent();
     if (replicas.isPresent() && waitingCommand.waits()) {
       JsonNode replicated =
-          new ReplicationWaiter(client, commandEnvironment).await(name, replicas.get());
+          new ReplicationWaiter(client, commandEnvironment).await(name, replicas.get()).json();
       changed = reshards ? changed : replicated;
     }
     if (reshards) {

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -47,19 +47,16 @@ final class KeyspacesUndrop implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
-    JsonNode restored =
+    AdminRequest<KeyspaceInfo> request = AdminRoutes.UNDROP_KEYSPACE.of(KeyspaceSender.checked(id));
+    AdminAnswer<KeyspaceInfo> restored =
         new KeyspaceSender(client, commandEnvironment)
-            .settled(
-                client.send(
-                    "POST",
-                    KeyspaceSender.path(id) + (replaces ? "/undrop?replace=true" : "/undrop")));
+            .settled(replaces ? request.withParameter("replace", true) : request);
     commandEnvironment
         .out()
         .println(
             output.isJson()
-                ? restored.toString()
-                : "keyspace %s is there again"
-                    .formatted(AdminJson.read(restored, KeyspaceInfo.class).name()));
+                ? restored.json().toString()
+                : "keyspace %s is there again".formatted(restored.value().name()));
     return ExitCode.OK.number();
   }
 }

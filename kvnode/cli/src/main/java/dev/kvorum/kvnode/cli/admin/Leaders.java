@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -50,12 +49,14 @@ public final class Leaders implements Callable<Integer> {
   @Override
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
-    JsonNode answer = client.cluster();
-    ClusterInfo cluster = AdminJson.read(answer, ClusterInfo.class);
+    AdminAnswer<ClusterInfo> answer = client.cluster();
+    ClusterInfo cluster = answer.value();
     commandEnvironment
         .out()
         .print(
-            output.isJson() ? json(answer) + "\n" : text(cluster, NodeNames.of(client, cluster)));
+            output.isJson()
+                ? json(answer.json()) + "\n"
+                : text(cluster, NodeNames.of(client, cluster)));
     return ExitCode.OK.number();
   }
 
@@ -66,7 +67,7 @@ public final class Leaders implements Callable<Integer> {
   private static String text(ClusterInfo cluster, NodeNames names) {
     var table = new TextTable("NODE", "ZONE", "LEADS", "TO A MAJORITY");
     for (ClusterInfo.Node node : cluster.nodes()) {
-      long micros = node.majorityRoundTripMicros();
+      long micros = node.majorityRoundTripMicros().orElse(0L);
       table.row(
           names.of(node.id()),
           ClusterTables.orDash(node.zone()),

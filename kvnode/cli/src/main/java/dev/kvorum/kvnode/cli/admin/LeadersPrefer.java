@@ -1,9 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.PreferredZones;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -58,15 +55,16 @@ final class LeadersPrefer implements Callable<Integer> {
     if (none != zones.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "give either zones or --none");
     }
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    zones.forEach(body.putArray("zones")::add);
-    JsonNode answer = target.client(commandEnvironment).send("PUT", "/admin/leader-zones", body);
+    AdminAnswer<PreferredZones> answer =
+        target
+            .client(commandEnvironment)
+            .send(AdminRoutes.SET_LEADER_ZONES.with(new PreferredZones(zones)));
     commandEnvironment
         .out()
         .println(
             output.isJson()
-                ? answer.toString()
-                : Leaders.preference(AdminJson.read(answer, PreferredZones.class).zones()));
+                ? answer.json().toString()
+                : Leaders.preference(answer.value().zones()));
     return ExitCode.OK.number();
   }
 }

@@ -1,18 +1,18 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,12 +50,13 @@ final class NodesDrain implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
-    client.send("POST", "/admin/nodes/" + resolvedNode.id() + "/drain");
+    client.send(AdminRoutes.DRAIN_NODE.of(resolvedNode.id()));
     if (noWait) {
       commandEnvironment.out().println(resolvedNode.name() + " is being drained");
       return ExitCode.OK.number();
     }
-    await(client, resolvedNode);
+    new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL)
+        .until(poller -> onceEmpty(client, resolvedNode, poller));
     commandEnvironment
         .out()
         .println(
@@ -67,35 +68,25 @@ final class NodesDrain implements Callable<Integer> {
     return ExitCode.OK.number();
   }
 
-  private void await(AdminClient client, NodeOption.ResolvedNode resolvedNode) {
-    String said = "";
-    while (true) {
-      Optional<ClusterInfo> cluster =
-          client.newest().map(json -> AdminJson.read(json, ClusterInfo.class));
-      Optional<ClusterInfo.Node> now = cluster.flatMap(known -> known.node(resolvedNode.id()));
-      if (cluster.isPresent() && now.isEmpty()) {
-        return; // it was removed, so it was empty
-      }
-      if (now.filter(known -> known.replicas() == 0).isPresent()) {
-        return;
-      }
-      String line =
-          now.map(known -> line(resolvedNode.name(), known, cluster.get()))
-              .orElseGet(
-                  () ->
-                      "waiting: " + PrintableText.escaped(client.whyNoState().getMessage()) + "\n");
-      if (!line.equals(said)) {
-        commandEnvironment.err().print(line);
-        said = line;
-      }
-      if (now.filter(known -> !known.isDraining()).isPresent()) {
-        throw new CommandFailedException(
-            ExitCode.FAILED,
-            resolvedNode.name() + " is no longer being drained",
-            "The drain was cancelled.");
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+  private static Optional<ClusterInfo> onceEmpty(
+      AdminClient client, NodeOption.ResolvedNode resolvedNode, ProgressPoller poller) {
+    Optional<ClusterInfo> cluster = client.newest().map(AdminAnswer::value);
+    if (cluster.isEmpty()) {
+      poller.print("waiting: " + PrintableText.escaped(client.whyNoState().getMessage()) + "\n");
+      return Optional.empty();
     }
+    Optional<ClusterInfo.Node> now = cluster.get().node(resolvedNode.id());
+    if (now.isEmpty() || now.get().replicas() == 0) {
+      return cluster; // one that was removed was empty
+    }
+    poller.print(line(resolvedNode.name(), now.get(), cluster.get()));
+    if (!now.get().isDraining()) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          resolvedNode.name() + " is no longer being drained",
+          "The drain was cancelled.");
+    }
+    return Optional.empty();
   }
 
   private static String line(String name, ClusterInfo.Node node, ClusterInfo cluster) {

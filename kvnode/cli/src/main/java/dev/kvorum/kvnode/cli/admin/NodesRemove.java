@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.RemovedNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -39,7 +42,8 @@ final class NodesRemove implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
-    client.send("DELETE", "/admin/nodes/" + resolvedNode.id() + (lost ? "?lost=true" : ""));
+    AdminRequest<RemovedNode> request = AdminRoutes.REMOVE_NODE.of(resolvedNode.id());
+    client.send(lost ? request.withParameter("lost", true) : request);
     commandEnvironment.out().println(resolvedNode.name() + " has left the cluster");
     return ExitCode.OK.number();
   }

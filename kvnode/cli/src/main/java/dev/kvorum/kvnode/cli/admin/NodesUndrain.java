@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -29,7 +30,7 @@ final class NodesUndrain implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
-    client.send("POST", "/admin/nodes/" + resolvedNode.id() + "/undrain");
+    client.send(AdminRoutes.UNDRAIN_NODE.of(resolvedNode.id()));
     commandEnvironment.out().println(resolvedNode.name() + " takes replicas again");
     return ExitCode.OK.number();
   }

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.client.admin.OperationList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -53,17 +52,15 @@ public final class Operations implements Callable<Integer> {
     }
     AdminClient client = target.client(commandEnvironment);
     NodeNames names = NodeNames.of(client);
-    String path = "/admin/operations" + id.map(one -> "/" + one).orElse("");
-    JsonNode answer = abort ? client.send("DELETE", path) : client.get(path);
-    if (output.isJson()) {
-      commandEnvironment.out().println(answer);
+    if (id.isEmpty()) {
+      AdminAnswer<OperationList> all = client.send(AdminRoutes.OPERATIONS.of());
+      commandEnvironment.out().print(output.isJson() ? all.json() + "\n" : all(all.value(), names));
     } else {
+      AdminAnswer<OperationInfo> one =
+          client.send((abort ? AdminRoutes.ABORT_OPERATION : AdminRoutes.OPERATION).of(id.get()));
       commandEnvironment
           .out()
-          .print(
-              id.isPresent()
-                  ? ClusterTables.receipt(AdminJson.read(answer, OperationInfo.class), names)
-                  : all(AdminJson.read(answer, OperationList.class), names));
+          .print(output.isJson() ? one.json() + "\n" : ClusterTables.receipt(one.value(), names));
     }
     return ExitCode.OK.number();
   }

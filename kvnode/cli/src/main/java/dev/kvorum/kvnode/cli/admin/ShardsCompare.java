@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -9,10 +9,11 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,7 +30,7 @@ import picocli.CommandLine.Mixin;
       "After Ctrl-C the comparison goes on, and 'kv status' shows its verdict."
     })
 final class ShardsCompare implements Callable<Integer> {
-  private static final String PATH = "/admin/comparison";
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -51,13 +52,15 @@ final class ShardsCompare implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     NodeNames names = NodeNames.of(client);
-    long round = AdminJson.read(client.send("POST", PATH), ComparisonInfo.class).round();
-    JsonNode answer = await(round, client, names);
-    ComparisonInfo result = AdminJson.read(answer, ComparisonInfo.class);
+    long round = client.send(AdminRoutes.COMPARE.of()).value().round();
+    AdminAnswer<ComparisonInfo> answer =
+        new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL)
+            .until(poller -> onceEnded(round, client, names, poller));
+    ComparisonInfo result = answer.value();
     String kv = ShellQuoting.kv(commandEnvironment);
     commandEnvironment
         .out()
-        .print(output.isJson() ? answer + "\n" : ComparisonText.result(result, names, kv));
+        .print(output.isJson() ? answer.json() + "\n" : ComparisonText.result(result, names, kv));
     if (result.isEqual()) {
       return ExitCode.OK.number();
     }
@@ -65,32 +68,25 @@ final class ShardsCompare implements Callable<Integer> {
   }
 
   /** A node that hasn't heard of the round yet still shows the verdict of the last one. */
-  private JsonNode await(long round, AdminClient client, NodeNames names) {
-    String said = "";
-    long movedNanos = System.nanoTime();
-    while (true) {
-      JsonNode answer = poll(client, PATH);
-      ComparisonInfo now = AdminJson.read(answer, ComparisonInfo.class);
-      if (now.round() >= round && !now.running()) {
-        return answer;
-      }
-      ClusterInfo cluster = AdminJson.read(poll(client, "/admin/cluster"), ClusterInfo.class);
-      String lines = ComparisonText.progress(now, cluster, names);
-      if (now.round() >= round && !lines.equals(said)) {
-        commandEnvironment.err().print(lines);
-        said = lines;
-        movedNanos = System.nanoTime();
-      }
-      if (!isHeldUp(cluster)) {
-        movedNanos = System.nanoTime();
-      } else if (System.nanoTime() - movedNanos > STALL_MAX.toNanos()) {
-        throw new CommandFailedException(
-            ExitCode.FAILED,
-            "the comparison waits for a silent node or a blocked operation",
-            "It goes on by itself. See: " + ShellQuoting.kv(commandEnvironment) + " status");
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+  private Optional<AdminAnswer<ComparisonInfo>> onceEnded(
+      long round, AdminClient client, NodeNames names, ProgressPoller poller) {
+    AdminAnswer<ComparisonInfo> answer = poll(client, AdminRoutes.COMPARISON.of());
+    ComparisonInfo now = answer.value();
+    if (now.round() >= round && !now.running()) {
+      return Optional.of(answer);
     }
+    ClusterInfo cluster = poll(client, AdminRoutes.CLUSTER.of()).value();
+    boolean hasMoved =
+        now.round() >= round && poller.print(ComparisonText.progress(now, cluster, names));
+    if (hasMoved || !isHeldUp(cluster)) {
+      poller.restartClock();
+    } else if (poller.hasWaited(STALL_MAX)) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          "the comparison waits for a silent node or a blocked operation",
+          "It goes on by itself. See: " + ShellQuoting.kv(commandEnvironment) + " status");
+    }
+    return Optional.empty();
   }
 
   private static boolean isHeldUp(ClusterInfo cluster) {
@@ -98,8 +94,8 @@ final class ShardsCompare implements Callable<Integer> {
         || !cluster.operations().isEmpty() && !cluster.waiting().isEmpty();
   }
 
-  private JsonNode poll(AdminClient client, String path) {
+  private <A> AdminAnswer<A> poll(AdminClient client, AdminRequest<A> request) {
     return client.poll(
-        path, "the comparison", "See: " + ShellQuoting.kv(commandEnvironment) + " status");
+        request, "the comparison", "See: " + ShellQuoting.kv(commandEnvironment) + " status");
   }
 }

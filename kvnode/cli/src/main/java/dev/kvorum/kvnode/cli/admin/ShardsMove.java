@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -59,12 +59,8 @@ final class ShardsMove implements Callable<Integer> {
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
     NodeNames names = NodeNames.of(client, cluster);
-    ObjectNode ends =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("from", names.id(from, cluster))
-            .put("to", names.id(to, cluster));
-    JsonNode answer = client.send("POST", "/admin/shards/" + shard + "/move", ends);
+    var ends = new AdminBodies.Move(names.id(from, cluster), names.id(to, cluster));
+    JsonNode answer = client.send(AdminRoutes.MOVE_REPLICA.with(ends, shard)).json();
     return waitingCommand.follow(answer, names, client, output, commandEnvironment).number();
   }
 }

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -50,8 +50,9 @@ final class ShardsReplace implements Callable<Integer> {
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
     NodeNames names = NodeNames.of(client, cluster);
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("node", names.id(node, cluster));
-    JsonNode answer = client.send("POST", "/admin/shards/" + shard + "/replace", body);
+    var body = new AdminBodies.OnNode(names.id(node, cluster));
+    JsonNode answer =
+        client.send(AdminRoutes.REPLACE_REPLICA.with(body, Long.toString(shard))).json();
     commandEnvironment
         .err()
         .printf(

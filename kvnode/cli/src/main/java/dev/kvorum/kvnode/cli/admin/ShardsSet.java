@@ -1,11 +1,12 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +54,11 @@ final class ShardsSet implements Callable<Integer> {
     NodeNames names = NodeNames.of(client);
     JsonNode answer =
         new KeyspaceSender(client, commandEnvironment)
-            .put(keyspace, "If-Match", JsonNodeFactory.instance.objectNode().put("shards", shards));
+            .put(
+                keyspace,
+                "If-Match",
+                KeyspaceSettings.ofSize(Optional.of(shards), Optional.empty()))
+            .json();
     if (WaitingCommand.operationIn(answer).isPresent()) {
       return waitingCommand.follow(answer, names, client, output, commandEnvironment).number();
     }

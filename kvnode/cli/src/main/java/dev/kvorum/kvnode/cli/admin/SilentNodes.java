@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AccessChange;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -20,8 +18,8 @@ final class SilentNodes {
    *
    * @param risk what these nodes do until they hear of the change
    */
-  static int report(JsonNode answer, String risk, CommandEnvironment commandEnvironment) {
-    List<AccessChange.Node> silent = AdminJson.read(answer, AccessChange.class).silentNodes();
+  static int report(
+      List<AccessChange.Node> silent, String risk, CommandEnvironment commandEnvironment) {
     for (AccessChange.Node node : silent) {
       commandEnvironment
           .err()
@@ -33,8 +31,8 @@ final class SilentNodes {
   }
 
   /** Fails where a user or a token doesn't exist any more, but some node may not know that. */
-  static void refuseIfAny(ProblemDetail problem, JsonNode document) {
-    List<AccessChange.Node> silent = AdminJson.read(document, AccessChange.class).silentNodes();
+  static void refuseIfAny(ProblemDetail problem, AccessChange change) {
+    List<AccessChange.Node> silent = change.silentNodes();
     if (!silent.isEmpty()) {
       throw new CommandFailedException(
           ExitCode.NOT_EVERYWHERE,

@@ -1,9 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -72,7 +70,7 @@ public final class Status implements Callable<Integer> {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       // An unreachable cluster doesn't end the watch: its return is what the user waits for.
       List<AdminResponse> answers = ports.ask();
-      Optional<JsonNode> cluster = client.newest();
+      Optional<AdminAnswer<ClusterInfo>> cluster = client.newest();
       Optional<CommandFailedException> refusal =
           cluster.isEmpty() ? client.refusal() : Optional.empty();
       if (refusal.isPresent()) {
@@ -99,7 +97,9 @@ public final class Status implements Callable<Integer> {
   }
 
   private void print(
-      List<AdminResponse> answers, Optional<JsonNode> cluster, StatusWarnings warnings) {
+      List<AdminResponse> answers,
+      Optional<AdminAnswer<ClusterInfo>> cluster,
+      StatusWarnings warnings) {
     commandEnvironment
         .out()
         .print(
@@ -107,7 +107,7 @@ public final class Status implements Callable<Integer> {
                 ? json(answers, cluster, warnings) + "\n"
                 : StatusTables.of(answers, warnings.members())
                     + cluster
-                        .map(json -> AdminJson.read(json, ClusterInfo.class))
+                        .map(AdminAnswer::value)
                         .map(
                             told ->
                                 ClusterTables.changes(
@@ -118,7 +118,9 @@ public final class Status implements Callable<Integer> {
   }
 
   private static ObjectNode json(
-      List<AdminResponse> answers, Optional<JsonNode> cluster, StatusWarnings warnings) {
+      List<AdminResponse> answers,
+      Optional<AdminAnswer<ClusterInfo>> cluster,
+      StatusWarnings warnings) {
     ObjectNode document = new ObjectMapper().createObjectNode();
     ObjectNode told = document.putObject("answers");
     ObjectNode silent = document.putObject("silent");
@@ -128,7 +130,7 @@ public final class Status implements Callable<Integer> {
         case AdminResponse.Failure from -> silent.put(from.endpoint().toString(), from.why());
       }
     }
-    cluster.ifPresent(newest -> document.set("cluster", newest));
+    cluster.ifPresent(newest -> document.set("cluster", newest.json()));
     warnings.json().ifPresent(all -> document.set("warnings", all));
     return document;
   }

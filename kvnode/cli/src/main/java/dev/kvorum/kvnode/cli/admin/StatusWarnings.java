@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.WarningList;
-import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.Member;
 import java.time.Duration;
@@ -35,11 +35,14 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
         try {
           JsonNode overview =
               new AdminClient(List.of(answer.endpoint()), TIMEOUT)
-                  .tryGet("/admin/overview?since=now");
+                  .trySend(AdminRoutes.OVERVIEW.of().withParameter("since", "now"))
+                  .json();
           return new StatusWarnings(Optional.of(overview), Optional.empty());
-        } catch (RequestFailedException failed) {
-          if (!(failed.failure() instanceof Failure.Answered answered
-              && STATUSES_OF_OLD_NODES.contains(answered.detail().status()))) {
+        } catch (CallFailedException failed) {
+          if (failed
+              .problem()
+              .filter(problem -> STATUSES_OF_OLD_NODES.contains(problem.status()))
+              .isEmpty()) {
             failure = Optional.of(failed.getMessage());
           }
         }

@@ -1,9 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.CreatedToken;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Durations;
@@ -51,18 +50,17 @@ final class TokensCreate implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("note", note);
-    expires.ifPresent(time -> body.put("expiresInSeconds", time.toSeconds()));
-    String path = Users.path(user) + "/tokens";
-    JsonNode answer = target.newestClient(commandEnvironment).send("POST", path, body);
-    CreatedToken made = AdminJson.read(answer, CreatedToken.class);
-    commandEnvironment.out().println(output.isJson() ? answer.toString() : made.token());
+    var body = new AdminBodies.NewToken(note, expires.map(Duration::toSeconds), Optional.empty());
+    AdminRequest<CreatedToken> request = AdminRoutes.ADD_TOKEN.with(body, Users.checked(user));
+    AdminAnswer<CreatedToken> answer = target.newestClient(commandEnvironment).send(request);
+    CreatedToken made = answer.value();
+    commandEnvironment.out().println(output.isJson() ? answer.json().toString() : made.token());
     commandEnvironment
         .err()
         .printf(
             "token %s of user %s works until %s%n",
             made.id(), user, made.expiresAt().orElse("it is revoked"));
-    SilentNodes.report(answer, "refuses the token", commandEnvironment);
+    SilentNodes.report(made.silentNodes(), "refuses the token", commandEnvironment);
     return ExitCode.OK.number();
   }
 }

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RevokedToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -41,15 +40,16 @@ final class TokensRevoke implements Callable<Integer> {
           "this is no token's id",
           "The id is the 12 characters after kvt_; 'kv users list' shows all ids.");
     }
-    JsonNode revoked =
-        target.newestClient(commandEnvironment).send("DELETE", "/admin/tokens/" + id);
+    AdminAnswer<RevokedToken> revoked =
+        target.newestClient(commandEnvironment).send(AdminRoutes.REVOKE_TOKEN.of(id));
     commandEnvironment
         .out()
         .println(
             output.isJson()
-                ? revoked.toString()
+                ? revoked.json().toString()
                 : "token %s of user %s is revoked"
-                    .formatted(id, AdminJson.read(revoked, RevokedToken.class).user()));
-    return SilentNodes.report(revoked, "may still take the token", commandEnvironment);
+                    .formatted(id, revoked.value().user().orElse("")));
+    return SilentNodes.report(
+        revoked.value().silentNodes(), "may still take the token", commandEnvironment);
   }
 }

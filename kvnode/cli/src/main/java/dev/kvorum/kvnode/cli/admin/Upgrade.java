@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -31,8 +30,6 @@ import picocli.CommandLine.Mixin;
     })
 public final class Upgrade implements Callable<Integer> {
 
-  static final String PATH = "/admin/upgrade";
-
   private final CommandEnvironment commandEnvironment;
 
   @Mixin private AdminTarget target;
@@ -52,11 +49,13 @@ public final class Upgrade implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
-    JsonNode answer = client.get(PATH);
-    UpgradeInfo upgrade = AdminJson.read(answer, UpgradeInfo.class);
+    AdminAnswer<UpgradeInfo> answer = client.send(AdminRoutes.UPGRADE.of());
     commandEnvironment
         .out()
-        .print(output.isJson() ? answer + "\n" : text(upgrade, NodeNames.of(client, cluster)));
+        .print(
+            output.isJson()
+                ? answer.json() + "\n"
+                : text(answer.value(), NodeNames.of(client, cluster)));
     return ExitCode.OK.number();
   }
 

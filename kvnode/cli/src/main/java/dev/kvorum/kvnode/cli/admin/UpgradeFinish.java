@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -33,12 +32,13 @@ final class UpgradeFinish implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode upgrade = target.client(commandEnvironment).send("POST", Upgrade.PATH);
+    UpgradeInfo upgrade =
+        target.client(commandEnvironment).send(AdminRoutes.FINISH_UPGRADE.of()).value();
     commandEnvironment
         .out()
         .printf(
             "the cluster uses feature level %s; older versions can't join it any more%n",
-            AdminJson.read(upgrade, UpgradeInfo.class).level());
+            upgrade.level());
     return ExitCode.OK.number();
   }
 }

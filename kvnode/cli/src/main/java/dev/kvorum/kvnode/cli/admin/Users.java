@@ -29,8 +29,6 @@ import picocli.CommandLine.Spec;
     })
 public final class Users implements Runnable {
 
-  static final String PATH = "/admin/users";
-
   @Mixin private HelpOption help;
   @Spec private CommandSpec spec;
 
@@ -43,11 +41,11 @@ public final class Users implements Runnable {
         .addSubcommand(new UsersRemove(commandEnvironment));
   }
 
-  static String path(String user) {
+  static String checked(String user) {
     if (!User.isName(user)) {
       throw CommandFailedException.usage("this is no user's name", "A name " + User.NAME_FORM);
     }
-    return PATH + "/" + user;
+    return user;
   }
 
   @Override

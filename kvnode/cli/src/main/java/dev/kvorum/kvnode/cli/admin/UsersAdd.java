@@ -1,12 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UserInfo;
-import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -60,21 +57,18 @@ final class UsersAdd implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    ArrayNode all = body.putArray("grants");
-    grants.forEach(grant -> all.add(GrantText.parse(grant)));
-    level.ifPresent(text -> body.put("admin", text));
+    var body = new AdminBodies.UserRights(grants.stream().map(GrantText::parse).toList(), level);
     refuseLevelAsUrl();
-    String path = Users.path(name);
+    AdminRequest<UserInfo> request = AdminRoutes.PUT_USER.with(body, Users.checked(name));
     AdminClient client = target.newestClient(commandEnvironment);
     Optional<String> before =
-        AdminJson.read(client.get(Users.PATH), UserList.class).users().stream()
+        client.send(AdminRoutes.USERS.of()).value().users().stream()
             .filter(known -> known.name().equals(name))
             .map(UsersAdd::rights)
             .findFirst();
-    JsonNode answer = client.send("PUT", path, body);
-    UserInfo user = AdminJson.read(answer, UserInfo.class);
-    commandEnvironment.out().println(output.isJson() ? answer.toString() : summary(user));
+    AdminAnswer<UserInfo> answer = client.send(request);
+    UserInfo user = answer.value();
+    commandEnvironment.out().println(output.isJson() ? answer.json().toString() : summary(user));
     before
         .filter(former -> !former.equals(rights(user)))
         .ifPresent(former -> commandEnvironment.err().println("this replaces " + former));
@@ -83,7 +77,10 @@ final class UsersAdd implements Callable<Integer> {
           .err()
           .println("a * in a prefix is no wildcard: only keys that have it match");
     }
-    return SilentNodes.report(answer, "may still go by the former rights", commandEnvironment);
+    return SilentNodes.report(
+        user.silentNodes().orElse(List.of()),
+        "may still go by the former rights",
+        commandEnvironment);
   }
 
   /** {@code admin} is the level in a KVUser and in the API, and the admin ports in every verb. */

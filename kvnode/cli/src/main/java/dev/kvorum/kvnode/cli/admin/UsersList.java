@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.TokenInfo;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.client.admin.UserList;
@@ -36,13 +35,12 @@ final class UsersList implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode answer = target.newestClient(commandEnvironment).get(Users.PATH);
+    AdminAnswer<UserList> answer =
+        target.newestClient(commandEnvironment).send(AdminRoutes.USERS.of());
     commandEnvironment
         .out()
         .print(
-            output.isJson()
-                ? answer.path("users") + "\n"
-                : table(AdminJson.read(answer, UserList.class).users()));
+            output.isJson() ? answer.json().path("users") + "\n" : table(answer.value().users()));
     return ExitCode.OK.number();
   }
 

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.RemovedUser;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
@@ -32,11 +34,13 @@ final class UsersRemove implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String path = Users.path(name);
-    JsonNode removed = target.newestClient(commandEnvironment).send("DELETE", path);
+    AdminRequest<RemovedUser> request = AdminRoutes.REMOVE_USER.of(Users.checked(name));
+    AdminAnswer<RemovedUser> removed = target.newestClient(commandEnvironment).send(request);
     commandEnvironment
         .out()
-        .println(output.isJson() ? removed.toString() : "user %s is removed".formatted(name));
-    return SilentNodes.report(removed, "may still take its tokens", commandEnvironment);
+        .println(
+            output.isJson() ? removed.json().toString() : "user %s is removed".formatted(name));
+    return SilentNodes.report(
+        removed.value().silentNodes(), "may still take its tokens", commandEnvironment);
   }
 }

@@ -1,24 +1,22 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.PlainTransport;
+import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.FailedAttempt;
 import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
-import dev.kvorum.client.http.RetryPolicy;
+import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.Response;
+import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Sends the many requests of a backup or a restore to admin ports, over connections that it keeps,
@@ -29,21 +27,23 @@ final class BackupClient implements AutoCloseable {
   /** Longer than a node needs for the five attempts of a cut, or for the rows of one request. */
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(45);
 
+  /** For restarts and elections, once a node has answered. */
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(90);
+
   private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   /** Jobs set it: some network plugins admit a new pod only after several seconds. */
   private static final String CONNECT_WAIT = "KVORUM_CONNECT_WAIT";
 
-  private final RetryLoop nodes;
+  private final PlainTransport nodes;
   private final Duration connectWait;
   private final PrintStream err;
+  private volatile boolean wasAnswered;
 
   BackupClient(AdminTarget target, CommandEnvironment commandEnvironment) {
     err = commandEnvironment.err();
     Duration timeout = target.timeout().compareTo(TIMEOUT_MIN) > 0 ? target.timeout() : TIMEOUT_MIN;
-    nodes =
-        new RetryLoop(
-            new Endpoints(target.endpoints(commandEnvironment), timeout), RetryLoop.Reuse.KEEP);
+    nodes = PlainTransport.sticky(new Endpoints(target.endpoints(commandEnvironment), timeout));
     connectWait = connectWait(commandEnvironment.environment().getOrDefault(CONNECT_WAIT, ""));
   }
 
@@ -58,10 +58,6 @@ final class BackupClient implements AutoCloseable {
                         "Write for example 30s."));
   }
 
-  static Request post(String target, JsonNode body) {
-    return Request.of("POST", target, body.toString().getBytes(StandardCharsets.UTF_8));
-  }
-
   static <T> T json(byte[] body, Class<T> type) {
     try {
       return Manifest.JSON.readValue(body, type);
@@ -71,40 +67,77 @@ final class BackupClient implements AutoCloseable {
   }
 
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */
-  byte[] repeat(Request request) throws RequestFailedException {
-    return send(request, RetryPolicies.backupRepeat(connectWait, nodes::wasAnswered));
+  byte[] repeat(AdminRequest<?> request) throws CallFailedException {
+    return send(request, Repetition.ALWAYS);
   }
 
   /** As {@link #repeat}, for a request whose failure ends the command. */
-  byte[] repeatOrFail(Request request) {
+  byte[] repeatOrFail(AdminRequest<?> request) {
     try {
       return repeat(request);
-    } catch (RequestFailedException failed) {
+    } catch (CallFailedException failed) {
       throw BackupFailures.of(failed);
     }
   }
 
+  /** As {@link #repeatOrFail}, and reads the answer. */
+  <A> A read(AdminRequest<A> request) {
+    return AdminAnswer.read(repeatOrFail(request), request.route().answer()).value();
+  }
+
   /** Sends a request to the first node that takes a connection, and never again. */
-  byte[] once(Request request) throws RequestFailedException {
-    nodes.close(); // a kept connection may be dead
-    return send(request, RetryPolicies.backupOnce(connectWait, nodes::wasAnswered));
+  byte[] once(AdminRequest<?> request) throws CallFailedException {
+    nodes.closeIdleConnections();
+    return send(request, Repetition.NEVER);
   }
 
-  private byte[] send(Request request, RetryPolicy policy) throws RequestFailedException {
-    return nodes.send(request, policy.reporting(retryReporter())).body();
+  private byte[] send(AdminRequest<?> request, Repetition repetition) throws CallFailedException {
+    try {
+      byte[] body =
+          nodes.send(
+              request.http(),
+              repetition,
+              new Waiting(repetition == Repetition.ALWAYS),
+              Response::bytes);
+      wasAnswered = true;
+      return body;
+    } catch (CallFailedException failed) {
+      wasAnswered |= failed.problem().isPresent();
+      throw failed;
+    }
   }
 
-  private Consumer<FailedAttempt> retryReporter() {
-    AtomicBoolean hasTold = new AtomicBoolean();
-    return attempt -> {
-      if (!nodes.wasAnswered()) {
-        if (attempt.number() == 1) {
-          reportRetry(connectWait, attempt.failure());
-        }
-      } else if (attempt.begunAfter().compareTo(SILENCE_MAX) >= 0 && !hasTold.getAndSet(true)) {
-        reportRetry(RetryPolicies.BACKUP_TIMEOUT, attempt.failure());
+  /**
+   * Until the first answer a request only waits for a connection, and afterwards for the end of an
+   * outage.
+   */
+  private final class Waiting implements Predicate<Failure> {
+    private final boolean isRepeatable;
+    private final long firstNanos = System.nanoTime();
+    private Duration begunAfter = Duration.ZERO;
+    private boolean hasTold;
+
+    Waiting(boolean isRepeatable) {
+      this.isRepeatable = isRepeatable;
+    }
+
+    @Override
+    public boolean test(Failure failure) {
+      wasAnswered |= failure.problem().isPresent();
+      Duration endedAfter = Duration.ofNanos(System.nanoTime() - firstNanos);
+      boolean goesOn =
+          wasAnswered
+              ? isRepeatable
+                  && begunAfter.compareTo(OUTAGE_MAX) < 0
+                  && failure.problem().map(ProblemDetail::isOutage).orElse(true)
+              : failure instanceof Failure.Unreachable && endedAfter.compareTo(connectWait) < 0;
+      if (goesOn && !hasTold && (!wasAnswered || begunAfter.compareTo(SILENCE_MAX) >= 0)) {
+        hasTold = true;
+        reportRetry(wasAnswered ? OUTAGE_MAX : connectWait, failure);
       }
-    };
+      begunAfter = endedAfter;
+      return goesOn;
+    }
   }
 
   private void reportRetry(Duration limit, Failure failure) {

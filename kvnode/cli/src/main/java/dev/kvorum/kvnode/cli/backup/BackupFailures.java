@@ -1,7 +1,8 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.admin.AdminClient;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -11,6 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.Optional;
 
 /** Puts the failures of {@code kv backup} into words. */
 final class BackupFailures {
@@ -22,13 +24,18 @@ final class BackupFailures {
   }
 
   /** For a request whose outcome changes nothing about that of the command. */
-  static CommandFailedException of(RequestFailedException failed) {
-    if (failed.failure() instanceof Failure.Answered answered) {
+  static CommandFailedException of(CallFailedException failed) {
+    Optional<ProblemDetail> problem = failed.problem();
+    if (problem.isPresent()) {
       return failed.is("keyspace-not-found")
-          ? RequestFailures.of(answered.detail(), ExitCode.NOT_FOUND)
-          : RequestFailures.of(answered.detail());
+          ? RequestFailures.of(problem.get(), ExitCode.NOT_FOUND)
+          : RequestFailures.of(problem.get());
     }
-    return AdminClient.nobodyAnswers("no node answers (" + describe(failed.failure()) + ")");
+    return AdminClient.nobodyAnswers("no node answers (" + describe(failed) + ")");
+  }
+
+  static String describe(CallFailedException failed) {
+    return failed.failure().map(BackupFailures::describe).orElseGet(failed::getMessage);
   }
 
   static String describe(Failure failure) {

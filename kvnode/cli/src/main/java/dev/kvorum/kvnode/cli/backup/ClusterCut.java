@@ -1,9 +1,10 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.admin.AdminBodies.CutScope;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
@@ -29,7 +30,6 @@ import java.util.function.Function;
 /** A cut that the nodes of a running cluster keep. A thread renews its lease until it is closed. */
 final class ClusterCut implements CutSource {
 
-  private static final String ROOT = "/admin/cuts";
   private static final Duration RENEWAL = PinnedViews.LEASE.dividedBy(6);
 
   /** By then the cut of a run that was killed has lost its lease. */
@@ -49,7 +49,7 @@ final class ClusterCut implements CutSource {
 
   private ClusterCut(
       BackupClient admin, List<String> keyspaces, long bytesPerSecond, PrintStream err)
-      throws RequestFailedException {
+      throws CallFailedException {
     this.admin = admin;
     cut = request(admin, keyspaces);
     isOfAllKeyspaces = keyspaces.isEmpty();
@@ -69,7 +69,7 @@ final class ClusterCut implements CutSource {
     for (int attempt = 1; ; attempt++) {
       try {
         return new ClusterCut(admin, keyspaces, bytesPerSecond, err);
-      } catch (RequestFailedException failed) {
+      } catch (CallFailedException failed) {
         if (!failed.is("cut-in-use") || System.nanoTime() - deadline >= 0) {
           throw BackupFailures.of(failed);
         }
@@ -86,16 +86,16 @@ final class ClusterCut implements CutSource {
 
   /** Nodes of 0.2.0 refuse the member {@code leaderless}, and name no mode. */
   private static Cut request(BackupClient admin, List<String> keyspaces)
-      throws RequestFailedException {
-    ObjectNode body = Manifest.JSON.valueToTree(Map.of("keyspaces", keyspaces));
+      throws CallFailedException {
+
     byte[] answer;
     try {
-      answer = admin.once(BackupClient.post(ROOT, body.deepCopy().put("leaderless", true)));
-    } catch (RequestFailedException failed) {
+      answer = admin.once(AdminRoutes.MAKE_CUT.with(new CutScope(keyspaces, Optional.of(true))));
+    } catch (CallFailedException failed) {
       if (!failed.is("bad-body")) {
         throw failed;
       }
-      answer = admin.once(BackupClient.post(ROOT, body));
+      answer = admin.once(AdminRoutes.MAKE_CUT.with(new CutScope(keyspaces, Optional.empty())));
     }
     JsonNode json = BackupClient.json(answer, JsonNode.class);
     json.path("keyspaces").forEach(Manifest::addDefaultMode);
@@ -114,7 +114,7 @@ final class ClusterCut implements CutSource {
 
   @Override
   public RowPage page(CutShard shard, int number, int bytesMax) {
-    return read(shard, number, "&bytes=" + bytesMax);
+    return read(shard, number, "bytes", bytesMax);
   }
 
   /** The sum of all rows of the cut; no row leaves its node. */
@@ -125,7 +125,7 @@ final class ClusterCut implements CutSource {
       var page = new RowPage(List.of(), RowChecksum.ZERO, true);
       for (int number = 0; page.more(); number++) {
         long before = page.sum().rows();
-        page = read(shard, number, "&sum-only=true");
+        page = read(shard, number, "sum-only", true);
         progress.add(page.sum().rows() - before);
       }
       sum = sum.plus(page.sum());
@@ -133,30 +133,38 @@ final class ClusterCut implements CutSource {
     return sum;
   }
 
-  private RowPage read(CutShard shard, int number, String query) {
+  private RowPage read(CutShard shard, int number, String parameter, Object value) {
     Optional<CutKeyspace> keyspace =
         cut.keyspaces().stream()
             .filter(each -> each.isLeaderless() && each.shards().contains(shard))
             .findFirst();
     if (keyspace.isPresent()) {
-      return readLeaderless(keyspace.get(), number, query);
+      return readLeaderless(
+          keyspace.get(),
+          number,
+          AdminRoutes.LEADERLESS_ROWS.of(keyspace.get().id()).withParameter(parameter, value));
     }
-    String target =
-        path() + "/rows?shard=" + shard.id() + "&node=" + shard.node() + "&page=" + number + query;
-    return get(target, "shard " + shard.id(), RowPage::decode);
+    AdminRequest<byte[]> request =
+        AdminRoutes.CUT_ROWS
+            .of(cut.id())
+            .withParameter("shard", shard.id())
+            .withParameter("node", shard.node())
+            .withParameter("page", number)
+            .withParameter(parameter, value);
+    return get(request, "shard " + shard.id(), RowPage::decode);
   }
 
-  private RowPage readLeaderless(CutKeyspace keyspace, int number, String query) {
+  private RowPage readLeaderless(CutKeyspace keyspace, int number, AdminRequest<byte[]> rows) {
     if (number == 0) {
       pagers.remove(keyspace.id());
     }
-    String target = ROOT + "/leaderless/" + keyspace.id() + "/rows?from64=";
+
     return pagers
         .computeIfAbsent(keyspace.id(), _ -> new LeaderlessPager())
         .next(
             from ->
                 get(
-                    target + Base64Text.of(from) + query,
+                    rows.withParameter("from64", Base64Text.of(from)),
                     "keyspace " + keyspace.name(),
                     LeaderlessPage::decode));
   }
@@ -164,17 +172,17 @@ final class ClusterCut implements CutSource {
   /**
    * @param owner of the rows, for messages
    */
-  private <T> T get(String target, String owner, Function<byte[], T> decode) {
+  private <T> T get(AdminRequest<byte[]> request, String owner, Function<byte[], T> decode) {
     LockSupport.parkNanos(nextPageNanos - System.nanoTime());
     long begun = System.nanoTime();
     byte[] page;
     try {
-      page = admin.repeat(Request.get(target));
-    } catch (RequestFailedException failed) {
+      page = admin.repeat(request);
+    } catch (CallFailedException failed) {
       throw failed.is("busy")
           ? BackupFailures.failed(
               "the rows of %s are out of reach".formatted(owner),
-              BackupFailures.describe(failed.failure())
+              BackupFailures.describe(failed)
                   + "\nRun it again: the next cut uses the nodes that are up.")
           : BackupFailures.of(failed);
     }
@@ -191,7 +199,7 @@ final class ClusterCut implements CutSource {
     try {
       while (true) {
         Thread.sleep(RENEWAL);
-        tell(Request.of("POST", path() + "/renew"), "renewed");
+        tell(AdminRoutes.RENEW_CUT.of(cut.id()), "renewed");
       }
     } catch (InterruptedException closed) {
       // The cut is being released.
@@ -200,20 +208,16 @@ final class ClusterCut implements CutSource {
 
   private void release() {
     renewer.interrupt();
-    tell(Request.of("DELETE", path()), "released");
+    tell(AdminRoutes.RELEASE_CUT.of(cut.id()), "released");
   }
 
   /** A failure ends no backup: the next page shows whether the cut is still there. */
-  private void tell(Request request, String done) {
+  private void tell(AdminRequest<Void> request, String done) {
     try {
       admin.once(request);
-    } catch (RequestFailedException failed) {
+    } catch (CallFailedException failed) {
       err.println("the cut was not " + done + ": " + BackupFailures.of(failed).getMessage());
     }
-  }
-
-  private String path() {
-    return ROOT + "/" + cut.id();
   }
 
   @Override

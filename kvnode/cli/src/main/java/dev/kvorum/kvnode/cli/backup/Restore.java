@@ -1,15 +1,18 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminBodies.Conditions;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminBodies.RestoreTarget;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.backup.RowChecksum;
+import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
@@ -18,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Restores one keyspace: makes a new one, loads its rows, compares the sum of its shards with that
@@ -28,32 +33,30 @@ import java.util.function.Predicate;
  */
 record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStream err) {
 
-  static final String ROOT = "/admin/restores";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int SUM_ATTEMPTS = 10;
   private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
   private static final Duration PHASE_MAX = Duration.ofMinutes(2);
 
   /**
-   * @param settings as {@code PUT /admin/keyspaces} takes them
    * @param replaced the id of the keyspace whose data it replaces
-   * @param conditions that meta checks, as {@code POST /admin/restores} takes them
+   * @param conditions that meta checks
    */
   record Destination(
-      String name, JsonNode settings, Optional<String> replaced, Optional<JsonNode> conditions) {
-
-    ObjectNode body(RestorePlan plan) {
-      ObjectNode body =
-          Manifest.JSON
-              .createObjectNode()
-              .put("name", name)
-              .put("replace", replaced.isPresent() && conditions.isEmpty())
-              .put("atMillis", plan.atMillis())
-              // Leaderless writes take their versions from the key and the clock.
-              .put("highestVersion", plan.keyspace().isLeaderless() ? 0 : plan.highestVersion())
-              .set("settings", settings);
-      conditions.ifPresent(json -> body.set("conditions", json));
-      return body;
+      String name,
+      KeyspaceSettings settings,
+      Optional<String> replaced,
+      Optional<Conditions> conditions) {
+    RestoreTarget body(RestorePlan plan) {
+      // Leaderless writes take their versions from the key and the clock.
+      long highestVersion = plan.keyspace().isLeaderless() ? 0 : plan.highestVersion();
+      return new RestoreTarget(
+          name,
+          replaced.isPresent() && conditions.isEmpty(),
+          plan.atMillis(),
+          highestVersion,
+          settings,
+          conditions);
     }
   }
 
@@ -105,11 +108,13 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
     }
   }
 
-  private String begin(ObjectNode body) {
+  private String begin(RestoreTarget target) {
     KeyspaceInfo made;
     try {
-      made = read(admin.once(BackupClient.post(ROOT, body)), KeyspaceInfo.class);
-    } catch (RequestFailedException failed) {
+      made =
+          AdminAnswer.read(admin.once(AdminRoutes.BEGIN_RESTORE.with(target)), KeyspaceInfo.class)
+              .value();
+    } catch (CallFailedException failed) {
       CommandFailedException failure = BackupFailures.of(failed);
       throw failed.isOutcomeUnknown() ? mayHaveBegun(failure.getMessage()) : failure;
     }
@@ -125,7 +130,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
 
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
     var progress = new RowProgress(err, "loaded");
-    try (var sender = new RowSender(admin, ROOT + "/" + id + "/rows")) {
+    try (var sender = new RowSender(admin, id)) {
       for (RestorePlan.Source source : plan.needed()) {
         Predicate<BackupRow> isTaken = plan.rowsOf(source);
         new BackupReader(source.folder(), err)
@@ -170,15 +175,15 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   /** The keyspace stays after any failure: an earlier try of the request may still open it. */
   private void finish(String id) {
     try {
-      admin.repeatOrFail(Request.of("POST", ROOT + "/" + id + "/finish"));
+      admin.repeatOrFail(AdminRoutes.FINISH_RESTORE.of(id));
       awaitPhase(id, "active");
     } catch (CommandFailedException e) {
       throw new CommandFailedException(
           ExitCode.UNKNOWN,
           mayNotBeOpen(id, e),
           e.advice()
-              + "\n'kv keyspaces list' shows its phase; if that is still 'restoring', open it by POST %s/%s/finish,\nor delete it by 'kv keyspaces drop %2$s --yes'."
-                  .formatted(ROOT, id));
+              + "\n'kv keyspaces list' shows its phase; if that is still 'restoring', open it by POST %s,\nor delete it by 'kv keyspaces drop %s --yes'."
+                  .formatted(AdminRoutes.FINISH_RESTORE.of(id).http().target(), id));
     }
   }
 
@@ -187,18 +192,11 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
    * deleted, as one that is opened or awaits its name can't be.
    */
   private void finishGuarded(String id) {
-    String run = recorder.map(record -> "?run=" + record.run().id()).orElse("");
-    Request request = Request.of("POST", ROOT + "/" + id + "/finish" + run);
-    long deadline = System.nanoTime() + PHASE_MAX.toNanos();
+    AdminRequest<KeyspaceInfo> plain = AdminRoutes.FINISH_RESTORE.of(id);
+    AdminRequest<KeyspaceInfo> request =
+        recorder.map(record -> plain.withParameter("run", record.run().id())).orElse(plain);
     try {
-      while (!read(admin.repeatOrFail(request), KeyspaceInfo.class).phase().equals("active")) {
-        if (System.nanoTime() - deadline >= 0) {
-          throw BackupFailures.failed(
-              "the new keyspace doesn't serve yet",
-              "'kv status' shows what the cluster waits for.");
-        }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
+      await("active", () -> Optional.of(admin.read(request)), _ -> "doesn't serve yet");
     } catch (CommandFailedException e) {
       throw cancel(id)
           ? BackupFailures.failed("the new keyspace was not opened: " + e.getMessage(), e.advice())
@@ -217,9 +215,9 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   /** Returns whether the keyspace is gone. */
   private boolean cancel(String id) {
     try {
-      admin.once(Request.of("DELETE", ROOT + "/" + id));
+      admin.once(AdminRoutes.CANCEL_RESTORE.of(id));
       return true;
-    } catch (RequestFailedException failed) {
+    } catch (CallFailedException failed) {
       if (!failed.is("keyspace-not-found")) {
         err.println(
             "the unfinished keyspace with id %s stays until it is dropped: %s"
@@ -231,26 +229,35 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
 
   /** The node that answers may not have heard of the keyspace yet. */
   private void awaitPhase(String id, String wanted) {
-    long deadline = System.nanoTime() + PHASE_MAX.toNanos();
-    while (true) {
-      Optional<String> phase = keyspaces().withId(id).map(KeyspaceInfo::phase);
-      if (phase.equals(Optional.of(wanted))) {
-        return;
-      }
-      if (System.nanoTime() - deadline >= 0) {
-        throw BackupFailures.failed(
-            "the new keyspace is " + phase.map(now -> "still " + now).orElse("gone"),
-            "'kv status' shows what the cluster waits for.");
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
+    await(
+        wanted,
+        () -> keyspaces().withId(id),
+        now -> now.map(each -> "is still " + each.phase()).orElse("is gone"));
+  }
+
+  /**
+   * @param failure ends the message if the phase doesn't come
+   */
+  private void await(
+      String phase,
+      Supplier<Optional<KeyspaceInfo>> read,
+      Function<Optional<KeyspaceInfo>, String> failure) {
+    new ProgressPoller(err, POLL_INTERVAL)
+        .until(
+            poller -> {
+              Optional<KeyspaceInfo> now = read.get();
+              Optional<KeyspaceInfo> reached =
+                  now.filter(keyspace -> keyspace.phase().equals(phase));
+              if (reached.isEmpty() && poller.hasWaited(PHASE_MAX)) {
+                throw BackupFailures.failed(
+                    "the new keyspace " + failure.apply(now),
+                    "'kv status' shows what the cluster waits for.");
+              }
+              return reached;
+            });
   }
 
   KeyspaceList keyspaces() {
-    return read(admin.repeatOrFail(Request.get("/admin/keyspaces")), KeyspaceList.class);
-  }
-
-  static <T extends Record> T read(byte[] answer, Class<T> type) {
-    return AdminJson.read(BackupClient.json(answer, JsonNode.class), type);
+    return admin.read(AdminRoutes.KEYSPACES.of());
   }
 }

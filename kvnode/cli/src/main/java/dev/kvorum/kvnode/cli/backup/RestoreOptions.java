@@ -1,12 +1,11 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.meta.RestoreRun;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,12 +116,9 @@ final class RestoreOptions {
    * @param run of a recorded restore
    */
   Restore.Destination guarded(
-      CutKeyspace saved, Optional<KeyspaceInfo> holder, Optional<RestoreRun> run) {
+      CutKeyspace saved, Optional<KeyspaceInfo> holder, Optional<AdminBodies.Run> run) {
     Optional<String> replaced = Optional.ofNullable(replacedIds.get(name(saved.name())));
-    ObjectNode conditions = Manifest.JSON.createObjectNode();
-    cluster.ifPresent(id -> conditions.put("cluster", id.toString()));
-    replaced.ifPresent(id -> conditions.put("replaces", id));
-    run.ifPresent(own -> conditions.set("run", Manifest.JSON.valueToTree(own)));
+    var conditions = new AdminBodies.Conditions(cluster.map(UUID::toString), replaced, run);
     return new Restore.Destination(
         name(saved.name()), settings(saved, holder), replaced, Optional.of(conditions));
   }
@@ -131,22 +127,19 @@ final class RestoreOptions {
    * @param holder was created for this cluster, so it gives the settings that are fixed or depend
    *     on the nodes
    */
-  private JsonNode settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
+  private KeyspaceSettings settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
     Optional<Integer> fixedShards =
         holder.filter(_ -> saved.isLeaderless()).map(KeyspaceInfo::shardsWanted);
-    ObjectNode settings =
-        Manifest.JSON
-            .createObjectNode()
-            .put("shards", shards.or(() -> fixedShards).orElse(saved.shardsWanted()))
-            .put("engine", engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine()))
-            .put(
-                "replicationFactor",
-                replicas
-                    .or(() -> holder.map(KeyspaceInfo::replicationFactor))
-                    .orElse(saved.replicationFactor()))
-            .put("defaultTtl", DurationText.of(Duration.ofMillis(saved.defaultTtlMillis())))
-            .put("history", DurationText.of(Duration.ofMillis(saved.historyMillis())))
-            .put("quotaBytes", saved.quotaBytes());
-    return saved.isLeaderless() ? settings.put("mode", saved.mode()) : settings;
+    return new KeyspaceSettings(
+        Optional.of(shards.or(() -> fixedShards).orElse(saved.shardsWanted())),
+        Optional.of(DurationText.of(Duration.ofMillis(saved.defaultTtlMillis()))),
+        Optional.of(DurationText.of(Duration.ofMillis(saved.historyMillis()))),
+        Optional.of(saved.quotaBytes()),
+        Optional.of(saved.mode()).filter(_ -> saved.isLeaderless()),
+        Optional.of(engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine())),
+        Optional.of(
+            replicas
+                .or(() -> holder.map(KeyspaceInfo::replicationFactor))
+                .orElse(saved.replicationFactor())));
   }
 }

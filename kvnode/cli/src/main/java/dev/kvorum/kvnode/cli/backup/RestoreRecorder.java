@@ -1,15 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
-import dev.kvorum.client.admin.RestoreList;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
-import dev.kvorum.kvnode.meta.RestoreRun;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,21 +23,22 @@ final class RestoreRecorder {
   private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final BackupClient admin;
-  private final RestoreRun run;
+  private final AdminBodies.Run run;
   private long reportedNanos = System.nanoTime();
 
   RestoreRecorder(BackupClient admin, String name, String backup) {
     this.admin = admin;
-    run = new RestoreRun(name, backup, UUID.randomUUID().toString());
+    run = new AdminBodies.Run(name, backup, UUID.randomUUID().toString());
   }
 
-  RestoreRun run() {
+  AdminBodies.Run run() {
     return run;
   }
 
   /** The record, if earlier runs have left nothing to do. */
   Optional<RestoreInfo> completed() {
-    return Restore.read(admin.repeatOrFail(Request.get(Restore.ROOT)), RestoreList.class)
+    return admin
+        .read(AdminRoutes.RESTORES.of())
         .find(run.name(), run.backup())
         .filter(record -> record.phase().equals("completed"));
   }
@@ -64,14 +63,18 @@ final class RestoreRecorder {
    * @return the names that are left to restore
    */
   List<String> start(Map<String, RestorePlan> plans, Optional<UUID> cluster)
-      throws RequestFailedException {
-    ObjectNode body = body();
-    cluster.ifPresent(id -> body.put("cluster", id.toString()));
-    body.put("atMillis", plans.values().stream().mapToLong(RestorePlan::atMillis).max().orElse(0));
-    ArrayNode keyspaces = body.putArray("keyspaces");
-    plans.forEach((name, plan) -> keyspaces.addObject().put("name", name).put("rows", plan.rows()));
-    byte[] answer = admin.repeat(BackupClient.post(Restore.ROOT + "/start", body));
-    RestoreInfo record = Restore.read(answer, RestoreInfo.class);
+      throws CallFailedException {
+    var start =
+        new AdminBodies.RunStart(
+            run,
+            cluster.map(UUID::toString),
+            plans.values().stream().mapToLong(RestorePlan::atMillis).max().orElse(0),
+            plans.entrySet().stream()
+                .map(plan -> new AdminBodies.RowCount(plan.getKey(), plan.getValue().rows()))
+                .toList());
+    RestoreInfo record =
+        AdminAnswer.read(admin.repeat(AdminRoutes.START_RUN.with(start)), RestoreInfo.class)
+            .value();
     checkHas(record, plans.keySet()); // another run may have completed it just now
     return record.keyspaces().stream()
         .filter(keyspace -> !keyspace.phase().equals("restored"))
@@ -83,9 +86,7 @@ final class RestoreRecorder {
   void loaded(String keyspace, long rows) {
     if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
       admin.repeatOrFail(
-          BackupClient.post(
-              Restore.ROOT + "/progress",
-              body().put("keyspace", keyspace).put("rowsLoaded", rows)));
+          AdminRoutes.REPORT_PROGRESS.with(new AdminBodies.RunProgress(run, keyspace, rows)));
       reportedNanos = System.nanoTime();
     }
   }
@@ -94,13 +95,9 @@ final class RestoreRecorder {
     String text =
         why.substring(0, Math.min(why.length(), RestoreRecordCommand.Fail.CHARACTERS_MAX));
     try {
-      admin.once(BackupClient.post(Restore.ROOT + "/failure", body().put("failure", text)));
-    } catch (RequestFailedException failed) {
-      err.println("the failure was not recorded: " + BackupFailures.describe(failed.failure()));
+      admin.once(AdminRoutes.REPORT_FAILURE.with(new AdminBodies.RunFailure(run, text)));
+    } catch (CallFailedException failed) {
+      err.println("the failure was not recorded: " + BackupFailures.describe(failed));
     }
-  }
-
-  private ObjectNode body() {
-    return Manifest.JSON.createObjectNode().set("run", Manifest.JSON.valueToTree(run));
   }
 }

@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
-import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
+import dev.kvorum.client.admin.ResourceId;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
@@ -45,7 +46,7 @@ record RestoreSequence(
     }
     try {
       admin.repeat(check(List.of(plan), keyspaces));
-    } catch (RequestFailedException failed) {
+    } catch (CallFailedException failed) {
       throw options.cluster().isEmpty()
               && status(failed).filter(NOT_SUPPORTED::contains).isPresent()
           ? BackupFailures.failed(
@@ -69,7 +70,7 @@ record RestoreSequence(
       List<String> due;
       try {
         due = recorder.get().start(left, options.cluster());
-      } catch (RequestFailedException failed) {
+      } catch (CallFailedException failed) {
         throw refusal(failed);
       }
       left.keySet().stream()
@@ -100,7 +101,7 @@ record RestoreSequence(
     var restore = new Restore(admin, recorder, err);
     try {
       admin.repeat(check(plans, restore.keyspaces()));
-    } catch (RequestFailedException failed) {
+    } catch (CallFailedException failed) {
       throw refusal(failed);
     }
     // The files of the first one are checked while it is loaded, which is before any change too.
@@ -125,11 +126,10 @@ record RestoreSequence(
     }
   }
 
-  private Request check(List<RestorePlan> plans, KeyspaceList keyspaces) {
-    ObjectNode body = Manifest.JSON.createObjectNode();
-    ArrayNode all = body.putArray("keyspaces");
-    plans.forEach(plan -> all.add(destination(plan, keyspaces).body(plan)));
-    return BackupClient.post(Restore.ROOT + "/check", body);
+  private AdminRequest<ResourceId> check(List<RestorePlan> plans, KeyspaceList keyspaces) {
+    return AdminRoutes.CHECK_RESTORE.with(
+        new AdminBodies.RestoreTargets(
+            plans.stream().map(plan -> destination(plan, keyspaces).body(plan)).toList()));
   }
 
   private Restore.Destination destination(RestorePlan plan, KeyspaceList keyspaces) {
@@ -146,12 +146,12 @@ record RestoreSequence(
     return keyspaces.keyspaces().stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  private CommandFailedException refusal(RequestFailedException failed) {
+  private CommandFailedException refusal(CallFailedException failed) {
     boolean isFinal = failed.is("precondition-failed");
     if (!isFinal && !failed.is("change-refused")) {
       return BackupFailures.of(failed);
     }
-    String why = BackupFailures.describe(failed.failure());
+    String why = BackupFailures.describe(failed);
     String advice =
         recorder.isPresent()
             ? "To replace a keyspace, name its id and that of the cluster."
@@ -162,9 +162,7 @@ record RestoreSequence(
         isFinal ? advice : "");
   }
 
-  private static Optional<Integer> status(RequestFailedException failed) {
-    return failed.failure() instanceof Failure.Answered answered && answered.detail().isFromNode()
-        ? Optional.of(answered.detail().status())
-        : Optional.empty();
+  private static Optional<Integer> status(CallFailedException failed) {
+    return failed.problem().filter(ProblemDetail::isFromNode).map(ProblemDetail::status);
   }
 }

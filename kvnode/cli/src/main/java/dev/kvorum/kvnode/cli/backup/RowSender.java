@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.client.http.Request;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -20,7 +20,7 @@ final class RowSender implements AutoCloseable {
   private static final int REQUESTS_MAX = 4;
 
   private final BackupClient admin;
-  private final String path;
+  private final String keyspaceId;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           REQUESTS_MAX, Thread.ofPlatform().daemon().name("kv-restore-", 0).factory());
@@ -29,9 +29,9 @@ final class RowSender implements AutoCloseable {
   private int gatheredBytes;
   private RowChecksum sent = RowChecksum.ZERO;
 
-  RowSender(BackupClient admin, String path) {
+  RowSender(BackupClient admin, String keyspaceId) {
     this.admin = admin;
-    this.path = path;
+    this.keyspaceId = keyspaceId;
   }
 
   void add(BackupRow row) {
@@ -69,7 +69,7 @@ final class RowSender implements AutoCloseable {
   }
 
   private RowChecksum load(List<BackupRow> rows) {
-    admin.repeatOrFail(Request.of("POST", path, RowPage.encodeRows(rows)));
+    admin.repeatOrFail(AdminRoutes.LOAD_ROWS.with(RowPage.encodeRows(rows), keyspaceId));
     return RowChecksum.of(rows);
   }
 

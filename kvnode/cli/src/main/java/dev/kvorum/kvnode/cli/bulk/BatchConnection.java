@@ -1,19 +1,21 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.PlainTransport;
+import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.Writer;
+import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,7 @@ final class BatchConnection implements Closeable {
 
   private final String target;
   private final Duration timeout;
-  private final RetryLoop nodes;
+  private final PlainTransport nodes;
   private final Writer writer = new Writer();
 
   /** The {@code ID.N} of the open request; empty once a node has refused it. */
@@ -48,10 +50,9 @@ final class BatchConnection implements Closeable {
     this.target =
         KeyTarget.ofKeyspace(keyspace) + "?timeout=" + endpoints.timeout().toMillis() + "ms";
     this.timeout = endpoints.timeout().plus(ANSWER_TIME);
-    this.nodes =
-        new RetryLoop(
-            new Endpoints(endpoints.all(), timeout, first % endpoints.all().size()),
-            RetryLoop.Reuse.KEEP_OR_MOVE_ON);
+    List<Endpoint> inOrder = new ArrayList<>(endpoints.all());
+    Collections.rotate(inOrder, -first);
+    this.nodes = PlainTransport.rotating(new Endpoints(inOrder, timeout));
   }
 
   /** How long a node may carry out lines of a request, once it has all of it. */
@@ -87,11 +88,12 @@ final class BatchConnection implements Closeable {
   private List<LineAnswer> send(Request request, int lines) {
     try {
       return nodes.send(
-          () -> request,
-          RetryPolicies.once(),
+          request,
+          Repetition.NEVER,
+          _ -> false,
           response -> BatchAnswers.read(response, lines, requestId));
-    } catch (RequestFailedException failed) {
-      return switch (failed.failure()) {
+    } catch (CallFailedException failed) {
+      return switch (failed.failure().orElseThrow()) {
         case Failure.Unreachable nobody ->
             BatchAnswers.all(lines, WriteOutcome.REFUSED, nobody.reason());
         case Failure.Lost lost -> BatchAnswers.all(lines, WriteOutcome.UNKNOWN, lost.reason());

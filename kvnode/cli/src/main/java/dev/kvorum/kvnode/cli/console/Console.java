@@ -75,7 +75,8 @@ public final class Console implements Callable<Integer> {
   /** Fails in the terminal, where the user can mend the command. */
   private void check(Upstream nodes) {
     try {
-      Optional<ProblemDetail> refusal = nodes.send(Request.get("/admin/status"), Response::problem);
+      Optional<ProblemDetail> refusal =
+          nodes.send(AdminRoutes.STATUS.of().http(), Response::problem);
       if (refusal.isPresent() && !refusal.get().is("forbidden")) {
         throw RequestFailures.of(refusal.get());
       }

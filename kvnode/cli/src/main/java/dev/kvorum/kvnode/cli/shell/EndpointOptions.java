@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.cli.shell;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.KvorumBuilder;
 import dev.kvorum.client.call.CredentialException;
+import dev.kvorum.client.call.PlainTransport;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.RetryLoop;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -83,7 +83,7 @@ public final class EndpointOptions {
   public Endpoints reachableEndpoints(CommandEnvironment commandEnvironment) {
     Endpoints nodes = endpoints(commandEnvironment);
     try {
-      new RetryLoop(nodes).checkReachable();
+      PlainTransport.checkReachable(nodes);
       return nodes;
     } catch (Endpoints.NoneReachable nobody) {
       throw unreachable(nobody);

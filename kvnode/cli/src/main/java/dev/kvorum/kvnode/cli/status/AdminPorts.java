@@ -2,17 +2,16 @@ package dev.kvorum.kvnode.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.StatusInfo;
+import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.PlainTransport;
 import dev.kvorum.client.http.ConnectFailedException;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.NoResponseException;
 import dev.kvorum.client.http.ProblemDetail;
-import dev.kvorum.client.http.Request;
-import dev.kvorum.client.http.RequestFailedException;
-import dev.kvorum.client.http.RetryLoop;
-import dev.kvorum.client.http.RetryPolicies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,13 +31,12 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
   }
 
   private AdminResponse ask(Endpoint endpoint) {
-    RetryLoop node = new RetryLoop(new Endpoints(List.of(endpoint), timeout));
+    var node = new Endpoints(List.of(endpoint), timeout);
     try {
-      JsonNode document =
-          JSON.readTree(node.send(Request.get("/admin/status"), RetryPolicies.once()).body());
+      JsonNode document = JSON.readTree(PlainTransport.once(node, AdminRoutes.STATUS.of().http()));
       return new AdminResponse.Success(endpoint, StatusInfo.of(document), document);
-    } catch (RequestFailedException failed) {
-      return new AdminResponse.Failure(endpoint, why(failed.failure()));
+    } catch (CallFailedException failed) {
+      return new AdminResponse.Failure(endpoint, why(failed.failure().orElseThrow()));
     } catch (IOException | IllegalArgumentException broken) {
       return new AdminResponse.Failure(
           endpoint, Objects.requireNonNullElse(broken.getMessage(), broken.toString()));

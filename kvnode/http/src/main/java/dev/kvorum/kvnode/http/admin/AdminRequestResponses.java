@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.StartedOperation;
+import dev.kvorum.client.admin.StopPermit;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
@@ -19,6 +19,7 @@ import io.helidon.http.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Maps the outcome of an operator's request to an HTTP response. */
@@ -30,26 +31,21 @@ final class AdminRequestResponses {
    * @param done renders the state when the request is already fulfilled
    * @param unknown the problem when the named resource doesn't exist
    */
-  static HttpResponse of(
+  static <A extends Record> Answer<A> of(
       AdminRequestOutcome adminRequestOutcome,
-      Function<ClusterState, JsonNode> done,
+      Function<ClusterState, A> done,
       ProblemType unknown) {
     return switch (adminRequestOutcome) {
-      case AdminRequestOutcome.Done(ClusterState state) ->
-          Json.answer(Status.OK_200, done.apply(state));
+      case AdminRequestOutcome.Done(ClusterState state) -> Answer.ok(done.apply(state));
       case AdminRequestOutcome.Created(ClusterState state) ->
-          Json.answer(Status.CREATED_201, done.apply(state));
+          Answer.of(Status.CREATED_201, done.apply(state));
       case AdminRequestOutcome.Accepted(ClusterState state) ->
-          Json.answer(Status.ACCEPTED_202, done.apply(state));
-      case AdminRequestOutcome.Begun(long operation) ->
-          Json.answer(Status.ACCEPTED_202, Json.object().put("operation", Labels.id(operation)))
-              .with(
-                  HeaderValues.create(
-                      HeaderNames.LOCATION, "/admin/operations/" + Labels.id(operation)));
-      case AdminRequestOutcome.Permitted(long untilMillis) -> permitted(untilMillis);
+          Answer.of(Status.ACCEPTED_202, done.apply(state));
+      case AdminRequestOutcome.Begun(long operation) -> new Answer<>(begun(Labels.id(operation)));
+      case AdminRequestOutcome.Permitted(long untilMillis) ->
+          new Answer<>(permitted(untilMillis).response());
       case AdminRequestOutcome.Unsafe(List<String> reasons) -> unsafe(reasons);
-      case AdminRequestOutcome.Refused(RequestRefusal why) ->
-          Problems.answer(problem(why, unknown));
+      case AdminRequestOutcome.Refused(RequestRefusal why) -> Answer.problem(problem(why, unknown));
       case AdminRequestOutcome.NotSeen _ ->
           unknown(
               "The request is committed, but this node has not received the result yet. GET"
@@ -60,7 +56,7 @@ final class AdminRequestResponses {
   }
 
   /** For a stop permit, which is granted or refused with reasons. */
-  static HttpResponse ofStop(AdminRequestOutcome adminRequestOutcome) {
+  static Answer<StopPermit> ofStop(AdminRequestOutcome adminRequestOutcome) {
     return switch (adminRequestOutcome) {
       case AdminRequestOutcome.Permitted(long untilMillis) -> permitted(untilMillis);
       case AdminRequestOutcome.Unsafe(List<String> reasons) -> unsafe(reasons);
@@ -76,11 +72,11 @@ final class AdminRequestResponses {
     };
   }
 
-  static HttpResponse unsafe(List<String> reasons) {
+  static <A> Answer<A> unsafe(List<String> reasons) {
     Map<String, Object> more = new LinkedHashMap<>(); // in this order on the wire
     more.put("safe", false);
     more.put("reasons", reasons);
-    return Problems.answer(
+    return Answer.problem(
         new Problem(
             ProblemType.NOT_SAFE_TO_STOP,
             "Without this node a shard could lose its majority: ask again when the reasons are"
@@ -100,21 +96,22 @@ final class AdminRequestResponses {
     return Problem.of(type, sentence(why.why()));
   }
 
-  /** The body of a positive answer, with or without a permit. */
-  static ObjectNode safe() {
-    ObjectNode json = Json.object().put("safe", true);
-    json.set("reasons", Json.array());
-    return json;
+  private static HttpResponse begun(String operation) {
+    return Answer.of(Status.ACCEPTED_202, new StartedOperation(Optional.of(operation)))
+        .response()
+        .with(
+            HeaderValues.create(
+                HeaderNames.LOCATION, AdminRoutes.OPERATION.of(operation).http().target()));
   }
 
-  private static HttpResponse permitted(long untilMillis) {
-    return Json.answer(Status.OK_200, safe().put("untilMillis", untilMillis));
+  private static Answer<StopPermit> permitted(long untilMillis) {
+    return Answer.ok(new StopPermit(true, List.of(), Optional.of(untilMillis)));
   }
 
-  private static HttpResponse notCommitted(Outcome.OfWrite how) {
+  private static <A> Answer<A> notCommitted(Outcome.OfWrite how) {
     return switch (how) {
       case Outcome.NoLeader _ ->
-          Problems.answer(
+          Answer.problem(
               ProblemType.NO_LEADER,
               "Nothing was done. Shard 0, which keeps the cluster's map, has no leader, or none"
                   + " that a majority confirmed: send the request again.");
@@ -123,13 +120,14 @@ final class AdminRequestResponses {
               "It was proposed and not confirmed in time: it may be carried out now, later or"
                   + " never. GET /admin/cluster shows whether it was. It is safe to send the"
                   + " request again.");
-      default -> OutcomeResponses.of(how);
+      default -> Answer.refused(how);
     };
   }
 
-  private static HttpResponse unknown(String detail) {
-    return Problems.answer(ProblemType.OUTCOME_UNKNOWN, detail)
-        .with(OutcomeResponses.OUTCOME_UNKNOWN);
+  private static <A> Answer<A> unknown(String detail) {
+    return new Answer<>(
+        Problems.answer(ProblemType.OUTCOME_UNKNOWN, detail)
+            .with(OutcomeResponses.OUTCOME_UNKNOWN));
   }
 
   static String sentence(String words) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.admin;
 
+import dev.kvorum.client.admin.AdminJson;
 import io.helidon.http.HttpPrologue;
 import io.helidon.http.Status;
 import java.util.StringJoiner;
@@ -21,6 +22,10 @@ final class AuditEntry {
   /** Adds a detail of the change that the path doesn't show. */
   void add(String detail) {
     text.add(detail);
+  }
+
+  void add(Record detail) {
+    add(AdminJson.write(detail).toString());
   }
 
   /** The request changes nothing, or is one of many steps of a change that is logged. */

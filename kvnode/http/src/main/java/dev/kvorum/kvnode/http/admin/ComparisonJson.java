@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ComparisonSummary;
 import dev.kvorum.kvnode.meta.DifferingKey;
@@ -11,76 +9,67 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.text.Base64Text;
 import dev.kvorum.kvnode.text.JsonLines;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
-/** What comparisons of replicas have found, as JSON. Unknown members are left out. */
-public final class ComparisonJson {
+/** Describes what comparisons of replicas have found. */
+final class ComparisonJson {
   private ComparisonJson() {}
 
   /** The verdict and the progress, without shards. */
-  static ObjectNode totals(ComparisonSummary summary) {
-    ObjectNode json = Json.object().put("verdict", Labels.word(summary.verdict()));
-    if (!summary.reason().isEmpty()) {
-      json.put("reason", summary.reason());
-    }
-    json.put("round", summary.round()).put("running", summary.running());
-    summary.oldestAtMillis().ifPresent(millis -> json.put("oldestAtMillis", millis));
-    return json.put("shardsComparable", summary.shards().size())
-        .put("shardsCompared", summary.shardsCompared());
+  static ComparisonInfo totals(ComparisonSummary summary) {
+    return of(summary, Optional.empty());
   }
 
-  /** With the shards that have suspects, and without keys. */
-  public static ObjectNode withSuspects(ComparisonSummary summary) {
-    return with(
+  static ComparisonInfo withShards(
+      ComparisonSummary summary, Predicate<ShardDescriptor> isShown, boolean showsKeys) {
+    return of(
         summary,
-        summary.shards().stream()
-            .filter(shard -> !shard.suspects().isEmpty())
-            .map(ComparisonJson::shard));
+        Optional.of(
+            summary.shards().stream()
+                .filter(isShown)
+                .map(shard -> shard(shard, showsKeys))
+                .toList()));
   }
 
-  static ObjectNode withShards(ComparisonSummary summary) {
-    return with(summary, summary.shards().stream().map(ComparisonJson::shard));
+  private static ComparisonInfo of(
+      ComparisonSummary summary, Optional<List<ComparisonInfo.Shard>> shards) {
+    return new ComparisonInfo(
+        Labels.word(summary.verdict()),
+        Optional.of(summary.reason()).filter(reason -> !reason.isEmpty()),
+        summary.round(),
+        summary.running(),
+        summary.oldestAtMillis().stream().boxed().findFirst(),
+        summary.shards().size(),
+        (int) summary.shardsCompared(),
+        shards);
   }
 
-  static ObjectNode withKeys(ComparisonSummary summary) {
-    return with(summary, summary.shards().stream().map(ComparisonJson::shardWithKeys));
-  }
-
-  private static ObjectNode with(ComparisonSummary summary, Stream<ObjectNode> shards) {
-    ObjectNode json = totals(summary);
-    shards.forEachOrdered(json.putArray("shards")::add);
-    return json;
-  }
-
-  private static ObjectNode shard(ShardDescriptor shard) {
+  private static ComparisonInfo.Shard shard(ShardDescriptor shard, boolean showsKeys) {
     ShardComparison last = shard.comparison();
-    ObjectNode json =
-        Json.object().put("id", Labels.id(shard.id())).put("keyspace", shard.keyspace());
-    if (last.hasResult()) {
-      json.put("round", last.round()).put("atMillis", last.atMillis());
-    }
-    ArrayNode suspects = json.putArray("suspects");
-    shard.suspects().forEach(place -> suspects.add(Labels.id(place.node())));
-    if (shard.hasOnlySuspects()) {
-      json.put("onlySuspects", true);
-    }
-    if (last.hasFailed()) {
-      json.put("failure", last.failure().why());
-    }
-    return json;
+    Optional<ShardComparison> result = Optional.of(last).filter(ShardComparison::hasResult);
+    return new ComparisonInfo.Shard(
+        Labels.id(shard.id()),
+        shard.keyspace(),
+        result.map(ShardComparison::round),
+        result.map(ShardComparison::atMillis),
+        shard.suspects().stream().map(place -> Labels.id(place.node())).toList(),
+        Optional.of(true).filter(_ -> shard.hasOnlySuspects()),
+        last.hasFailed() ? Optional.of(last.failure().why()) : Optional.empty(),
+        showsKeys
+            ? Optional.of(last.keys().stream().map(ComparisonJson::key).toList())
+            : Optional.empty());
   }
 
-  private static ObjectNode shardWithKeys(ShardDescriptor shard) {
-    ObjectNode json = shard(shard);
-    shard.comparison().keys().stream().map(ComparisonJson::key).forEach(json.putArray("keys")::add);
-    return json;
-  }
-
-  private static ObjectNode key(DifferingKey differing) {
+  private static ComparisonInfo.Key key(DifferingKey differing) {
     byte[] key = differing.key();
-    ObjectNode json = Json.object().put("kind", differing.kind());
     return JsonLines.utf8Length(key) == key.length
-        ? json.put("key", new String(key, StandardCharsets.UTF_8))
-        : json.put("key64", Base64Text.of(key));
+        ? new ComparisonInfo.Key(
+            differing.kind(),
+            Optional.of(new String(key, StandardCharsets.UTF_8)),
+            Optional.empty())
+        : new ComparisonInfo.Key(
+            differing.kind(), Optional.empty(), Optional.of(Base64Text.of(key)));
   }
 }

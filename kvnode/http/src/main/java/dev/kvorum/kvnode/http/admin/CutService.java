@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutRefusedException;
@@ -10,16 +12,13 @@ import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
-import dev.kvorum.kvnode.http.common.AllowedMethods;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
-import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
@@ -28,32 +27,14 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerRequest;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.LongConsumer;
 
-/**
- * Makes and reads cuts for {@code kv backup}, on any node.
- *
- * <pre>{@code
- * curl -X POST -d '{"keyspaces":["default"]}' http://127.0.0.1:9081/admin/cuts
- * curl 'http://127.0.0.1:9081/admin/cuts/5f0c2a9be1d47c01/rows?shard=1&node=7&page=0'
- * curl 'http://127.0.0.1:9081/admin/cuts/leaderless/3/rows?from64=YQA'
- * curl -X POST http://127.0.0.1:9081/admin/cuts/5f0c2a9be1d47c01/renew
- * curl -X DELETE http://127.0.0.1:9081/admin/cuts/5f0c2a9be1d47c01
- * }</pre>
- */
+/** Makes and reads cuts for {@code kv backup}, on any node. */
 final class CutService {
 
-  static final String ROOT = "/admin/cuts";
-
-  private static final Pattern ONE = Pattern.compile(ROOT + "/([0-9a-f]{16})(|/rows|/renew)");
-  private static final Pattern LEADERLESS = Pattern.compile(ROOT + "/leaderless/(\\d{1,18})/rows");
   private static final String FORM =
       "The body is empty for all keyspaces, or an object such as {\"keyspaces\":[\"default\"],\"leaderless\":true}.";
   private static final int BODY_BYTES_MAX = 8 << 10;
@@ -73,39 +54,22 @@ final class CutService {
     pages = memory.stage(memory.account().guaranteedBytes() / PAGE_COPIES, PAGE_COPIES);
   }
 
-  /** Empty for any other path. */
-  Optional<HttpResponse> answer(String path, ServerRequest request, AuditEntry audit) {
-    if (path.equals(ROOT)) {
-      return Optional.of(AllowedMethods.only("POST", request, () -> cut(request, audit)));
-    }
-    Matcher leaderless = LEADERLESS.matcher(path);
-    if (leaderless.matches()) {
-      audit.markUnchanged();
-      long keyspace = Long.parseLong(leaderless.group(1));
-      return Optional.of(
-          AllowedMethods.only("GET", request, () -> leaderlessRows(keyspace, request)));
-    }
-    Matcher one = ONE.matcher(path);
-    if (!one.matches()) {
-      return Optional.empty();
-    }
-    audit.markUnchanged();
-    long id = HexFormat.fromHexDigitsToLong(one.group(1));
-    return Optional.of(
-        switch (one.group(2)) {
-          case "/rows" -> AllowedMethods.only("GET", request, () -> rows(id, request));
-          case "/renew" ->
-              AllowedMethods.only(
-                  "POST", request, () -> tell(request, () -> cluster.backups().renew(id)));
-          default ->
-              AllowedMethods.only(
-                  "DELETE", request, () -> tell(request, () -> cluster.backups().release(id)));
-        });
+  void bind(AdminRouter router) {
+    router.on(AdminRoutes.MAKE_CUT, this::cut);
+    router.on(AdminRoutes.CUT_ROWS, call -> rows(cutId(call), call.query()));
+    router.on(
+        AdminRoutes.LEADERLESS_ROWS,
+        call -> leaderlessRows(Long.parseLong(call.name()), call.query()));
+    router.on(AdminRoutes.RENEW_CUT, call -> tell(call, cluster.backups()::renew));
+    router.on(AdminRoutes.RELEASE_CUT, call -> tell(call, cluster.backups()::release));
   }
 
-  private HttpResponse cut(ServerRequest request, AuditEntry audit) {
-    QueryParameters.of(request.prologue(), Set.of());
-    JsonNode body = body(BodyReader.read(request, BODY_BYTES_MAX));
+  private static long cutId(AdminCall call) {
+    return HexFormat.fromHexDigitsToLong(call.name());
+  }
+
+  private Answer<JsonNode> cut(AdminCall call) {
+    JsonNode body = body(BodyReader.read(call.request(), BODY_BYTES_MAX));
     List<String> keyspaces = body.path("keyspaces").valueStream().map(JsonNode::textValue).toList();
     ClusterService.member(cluster.state());
     try {
@@ -114,10 +78,10 @@ final class CutService {
               ? cluster.backups().cutWithLeaderless(keyspaces)
               : cluster.backups().cut(keyspaces);
       metrics.cutMade(TimeUnit.MICROSECONDS.toNanos(cut.pauseMicros()));
-      audit.add(cut.id() + " " + cut.keyspaces().stream().map(CutKeyspace::name).toList());
-      return Json.answer(Status.CREATED_201, Json.of(cut));
+      call.audit().add(cut.id() + " " + cut.keyspaces().stream().map(CutKeyspace::name).toList());
+      return new Answer<>(Json.answer(Status.CREATED_201, Json.of(cut)));
     } catch (CutRefusedException e) {
-      return Problems.answer(
+      return Answer.problem(
           problemType(e.reason()), AdminRequestResponses.sentence(e.getMessage()));
     }
   }
@@ -126,7 +90,7 @@ final class CutService {
     if (bytes.length == 0) {
       return Json.object();
     }
-    JsonNode body = JsonRequestBody.parse(bytes, Set.of("keyspaces", "leaderless"), FORM);
+    JsonNode body = JsonRequestBody.parse(bytes, AdminBodies.CutScope.class, FORM);
     JsonNode names = body.path("keyspaces");
     if (!names.isMissingNode()
         && !(names.isArray() && names.valueStream().allMatch(JsonNode::isTextual))) {
@@ -148,10 +112,7 @@ final class CutService {
     };
   }
 
-  private HttpResponse rows(long cut, ServerRequest request) {
-    var query =
-        QueryParameters.of(
-            request.prologue(), Set.of("shard", "node", "page", "bytes", "sum-only"));
+  private Answer<byte[]> rows(long cut, QueryParameters query) {
     var page =
         new CutRequest.ReadPage(
             cut,
@@ -162,7 +123,7 @@ final class CutService {
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
     if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
-      return Problems.answer(HeapProblems.REQUESTS);
+      return Answer.problem(HeapProblems.REQUESTS);
     }
     try {
       return read(node, page);
@@ -171,22 +132,21 @@ final class CutService {
     }
   }
 
-  private HttpResponse read(long node, CutRequest.ReadPage page) {
+  private Answer<byte[]> read(long node, CutRequest.ReadPage page) {
     return switch (cluster.backups().read(node, page)) {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
-          Problems.answer(
+          Answer.problem(
               ProblemType.BUSY, "Shard %d can't be read: %s.".formatted(page.shard(), why));
       default ->
-          Problems.answer(
+          Answer.problem(
               ProblemType.CUT_GONE,
               "The node that had the view of shard %d has restarted, or the cut was not renewed for %d s, or the page is out of turn. Make another cut."
                   .formatted(page.shard(), PinnedViews.LEASE.toSeconds()));
     };
   }
 
-  private HttpResponse leaderlessRows(long keyspace, ServerRequest request) {
-    var query = QueryParameters.of(request.prologue(), Set.of("from64", "bytes", "sum-only"));
+  private Answer<byte[]> leaderlessRows(long keyspace, QueryParameters query) {
     var page =
         new LeaderlessPage.Request(
             keyspace,
@@ -194,27 +154,28 @@ final class CutService {
             bytesMax(query),
             query.flag("sum-only"));
     if (ClusterService.member(cluster.state()).level() < FeatureLevel.LEADERLESS_BACKUPS) {
-      return OutcomeResponses.of(new Outcome.FeatureNotEnabled());
+      return Answer.refused(new Outcome.FeatureNotEnabled());
     }
     return switch (cluster.backups().readLeaderless(page)) {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
-          Problems.answer(
+          Answer.problem(
               ProblemType.BUSY,
               "The keyspace with id %d can't be read: %s.".formatted(keyspace, why));
       default ->
-          Problems.answer(
+          Answer.problem(
               ProblemType.CUT_GONE,
               "No open leaderless keyspace has the id %d. If it was dropped or replaced, make another cut."
                   .formatted(keyspace));
     };
   }
 
-  private static HttpResponse binary(byte[] page) {
-    return new HttpResponse.Whole(
-        Status.OK_200,
-        List.of(HeaderValues.CONTENT_TYPE_OCTET_STREAM, CacheControl.NO_CACHE),
-        page);
+  private static Answer<byte[]> binary(byte[] page) {
+    return new Answer<>(
+        new HttpResponse.Whole(
+            Status.OK_200,
+            List.of(HeaderValues.CONTENT_TYPE_OCTET_STREAM, CacheControl.NO_CACHE),
+            page));
   }
 
   private static int bytesMax(QueryParameters query) {
@@ -233,9 +194,9 @@ final class CutService {
     }
   }
 
-  private static HttpResponse tell(ServerRequest request, Runnable allNodes) {
-    QueryParameters.of(request.prologue(), Set.of());
-    allNodes.run();
-    return HttpResponse.empty(Status.NO_CONTENT_204, CacheControl.NO_CACHE);
+  private static Answer<Void> tell(AdminCall call, LongConsumer allNodes) {
+    call.audit().markUnchanged();
+    allNodes.accept(cutId(call));
+    return Answer.noContent();
   }
 }

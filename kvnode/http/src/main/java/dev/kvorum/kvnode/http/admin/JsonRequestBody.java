@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.PreferredZones;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Json;
@@ -9,7 +11,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads JSON bodies of admin requests; an unknown member is refused. */
 final class JsonRequestBody {
@@ -24,16 +26,13 @@ final class JsonRequestBody {
 
   private JsonRequestBody() {}
 
-  /** The source and target node of a move, by id or ordinal. */
-  record MoveRequest(String from, String to) {}
-
-  static MoveRequest move(ServerRequest request) {
-    JsonNode body = read(request, Set.of("from", "to"), ENDS);
-    return new MoveRequest(node(body.path("from"), ENDS), node(body.path("to"), ENDS));
+  static AdminBodies.Move move(ServerRequest request) {
+    JsonNode body = read(request, AdminBodies.Move.class, ENDS);
+    return new AdminBodies.Move(node(body.path("from"), ENDS), node(body.path("to"), ENDS));
   }
 
   static String node(ServerRequest request) {
-    return node(read(request, Set.of("node"), NODE).path("node"), NODE);
+    return node(read(request, AdminBodies.OnNode.class, NODE).path("node"), NODE);
   }
 
   private static String node(JsonNode named, String form) {
@@ -44,33 +43,34 @@ final class JsonRequestBody {
   }
 
   static List<String> zones(ServerRequest request) {
-    JsonNode zones = read(request, Set.of("zones"), ZONES).path("zones");
+    JsonNode zones = read(request, PreferredZones.class, ZONES).path("zones");
     if (!zones.isArray() || !zones.valueStream().allMatch(JsonNode::isTextual)) {
       throw bad(ZONES);
     }
     return zones.valueStream().map(JsonNode::asText).toList();
   }
 
-  static JsonNode read(ServerRequest request, Set<String> known, String form) {
+  static JsonNode read(ServerRequest request, Class<? extends Record> known, String form) {
     return parse(BodyReader.read(request, HttpLimits.ADMIN_BODY_BYTES_MAX), known, form);
   }
 
-  static JsonNode parse(byte[] body, Set<String> known, String form) {
+  static JsonNode parse(byte[] body, Class<? extends Record> known, String form) {
     if (body.length == 0) {
       throw bad(form);
     }
     return check(Json.parse(body), known, form);
   }
 
-  /** Refuses all but an object of known members. */
-  static JsonNode check(JsonNode json, Set<String> known, String form) {
+  /** Refuses all but an object whose members the record has. */
+  static JsonNode check(JsonNode json, Class<? extends Record> known, String form) {
     if (!json.isObject()) {
       throw bad(form);
     }
     json.fieldNames()
         .forEachRemaining(
             name -> {
-              if (!known.contains(name)) {
+              if (Stream.of(known.getRecordComponents())
+                  .noneMatch(each -> each.getName().equals(name))) {
                 throw bad("'" + QueryParameters.quoted(name) + "' is not known here. " + form);
               }
             });

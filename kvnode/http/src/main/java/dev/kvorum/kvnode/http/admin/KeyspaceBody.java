@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.http.common.Labels;
@@ -13,7 +14,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -37,19 +37,16 @@ record KeyspaceBody(
     Optional<KeyspaceMode> mode) {
   private static final String FORM =
       "The body is an object such as {\"shards\":4,\"defaultTtl\":\"1h\",\"quotaBytes\":0}.";
-  private static final Set<String> MEMBERS =
-      Set.of(
-          "mode", "shards", "engine", "replicationFactor", "defaultTtl", "history", "quotaBytes");
   private static final Duration HISTORY_MIN = Duration.ofMinutes(1);
   private static final Duration HISTORY_MAX = Duration.ofDays(7);
 
   static KeyspaceBody of(ServerRequest request) {
-    return of(JsonRequestBody.read(request, MEMBERS, FORM));
+    return of(JsonRequestBody.read(request, AdminBodies.KeyspaceSettings.class, FORM));
   }
 
   /** The settings as a member of another body. */
   static KeyspaceBody ofMember(JsonNode json) {
-    return of(JsonRequestBody.check(json, MEMBERS, FORM));
+    return of(JsonRequestBody.check(json, AdminBodies.KeyspaceSettings.class, FORM));
   }
 
   private static KeyspaceBody of(JsonNode json) {

@@ -1,50 +1,50 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.ReplicationProgress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
-/** A keyspace as JSON. Members are added, never renamed or removed. */
+/** Describes keyspaces. */
 final class KeyspaceJson {
   private KeyspaceJson() {}
 
   /**
-   * @param observed the coordinator's view, which has the sizes; they are left out without it
+   * @param observed the coordinator's view, which has the sizes
    */
-  static ObjectNode of(Keyspace keyspace, ClusterState state, Optional<ObservedCluster> observed) {
-    ObjectNode json =
-        Json.object()
-            .put("name", keyspace.name())
-            .put("engine", Labels.word(keyspace.engine()))
-            .put("replicationFactor", keyspace.replicationFactor())
-            .put("shards", state.shardsOf(keyspace.name()).size())
-            .put("shardsWanted", keyspace.shardsWanted())
-            .put("id", Labels.id(keyspace.id()))
-            .put("phase", phase(keyspace, state))
-            .put("mode", Labels.word(keyspace.mode()))
-            .put(
-                "defaultTtl",
-                DurationText.of(Duration.ofMillis(keyspace.settings().defaultTtlMillis())))
-            .put("quotaBytes", keyspace.quotaBytes())
-            .put(
-                "history", DurationText.of(Duration.ofMillis(keyspace.settings().historyMillis())));
-    json.put("replicationPending", ReplicationProgress.pendingShards(state, keyspace));
-    if (keyspace.quotaBytes() > 0) {
-      json.put("full", keyspace.full());
-    }
-    if (keyspace.settings().closed()) {
-      json.put("deletedInHours", keyspace.hoursLeft());
-    }
-    observed.ifPresent(seen -> json.put("bytes", bytes(keyspace, state, seen)));
-    return json;
+  static List<KeyspaceInfo> all(ClusterState state, Optional<ObservedCluster> observed) {
+    return state.keyspaces().stream().map(keyspace -> withSize(keyspace, state, observed)).toList();
+  }
+
+  static KeyspaceInfo withSize(
+      Keyspace keyspace, ClusterState state, Optional<ObservedCluster> observed) {
+    return of(keyspace, state, observed.map(seen -> bytes(keyspace, state, seen)));
+  }
+
+  static KeyspaceInfo of(Keyspace keyspace, ClusterState state, Optional<Long> bytes) {
+    return new KeyspaceInfo(
+        keyspace.name(),
+        Labels.word(keyspace.engine()),
+        keyspace.replicationFactor(),
+        state.shardsOf(keyspace.name()).size(),
+        keyspace.shardsWanted(),
+        Labels.id(keyspace.id()),
+        phase(keyspace, state),
+        Optional.of(Labels.word(keyspace.mode())),
+        DurationText.of(Duration.ofMillis(keyspace.settings().defaultTtlMillis())),
+        keyspace.quotaBytes(),
+        DurationText.of(Duration.ofMillis(keyspace.settings().historyMillis())),
+        (int) ReplicationProgress.pendingShards(state, keyspace),
+        keyspace.quotaBytes() > 0 ? Optional.of(keyspace.full()) : Optional.empty(),
+        keyspace.settings().closed() ? Optional.of(keyspace.hoursLeft()) : Optional.empty(),
+        bytes);
   }
 
   private static String phase(Keyspace keyspace, ClusterState state) {

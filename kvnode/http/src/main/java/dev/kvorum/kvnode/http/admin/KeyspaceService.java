@@ -1,20 +1,17 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.KeyspaceList;
+import dev.kvorum.client.admin.ResourceId;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.http.common.AllowedMethods;
-import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -25,34 +22,16 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.shard.machine.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
-import io.helidon.http.HttpPrologue;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * Lists, makes, changes and drops keyspaces, on any node.
- *
- * <pre>{@code
- * curl http://127.0.0.1:9081/admin/keyspaces
- * curl -X PUT -d '{"shards":4,"defaultTtl":"1h"}' http://127.0.0.1:9081/admin/keyspaces/orders
- * curl -X DELETE 'http://127.0.0.1:9081/admin/keyspaces/orders?confirm=orders&keep=24h'
- * curl -X POST 'http://127.0.0.1:9081/admin/keyspaces/7/undrop'
- * }</pre>
- */
+/** Lists, makes, changes and drops keyspaces, on any node. */
 final class KeyspaceService {
-  private static final String ROOT = "/admin/keyspaces";
-  private static final Pattern ONE = Pattern.compile(ROOT + "/([^/]+)");
-  private static final Pattern UNDROP = Pattern.compile(ROOT + "/([^/]+)/undrop");
   private static final Duration KEPT_MAX = Duration.ofDays(30);
   private static final int SHARDS = 1;
 
@@ -65,83 +44,56 @@ final class KeyspaceService {
     this.cluster = cluster;
   }
 
-  /** Empty for any other path. */
-  Optional<HttpResponse> answer(String path, ServerRequest request, AuditEntry audit) {
-    Matcher one = ONE.matcher(path);
-    Matcher undrop = UNDROP.matcher(path);
-    if (path.equals(ROOT)) {
-      return Optional.of(AllowedMethods.read(request, () -> list(request)));
-    }
-    if (one.matches()) {
-      return Optional.of(one(one.group(1), request, audit));
-    }
-    return undrop.matches()
-        ? Optional.of(AllowedMethods.only("POST", request, () -> undrop(undrop.group(1), request)))
-        : Optional.empty();
+  void bind(AdminRouter router) {
+    router.on(
+        AdminRoutes.KEYSPACES,
+        _ -> Answer.ok(new KeyspaceList(KeyspaceJson.all(state(), cluster.clusterView()))));
+    router.on(AdminRoutes.KEYSPACE, call -> show(call.name()));
+    router.on(AdminRoutes.PUT_KEYSPACE, call -> put(call.name(), call.request(), call.audit()));
+    router.on(AdminRoutes.DROP_KEYSPACE, call -> drop(call.name(), call.query()));
+    router.on(
+        AdminRoutes.UNDROP_KEYSPACE, call -> undrop(call.name(), call.query().flag("replace")));
   }
 
-  private HttpResponse one(String name, ServerRequest request, AuditEntry audit) {
-    return AllowedMethods.by(
-        request,
-        Map.of(
-            "GET", () -> show(name, request),
-            "PUT", () -> put(name, request, audit),
-            "DELETE", () -> drop(name, request)));
-  }
-
-  private HttpResponse list(ServerRequest request) {
-    withoutParameters(request.prologue());
+  private Answer<KeyspaceInfo> show(String name) {
     ClusterState state = state();
-    var observed = cluster.clusterView();
-    ArrayNode all = Json.array();
-    state.keyspaces().forEach(keyspace -> all.add(KeyspaceJson.of(keyspace, state, observed)));
-    ObjectNode json = Json.object();
-    json.set("keyspaces", all);
-    return Json.answer(Status.OK_200, json);
+    return Answer.ok(KeyspaceJson.withSize(known(state, name), state, cluster.clusterView()));
   }
 
-  private HttpResponse show(String name, ServerRequest request) {
-    withoutParameters(request.prologue());
-    ClusterState state = state();
-    Keyspace keyspace = known(state, name);
-    return Json.answer(Status.OK_200, KeyspaceJson.of(keyspace, state, cluster.clusterView()));
-  }
-
-  private HttpResponse put(String name, ServerRequest request, AuditEntry audit) {
-    withoutParameters(request.prologue());
+  private Answer<KeyspaceInfo> put(String name, ServerRequest request, AuditEntry audit) {
     boolean onlyMakes = isStar(request, HeaderNames.IF_NONE_MATCH);
     boolean onlyChanges = isStar(request, HeaderNames.IF_MATCH);
     KeyspaceBody body = KeyspaceBody.of(request);
     Optional<Keyspace> before = state().keyspaceByNameOrId(name);
-    HttpResponse response = put(name, body, onlyMakes, onlyChanges);
+    Answer<KeyspaceInfo> response = put(name, body, onlyMakes, onlyChanges);
     ClusterState now = state();
     Optional<Keyspace> after = now.keyspaceByNameOrId(name);
-    after.ifPresent(
-        keyspace -> audit.add(KeyspaceJson.of(keyspace, now, Optional.empty()).toString()));
+    after.ifPresent(keyspace -> audit.add(KeyspaceJson.of(keyspace, now, Optional.empty())));
     if (!after.equals(before)) {
       audit.markChanged();
     }
     return response;
   }
 
-  private HttpResponse put(String name, KeyspaceBody body, boolean onlyMakes, boolean onlyChanges) {
+  private Answer<KeyspaceInfo> put(
+      String name, KeyspaceBody body, boolean onlyMakes, boolean onlyChanges) {
     ClusterState state = state();
     Optional<Keyspace> existing = state.keyspaceByNameOrId(name);
     if (existing.isPresent() && onlyMakes) {
-      return Problems.answer(
+      return Answer.problem(
           ProblemType.PRECONDITION_FAILED, "There is a keyspace " + name + " already.");
     }
     if (existing.isEmpty() && onlyChanges) {
-      return Problems.answer(unknown(state, name));
+      return Answer.problem(unknown(state, name));
     }
     if (existing.isPresent()) {
       return change(existing.get(), body);
     }
     if (!Keyspace.isName(name)) {
-      return Problems.answer(ProblemType.BAD_PARAMETER, "A keyspace's name " + Keyspace.NAME_FORM);
+      return Answer.problem(ProblemType.BAD_PARAMETER, "A keyspace's name " + Keyspace.NAME_FORM);
     }
     if (body.mode().equals(Optional.of(KeyspaceMode.LEADERLESS)) && hasRaftSettings(body)) {
-      return OutcomeResponses.of(new Outcome.NeedsRaft(name));
+      return Answer.refused(new Outcome.NeedsRaft(name));
     }
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
     return made instanceof AdminRequestOutcome.Refused
@@ -175,16 +127,16 @@ final class KeyspaceService {
         mode);
   }
 
-  private HttpResponse change(Keyspace keyspace, KeyspaceBody body) {
+  private Answer<KeyspaceInfo> change(Keyspace keyspace, KeyspaceBody body) {
     EngineKind engine = body.engine().orElse(keyspace.engine());
     if (engine != keyspace.engine() || body.mode().orElse(keyspace.mode()) != keyspace.mode()) {
-      return Problems.answer(
+      return Answer.problem(
           ProblemType.CHANGE_REFUSED,
           "Engine and mode of a keyspace can't change: make another one, and"
               + " copy by 'kv export' and 'kv import'.");
     }
     if (keyspace.isLeaderless() && hasRaftSettings(body)) {
-      return OutcomeResponses.of(new Outcome.NeedsRaft(keyspace.name()));
+      return Answer.refused(new Outcome.NeedsRaft(keyspace.name()));
     }
     List<Supplier<AdminRequestOutcome>> changes = new ArrayList<>();
     // First, as it may be refused where the others aren't.
@@ -245,27 +197,28 @@ final class KeyspaceService {
     return body.defaultTtlMillis().orElse(0) > 0 || body.historyMillis().orElse(0) > 0;
   }
 
-  private HttpResponse drop(String name, ServerRequest request) {
-    QueryParameters parameters = QueryParameters.of(request.prologue(), Set.of("confirm", "keep"));
+  private Answer<KeyspaceInfo> drop(String name, QueryParameters parameters) {
     ClusterState state = state();
     Keyspace keyspace = known(state, name);
     long keepHours = keepHours(parameters);
     Optional<RequestRefusal> refusal = KeyspaceValidation.drop(state, keyspace.id());
     if (refusal.isPresent()) {
-      return Problems.answer(
+      return Answer.problem(
           AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
     }
     if (parameters.text("confirm").filter(name::equals).isEmpty()) {
       throw QueryParameters.bad(
           "confirm", "has to repeat the name: this takes all keys of " + name + " away.");
     }
-    return AdminRequestResponses.of(
-        cluster.keyspaces().drop(keyspace.id(), keepHours),
-        now ->
-            now.keyspace(keyspace.id())
-                .map(dropped -> KeyspaceJson.of(dropped, now, Optional.empty()))
-                .orElseGet(() -> Json.object().put("id", Labels.id(keyspace.id()))),
-        ProblemType.KEYSPACE_NOT_FOUND);
+    Answer<Record> answer =
+        AdminRequestResponses.of(
+            cluster.keyspaces().drop(keyspace.id(), keepHours),
+            now ->
+                now.keyspace(keyspace.id())
+                    .<Record>map(dropped -> KeyspaceJson.of(dropped, now, Optional.empty()))
+                    .orElseGet(() -> new ResourceId(Labels.id(keyspace.id()))),
+            ProblemType.KEYSPACE_NOT_FOUND);
+    return new Answer<>(answer.response());
   }
 
   private static long keepHours(QueryParameters parameters) {
@@ -283,8 +236,7 @@ final class KeyspaceService {
     return kept.toHours();
   }
 
-  private HttpResponse undrop(String id, ServerRequest request) {
-    boolean replaces = QueryParameters.of(request.prologue(), Set.of("replace")).flag("replace");
+  private Answer<KeyspaceInfo> undrop(String id, boolean replaces) {
     Keyspace keyspace = known(state(), id);
     AdminRequestOutcome outcome =
         replaces && keyspace.isDropped()
@@ -293,12 +245,8 @@ final class KeyspaceService {
     return answer(outcome, Long.toString(keyspace.id()));
   }
 
-  private static void withoutParameters(HttpPrologue prologue) {
-    QueryParameters.of(prologue, Set.of());
-  }
-
   /** Shows the keyspace as it is now; another request may have dropped it meanwhile. */
-  static HttpResponse answer(AdminRequestOutcome outcome, String keyspace) {
+  static Answer<KeyspaceInfo> answer(AdminRequestOutcome outcome, String keyspace) {
     return AdminRequestResponses.of(
         outcome,
         now -> KeyspaceJson.of(known(now, keyspace), now, Optional.empty()),

@@ -1,9 +1,8 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.OperationInfo;
+import dev.kvorum.client.admin.OperationList;
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.FinishedOperation;
@@ -29,104 +28,94 @@ final class OperationJson {
   private OperationJson() {}
 
   /** All running operations, and the last finished ones, newest first. */
-  static ObjectNode all(ClusterState state, Optional<ObservedCluster> observed) {
-    ObjectNode json = Json.object();
-    json.set("running", running(state, observed));
-    ArrayNode ended = json.putArray("ended");
-    state.finished().reversed().forEach(one -> ended.add(ended(one)));
-    return json;
+  static OperationList all(ClusterState state, Optional<ObservedCluster> observed) {
+    return new OperationList(
+        running(state, observed),
+        state.finished().reversed().stream().map(OperationJson::ended).toList());
   }
 
-  static ArrayNode running(ClusterState state, Optional<ObservedCluster> observed) {
-    ArrayNode running = Json.array();
-    state.operations().forEach(one -> running.add(running(one, state, observed)));
-    return running;
+  static List<OperationInfo> running(ClusterState state, Optional<ObservedCluster> observed) {
+    return state.operations().stream().map(one -> running(one, state, observed)).toList();
+  }
+
+  private static OperationInfo running(
+      Operation operation, ClusterState state, Optional<ObservedCluster> observed) {
+    List<BlockedOperation> waiting =
+        observed.map(ObservedCluster::waiting).orElse(List.of()).stream()
+            .filter(each -> concerns(each, operation, state))
+            .toList();
+    return describe(
+        operation,
+        Optional.of(OperationProgress.of(operation, state, observed)),
+        Optional.of(ClusterJson.waiting(waiting)),
+        Optional.empty(),
+        observed.map(seen -> seen.receipts().get(operation.id())));
   }
 
   /** An operation that is known to exist. */
-  static ObjectNode of(long id, ClusterState state, Optional<ObservedCluster> observed) {
+  static OperationInfo of(long id, ClusterState state, Optional<ObservedCluster> observed) {
     return state
         .operation(id)
         .map(one -> running(one, state, observed))
         .orElseGet(() -> ended(state.finished(id).orElseThrow()));
   }
 
-  private static ObjectNode running(
-      Operation operation, ClusterState state, Optional<ObservedCluster> observed) {
-    ObjectNode json = common(operation, "running");
-    json.put("progress", OperationProgress.of(operation, state, observed));
-    List<BlockedOperation> waiting =
-        observed.map(ObservedCluster::waiting).orElse(List.of()).stream()
-            .filter(each -> concerns(each, operation, state))
-            .toList();
-    json.set("waiting", ClusterJson.waiting(waiting));
-    observed
-        .map(ObservedCluster::receipts)
-        .map(receipts -> receipts.get(operation.id()))
-        .ifPresent(operationImpact -> json.set("receipt", receipt(operationImpact)));
-    return json;
+  private static OperationInfo ended(FinishedOperation ended) {
+    return describe(
+        ended.operation(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(ended),
+        Optional.of(ended.receipt()));
   }
 
-  private static ObjectNode ended(FinishedOperation ended) {
-    ObjectNode json = common(ended.operation(), Labels.word(ended.end()));
-    if (!ended.why().isEmpty()) {
-      json.put("why", ended.why());
-    }
-    json.put("endedAtMillis", ended.endedAtMillis());
-    json.put(
-        "tookMillis",
-        Math.max(0, ended.endedAtMillis() - ended.operation().course().begunAtMillis()));
-    json.set("receipt", receipt(ended.receipt()));
-    return json;
+  private static OperationInfo describe(
+      Operation operation,
+      Optional<String> progress,
+      Optional<List<OperationInfo.Waiting>> waiting,
+      Optional<FinishedOperation> ended,
+      Optional<OperationImpact> impact) {
+    Optional<Move> move = as(Move.class, operation);
+    Optional<Merge> merge = as(Merge.class, operation);
+    Optional<Reshard> reshard = as(Reshard.class, operation);
+    OperationTimeline course = operation.course();
+    return new OperationInfo(
+        Labels.id(operation.id()),
+        Labels.kind(operation),
+        ended.map(each -> Labels.word(each.end())).orElse("running"),
+        move.map(Move::shard).map(Labels::id),
+        move.map(Move::from).filter(from -> from != Operation.NOWHERE).map(Labels::id),
+        move.map(Move::to).map(Labels::id),
+        move.filter(Move::isReplacement).map(Move::replaces).map(Labels::id),
+        merge.map(Merge::receiver).map(Labels::id),
+        merge.map(Merge::donor).map(Labels::id),
+        reshard.map(Reshard::keyspace),
+        reshard.map(Reshard::shards),
+        Labels.word(course.cause()),
+        course.because(),
+        Labels.word(operation.phase()),
+        course.phases().stream()
+            .map(each -> new OperationInfo.PhaseStart(Labels.word(each.phase()), each.atMillis()))
+            .toList(),
+        progress,
+        waiting,
+        ended.map(FinishedOperation::why).filter(why -> !why.isEmpty()),
+        ended.map(FinishedOperation::endedAtMillis),
+        ended.map(each -> Math.max(0, each.endedAtMillis() - course.begunAtMillis())),
+        impact.map(OperationJson::receipt));
   }
 
-  private static ObjectNode common(Operation operation, String state) {
-    ObjectNode json = Json.object();
-    json.put("id", Labels.id(operation.id()));
-    json.put("kind", Labels.kind(operation));
-    json.put("state", state);
-    switch (operation) {
-      case Move move -> {
-        json.put("shard", Labels.id(move.shard()));
-        if (move.from() != Operation.NOWHERE) {
-          json.put("from", Labels.id(move.from()));
-        }
-        json.put("to", Labels.id(move.to()));
-        if (move.isReplacement()) {
-          json.put("replaces", Labels.id(move.replaces()));
-        }
-      }
-      case Merge merge -> {
-        json.put("receiver", Labels.id(merge.receiver()));
-        json.put("donor", Labels.id(merge.donor()));
-      }
-      case Reshard reshard -> {
-        json.put("keyspace", reshard.keyspace());
-        json.put("shards", reshard.shards());
-      }
-    }
-    json.put("cause", Labels.word(operation.course().cause()));
-    json.put("because", operation.course().because());
-    json.put("phase", Labels.word(operation.phase()));
-    ArrayNode phases = json.putArray("phases");
-    for (OperationTimeline.Entered entered : operation.course().phases()) {
-      phases
-          .addObject()
-          .put("phase", Labels.word(entered.phase()))
-          .put("atMillis", entered.atMillis());
-    }
-    return json;
+  private static <T> Optional<T> as(Class<T> kind, Operation operation) {
+    return Optional.of(operation).filter(kind::isInstance).map(kind::cast);
   }
 
-  private static ObjectNode receipt(OperationImpact operationImpact) {
-    ObjectNode json = Json.object();
-    if (operationImpact.sinceMillis() > 0) {
-      json.put("sinceMillis", operationImpact.sinceMillis());
-    }
-    return json.put("requests", operationImpact.requests())
-        .put("failed", operationImpact.failed())
-        .put("longestPauseMillis", operationImpact.longestPauseMillis())
-        .put("bytesMoved", operationImpact.bytesMoved());
+  private static OperationInfo.Receipt receipt(OperationImpact impact) {
+    return new OperationInfo.Receipt(
+        Optional.of(impact.sinceMillis()).filter(since -> since > 0),
+        impact.requests(),
+        impact.failed(),
+        impact.longestPauseMillis(),
+        impact.bytesMoved());
   }
 
   /** An entry without shards concerns all of them. */

@@ -2,19 +2,21 @@ package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.CallerInfo;
+import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.auth.Caller;
-import dev.kvorum.kvnode.http.common.AllowedMethods;
 import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.Gzip;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.overview.OverviewRounds;
@@ -23,21 +25,11 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/**
- * All that the console shows, in one answer, and the rights of its user. It needs no majority.
- *
- * <pre>{@code
- * curl --compressed http://127.0.0.1:9081/admin/overview
- * curl 'http://127.0.0.1:9081/admin/overview?since=now'
- * curl http://127.0.0.1:9081/admin/me
- * }</pre>
- */
+/** All that the console shows, in one answer, and the rights of its user. It needs no majority. */
 final class OverviewService {
 
   private final ClusterControl cluster;
@@ -50,21 +42,16 @@ final class OverviewService {
     rounds = new OverviewRounds(node, cluster, options, metrics, this::addMembers);
   }
 
-  /** Empty for any other path. */
-  Optional<HttpResponse> answer(String path, ServerRequest request, Caller caller) {
-    return switch (path) {
-      case "/admin/overview" -> Optional.of(AllowedMethods.read(request, () -> overview(request)));
-      case "/admin/me" -> Optional.of(AllowedMethods.read(request, () -> me(request, caller)));
-      default -> Optional.empty();
-    };
+  void bind(AdminRouter router) {
+    router.on(AdminRoutes.OVERVIEW, call -> new Answer<>(overview(call)));
+    router.on(AdminRoutes.ME, call -> Answer.ok(me(call.caller())));
   }
 
-  private HttpResponse overview(ServerRequest request) {
-    QueryParameters.of(request.prologue(), Set.of("since"));
+  private HttpResponse overview(AdminCall call) {
     ClusterService.member(cluster.state());
-    byte[] json = rounds.answer(request.query().first("since").orElse(""));
+    byte[] json = rounds.answer(call.query().text("since").orElse(""));
     var headers = List.of(Json.CONTENT_TYPE, CacheControl.NO_CACHE, Gzip.VARY);
-    return Gzip.isAccepted(request)
+    return Gzip.isAccepted(call.request())
         ? new HttpResponse.Whole(Status.OK_200, headers, Gzip.compress(json)).with(Gzip.ENCODING)
         : new HttpResponse.Whole(Status.OK_200, headers, json);
   }
@@ -76,30 +63,28 @@ final class OverviewService {
       Map<String, Long> bytesByKeyspace) {
     ArrayNode keyspaces = json.putArray("keyspaces");
     for (Keyspace keyspace : state.keyspaces()) {
-      ObjectNode one = KeyspaceJson.of(keyspace, state, Optional.empty());
-      Optional.ofNullable(bytesByKeyspace.get(keyspace.name()))
-          .ifPresent(bytes -> one.put("bytes", bytes));
-      keyspaces.add(one);
+      Optional<Long> bytes = Optional.ofNullable(bytesByKeyspace.get(keyspace.name()));
+      keyspaces.add(AdminJson.write(KeyspaceJson.of(keyspace, state, bytes)));
     }
-    json.set("operations", OperationJson.all(state, observed));
+    json.set("operations", AdminJson.write(OperationJson.all(state, observed)));
     if (state.level() < FeatureLevel.NEWEST) {
-      json.set("upgrade", UpgradeJson.of(state, cluster.levels()));
+      json.set("upgrade", AdminJson.write(UpgradeJson.of(state, cluster.levels())));
     }
     if (state.level() >= FeatureLevel.COMPARISONS) {
-      json.set("comparison", ComparisonJson.withSuspects(cluster.comparisons().summary(state)));
+      ComparisonInfo suspects =
+          ComparisonJson.withShards(
+              cluster.comparisons().summary(state), shard -> !shard.suspects().isEmpty(), false);
+      json.set("comparison", AdminJson.write(suspects));
     }
     json.put("build", ConsoleFiles.bundled().build());
   }
 
-  private HttpResponse me(ServerRequest request, Caller caller) {
-    QueryParameters.of(request.prologue(), Set.of());
+  private CallerInfo me(Caller caller) {
     Principal rights = caller.effectiveRights();
-    ObjectNode json =
-        Json.object()
-            .put("name", caller.name())
-            .put("access", Labels.word(access))
-            .put("admin", rights.admin().text());
-    rights.grants().stream().map(UserJson::of).forEach(json.putArray("grants")::add);
-    return Json.answer(Status.OK_200, json);
+    return new CallerInfo(
+        caller.name(),
+        Labels.word(access),
+        rights.admin().text(),
+        UserJson.grants(rights.grants()));
   }
 }

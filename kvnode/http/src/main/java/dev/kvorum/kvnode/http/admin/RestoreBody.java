@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.control.RestoreRequests;
 import dev.kvorum.kvnode.http.common.BodyReader;
@@ -15,7 +16,6 @@ import dev.kvorum.kvnode.meta.RestoreRun;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -25,8 +25,6 @@ final class RestoreBody {
   /** For the settings of as many keyspaces as a cluster may have. */
   private static final int LIST_BYTES_MAX = 64 << 10;
 
-  private static final Set<String> PLAN_MEMBERS =
-      Set.of("name", "replace", "conditions", "atMillis", "highestVersion", "settings");
   private static final String PLAN =
       "The body is an object such as {\"name\":\"orders\",\"replace\":false,\"atMillis\":1798250000000,"
           + "\"highestVersion\":17,\"settings\":{\"shards\":4}}.";
@@ -50,12 +48,13 @@ final class RestoreBody {
   private RestoreBody() {}
 
   static JsonNode ofPlan(ServerRequest request) {
-    return JsonRequestBody.read(request, PLAN_MEMBERS, PLAN);
+    return JsonRequestBody.read(request, AdminBodies.RestoreTarget.class, PLAN);
   }
 
   static List<RestoreRequests.Plan> plans(ServerRequest request, ClusterState state) {
-    return keyspaces(readList(request, Set.of("keyspaces"), PLANS), PLANS)
-        .map(each -> plan(JsonRequestBody.check(each, PLAN_MEMBERS, PLAN), state))
+    return keyspaces(readList(request, AdminBodies.RestoreTargets.class, PLANS), PLANS)
+        .map(
+            each -> plan(JsonRequestBody.check(each, AdminBodies.RestoreTarget.class, PLAN), state))
         .toList();
   }
 
@@ -82,7 +81,7 @@ final class RestoreBody {
   }
 
   private static RestoreConditions conditions(JsonNode json) {
-    JsonRequestBody.check(json, Set.of("cluster", "replaces", "run"), CONDITIONS);
+    JsonRequestBody.check(json, AdminBodies.Conditions.class, CONDITIONS);
     if (json.has("replaces") && !json.has("cluster")) {
       throw JsonRequestBody.bad(CONDITIONS);
     }
@@ -93,13 +92,13 @@ final class RestoreBody {
   }
 
   static RestoreRecordCommand.Start start(ServerRequest request, long nowMillis) {
-    JsonNode json = readList(request, Set.of("run", "cluster", "atMillis", "keyspaces"), START);
+    JsonNode json = readList(request, AdminBodies.RunStart.class, START);
     return new RestoreRecordCommand.Start(
         run(json.path("run")),
         cluster(json),
         number(json, "atMillis", START),
         keyspaces(json, START)
-            .map(each -> JsonRequestBody.check(each, Set.of("name", "rows"), START))
+            .map(each -> JsonRequestBody.check(each, AdminBodies.RowCount.class, START))
             .map(
                 each -> RestoreRecord.Part.pending(keyspaceName(each), number(each, "rows", START)))
             .toList(),
@@ -107,8 +106,7 @@ final class RestoreBody {
   }
 
   static RestoreRecordCommand progress(ServerRequest request, long nowMillis) {
-    JsonNode json =
-        JsonRequestBody.read(request, Set.of("run", "keyspace", "rowsLoaded"), PROGRESS);
+    JsonNode json = JsonRequestBody.read(request, AdminBodies.RunProgress.class, PROGRESS);
     return new RestoreRecordCommand.Progress(
         run(json.path("run")),
         id(json.path("keyspace"), "keyspace"),
@@ -117,7 +115,7 @@ final class RestoreBody {
   }
 
   static RestoreRecordCommand failure(ServerRequest request, long nowMillis) {
-    JsonNode json = JsonRequestBody.read(request, Set.of("run", "failure"), FAILURE);
+    JsonNode json = JsonRequestBody.read(request, AdminBodies.RunFailure.class, FAILURE);
     int most = RestoreRecordCommand.Fail.CHARACTERS_MAX;
     return new RestoreRecordCommand.Fail(
         run(json.path("run")),
@@ -129,7 +127,7 @@ final class RestoreBody {
   }
 
   private static RestoreRun run(JsonNode json) {
-    JsonRequestBody.check(json, Set.of("name", "backup", "id"), RUN);
+    JsonRequestBody.check(json, AdminBodies.Run.class, RUN);
     return new RestoreRun(
         text(json.path("name"), RestoreRun.NAME, "A restore's name " + RestoreRun.NAME_FORM),
         text(json.path("backup"), WORD, RUN),
@@ -142,7 +140,8 @@ final class RestoreBody {
         .toList();
   }
 
-  private static JsonNode readList(ServerRequest request, Set<String> members, String form) {
+  private static JsonNode readList(
+      ServerRequest request, Class<? extends Record> members, String form) {
     return JsonRequestBody.parse(BodyReader.read(request, LIST_BYTES_MAX), members, form);
   }
 

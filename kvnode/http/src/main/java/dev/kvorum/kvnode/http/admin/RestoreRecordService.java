@@ -1,39 +1,38 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.client.admin.RestoreList;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.RestoreCheck;
-import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.meta.RestoreRecord;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
 import dev.kvorum.kvnode.meta.RestoreRun;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.List;
+import java.util.Optional;
 
-/**
- * Shows the records of restores, and takes the reports of their runs, on any node.
- *
- * <pre>{@code
- * curl http://127.0.0.1:9081/admin/restores
- * }</pre>
- */
+/** Shows the records of restores, and takes the reports of their runs, on any node. */
 record RestoreRecordService(ClusterControl cluster) {
 
-  HttpResponse list() {
-    ArrayNode all = Json.array();
-    ClusterService.member(cluster.state())
-        .restores()
-        .records()
-        .forEach(each -> all.add(json(each)));
-    return Json.answer(Status.OK_200, Json.object().set("restores", all));
+  void bind(AdminRouter router) {
+    router.on(AdminRoutes.RESTORES, _ -> list());
+    router.on(AdminRoutes.START_RUN, call -> start(call.request(), call.audit()));
+    router.on(AdminRoutes.REPORT_PROGRESS, this::progress);
+    router.on(
+        AdminRoutes.REPORT_FAILURE,
+        call -> report(RestoreBody.failure(call.request(), cluster.nowMillis())));
   }
 
-  HttpResponse start(ServerRequest request, AuditEntry audit) {
+  private Answer<RestoreList> list() {
+    List<RestoreRecord> records = ClusterService.member(cluster.state()).restores().records();
+    return Answer.ok(new RestoreList(records.stream().map(RestoreRecordService::info).toList()));
+  }
+
+  private Answer<RestoreInfo> start(ServerRequest request, AuditEntry audit) {
     RestoreRecordCommand.Start start = RestoreBody.start(request, cluster.nowMillis());
     audit.add(start.run().name() + " " + start.run().backup());
     AdminRequestOutcome outcome =
@@ -43,52 +42,42 @@ record RestoreRecordService(ClusterControl cluster) {
     return answer(outcome, start.run());
   }
 
-  HttpResponse progress(ServerRequest request, AuditEntry audit) {
-    audit.markUnchanged();
-    return report(RestoreBody.progress(request, cluster.nowMillis()));
+  private Answer<RestoreInfo> progress(AdminCall call) {
+    call.audit().markUnchanged();
+    return report(RestoreBody.progress(call.request(), cluster.nowMillis()));
   }
 
-  HttpResponse failure(ServerRequest request) {
-    return report(RestoreBody.failure(request, cluster.nowMillis()));
-  }
-
-  private HttpResponse report(RestoreRecordCommand report) {
+  private Answer<RestoreInfo> report(RestoreRecordCommand report) {
     return answer(cluster.restores().report(report), report.run());
   }
 
-  private static HttpResponse answer(AdminRequestOutcome outcome, RestoreRun run) {
+  private static Answer<RestoreInfo> answer(AdminRequestOutcome outcome, RestoreRun run) {
     return AdminRequestResponses.of(
         outcome,
-        now -> json(now.restores().recordOf(run).orElseThrow()),
+        now -> info(now.restores().recordOf(run).orElseThrow()),
         ProblemType.KEYSPACE_NOT_FOUND);
   }
 
-  private static ObjectNode json(RestoreRecord record) {
+  private static RestoreInfo info(RestoreRecord record) {
     boolean hasFailed = !record.isCompleted() && !record.failure().isEmpty();
     String unfinished = hasFailed ? "failed" : "running";
-    ObjectNode json =
-        Json.object()
-            .put("name", record.run().name())
-            .put("backup", record.run().backup())
-            .put("phase", record.isCompleted() ? "completed" : unfinished)
-            .put("startedAtMillis", record.startedAtMillis())
-            .put("updatedAtMillis", record.updatedAtMillis());
-    if (hasFailed) {
-      json.put("failure", record.failure());
-    }
-    ArrayNode keyspaces = json.putArray("keyspaces");
-    record.keyspaces().forEach(part -> keyspaces.add(json(part)));
-    return json;
+    return new RestoreInfo(
+        record.run().name(),
+        record.run().backup(),
+        record.isCompleted() ? "completed" : unfinished,
+        record.startedAtMillis(),
+        record.updatedAtMillis(),
+        Optional.of(record.failure()).filter(_ -> hasFailed),
+        record.keyspaces().stream().map(RestoreRecordService::progressOf).toList());
   }
 
-  private static ObjectNode json(RestoreRecord.Part part) {
+  private static RestoreInfo.KeyspaceProgress progressOf(RestoreRecord.Part part) {
     String unfinished = part.isLoading() ? "loading" : "pending";
-    ObjectNode json =
-        Json.object()
-            .put("name", part.name())
-            .put("phase", part.restored() ? "restored" : unfinished)
-            .put("rows", part.rows())
-            .put("rowsLoaded", part.rowsLoaded());
-    return part.restored() || part.isLoading() ? json.put("id", Labels.id(part.id())) : json;
+    return new RestoreInfo.KeyspaceProgress(
+        part.name(),
+        part.restored() ? "restored" : unfinished,
+        part.rows(),
+        part.rowsLoaded(),
+        part.restored() || part.isLoading() ? Optional.of(Labels.id(part.id())) : Optional.empty());
   }
 }

@@ -1,14 +1,12 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.http.common.BodyReader;
-import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Topology;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The topology as JSON, in requests and responses. */
@@ -22,16 +20,15 @@ final class TopologyJson {
 
   private TopologyJson() {}
 
-  static ObjectNode of(ClusterState state) {
-    ObjectNode json = Json.object();
-    state.topology().machines().forEach(json.putObject("machines")::put);
-    return json.put("spreadOverZones", state.topology().spreadOverZones());
+  static ClusterInfo.Topology of(ClusterState state) {
+    return new ClusterInfo.Topology(
+        state.topology().machines(), state.topology().spreadOverZones());
   }
 
   static Topology read(ServerRequest request) {
     JsonNode json =
         JsonRequestBody.parse(
-            BodyReader.read(request, BODY_BYTES_MAX), Set.of("machines", "spreadOverZones"), FORM);
+            BodyReader.read(request, BODY_BYTES_MAX), ClusterInfo.Topology.class, FORM);
     JsonNode machines = json.path("machines");
     JsonNode spreads = json.path("spreadOverZones");
     if (!machines.isObject()

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
@@ -18,7 +20,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 /** Reads the bodies of requests for users and tokens. Nothing unclear is taken for a right. */
 final class UserBody {
@@ -38,7 +39,8 @@ final class UserBody {
   /** A user without tokens. */
   static User user(String name, ServerRequest request) {
     JsonNode body =
-        JsonRequestBody.parse(BodyReader.read(request, BYTES_MAX), Set.of("grants", "admin"), USER);
+        JsonRequestBody.parse(
+            BodyReader.read(request, BYTES_MAX), AdminBodies.UserRights.class, USER);
     JsonNode grants = body.path("grants");
     if (!grants.isArray() && !grants.isMissingNode()) {
       throw JsonRequestBody.bad("'grants' is a list. " + USER);
@@ -62,7 +64,7 @@ final class UserBody {
     JsonNode body =
         bytes.length == 0
             ? Json.object()
-            : JsonRequestBody.parse(bytes, Set.of("expiresInSeconds", "note", "token"), TOKEN);
+            : JsonRequestBody.parse(bytes, AdminBodies.NewToken.class, TOKEN);
     String note = text(body, "note");
     if (note.length() > StoredToken.NOTE_CHARS_MAX) {
       throw JsonRequestBody.bad(
@@ -97,7 +99,7 @@ final class UserBody {
   }
 
   private static Grant grant(JsonNode json) {
-    JsonRequestBody.check(json, Set.of("keyspace", "prefix", "may"), USER);
+    JsonRequestBody.check(json, UserInfo.Grant.class, USER);
     String keyspace = text(json, "keyspace");
     if (!Keyspace.isName(keyspace) && !keyspace.equals(Grant.ANY_KEYSPACE)) {
       throw JsonRequestBody.bad(

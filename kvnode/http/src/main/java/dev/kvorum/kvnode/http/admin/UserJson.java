@@ -1,55 +1,59 @@
 package dev.kvorum.kvnode.http.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.client.admin.AccessChange;
+import dev.kvorum.client.admin.AdminBodies.UserRights;
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.client.admin.TokenInfo;
+import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;
-import dev.kvorum.kvnode.http.common.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
 
 /** Users and tokens as JSON, without the hashes of tokens. */
 final class UserJson {
 
   private UserJson() {}
 
-  static ObjectNode of(User user) {
-    ObjectNode json = Json.object().put("name", user.name());
-    json.setAll(rights(user));
-    ArrayNode tokens = json.putArray("tokens");
-    user.tokens().forEach(token -> tokens.add(of(token)));
-    return json;
+  static UserInfo of(User user, Optional<List<AccessChange.Node>> silentNodes) {
+    UserRights rights = rights(user);
+    return new UserInfo(
+        user.name(),
+        rights.grants(),
+        rights.admin(),
+        user.tokens().stream().map(UserJson::of).toList(),
+        silentNodes);
   }
 
-  static ObjectNode rights(User user) {
-    ObjectNode json = Json.object();
-    ArrayNode grants = json.putArray("grants");
-    user.grants().forEach(grant -> grants.add(of(grant)));
-    if (user.admin() != AdminLevel.NONE) {
-      json.put("admin", user.admin().text());
-    }
-    return json;
+  static TokenInfo of(StoredToken token) {
+    return new TokenInfo(
+        token.id(),
+        token.note(),
+        time(token.createdAtMillis()),
+        Optional.of(token.expiresAtMillis())
+            .filter(at -> at != StoredToken.NEVER)
+            .map(UserJson::time));
   }
 
-  static ObjectNode of(StoredToken token) {
-    ObjectNode json =
-        Json.object()
-            .put("id", token.id())
-            .put("note", token.note())
-            .put("createdAt", time(token.createdAtMillis()));
-    if (token.expiresAtMillis() != StoredToken.NEVER) {
-      json.put("expiresAt", time(token.expiresAtMillis()));
-    }
-    return json;
+  static UserRights rights(User user) {
+    return new UserRights(
+        grants(user.grants()),
+        Optional.of(user.admin()).filter(level -> level != AdminLevel.NONE).map(AdminLevel::text));
   }
 
-  static ObjectNode of(Grant grant) {
-    ObjectNode json = Json.object().put("keyspace", grant.keyspace()).put("prefix", grant.prefix());
-    ArrayNode may = json.putArray("may");
-    grant.may().forEach(right -> may.add(right.text()));
-    return json;
+  static List<UserInfo.Grant> grants(List<Grant> grants) {
+    return grants.stream()
+        .map(
+            grant ->
+                new UserInfo.Grant(
+                    grant.keyspace(),
+                    grant.prefix(),
+                    grant.may().stream().map(Right::text).toList()))
+        .toList();
   }
 
   private static String time(long millis) {

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.auth;
 
-import dev.kvorum.kvnode.access.AdminLevel;
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.engine.KeyRange;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.access.AccessMode;
-import dev.kvorum.kvnode.access.AdminLevel;
 import dev.kvorum.kvnode.access.Authentication;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.access;
+package dev.kvorum.client.admin;
 
 import java.util.Locale;
 

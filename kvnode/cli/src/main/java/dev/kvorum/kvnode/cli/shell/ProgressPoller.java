@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.cli.shell;
+
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/** Waits for the end of a change in the cluster, and prints its progress. */
+public final class ProgressPoller {
+  private final PrintStream err;
+  private final Duration interval;
+  private String printed = "";
+  private long sinceNanos = System.nanoTime();
+
+  public ProgressPoller(PrintStream err, Duration interval) {
+    this.err = err;
+    this.interval = interval;
+  }
+
+  /** Repeats a step until it has a result. The step may also end the wait by an exception. */
+  public <T> T until(Function<ProgressPoller, Optional<T>> step) {
+    Optional<T> result = step.apply(this);
+    while (result.isEmpty()) {
+      LockSupport.parkNanos(interval.toNanos());
+      result = step.apply(this);
+    }
+    return result.get();
+  }
+
+  /** Prints the lines unless they were the last ones, and returns whether it did. */
+  public boolean print(String lines) {
+    boolean isNew = !lines.equals(printed);
+    if (isNew) {
+      err.print(lines);
+      printed = lines;
+    }
+    return isNew;
+  }
+
+  /** Counts from the start, or from {@link #restartClock}. */
+  public boolean hasWaited(Duration time) {
+    return System.nanoTime() - sinceNanos >= time.toNanos();
+  }
+
+  public void restartClock() {
+    sinceNanos = System.nanoTime();
+  }
+}

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Answers {@link CutRequest}s from the replicas of this node, and passes all other requests on. */
+/** Answers {@link CutRequest}s from the replicas of this node. */
 public final class CutHandler implements RequestHandler {
 
   private static final System.Logger LOG = System.getLogger(CutHandler.class.getName());
@@ -28,23 +28,17 @@ public final class CutHandler implements RequestHandler {
   private final ReadHost host;
   private final PinnedViews views;
   private final PageReads pageReads;
-  private final RequestHandler others;
 
-  public CutHandler(ReadHost host, PinnedViews views, RequestHandler others, HeapBudget heap) {
+  public CutHandler(ReadHost host, PinnedViews views, HeapBudget heap) {
     this.host = host;
     this.views = views;
-    this.others = others;
+
     pageReads = new PageReads(heap);
   }
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    Optional<CutRequest> request = CutRequest.decode(payload);
-    if (request.isEmpty()) {
-      others.handle(node, payload, reply);
-    } else {
-      answer(request.get(), answer -> reply.send(answer.encode()));
-    }
+    answer(CutRequest.decode(payload).orElseThrow(), answer -> reply.send(answer.encode()));
   }
 
   /** Never blocks. A replica that ends meanwhile gives no answer. */

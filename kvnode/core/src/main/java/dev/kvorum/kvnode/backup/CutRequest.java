@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -38,25 +39,23 @@ public sealed interface CutRequest {
   /** Ends the holds of a cut, and closes its views. */
   record Release(long cut) implements CutRequest {}
 
-  int HOLD = 0x87;
-  int CONFIRM = 0x88;
-  int READ_PAGE = 0x89;
-  int FIND_LEADER = 0x8E;
-  int RENEW = 0x8F;
-  int RELEASE = 0x91;
-
   default byte[] encode() {
     var out = new WireBuffer();
     return (switch (this) {
-          case FindLeader(long shard) -> out.u8(FIND_LEADER).u64(shard);
+          case FindLeader(long shard) -> out.u8(PeerRequestKind.CUT_LEADER.code()).u64(shard);
           case Hold(long cut, long shard, long atMillis) ->
-              out.u8(HOLD).u64(cut).u64(shard).u64(atMillis);
+              out.u8(PeerRequestKind.CUT_HOLD.code()).u64(cut).u64(shard).u64(atMillis);
           case Confirm(long cut, long shard, long term) ->
-              out.u8(CONFIRM).u64(cut).u64(shard).u64(term);
+              out.u8(PeerRequestKind.CUT_CONFIRM.code()).u64(cut).u64(shard).u64(term);
           case ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly) ->
-              out.u8(READ_PAGE).u64(cut).u64(shard).u64(page).u64(bytesMax).u64(sumOnly ? 1 : 0);
-          case Renew(long cut) -> out.u8(RENEW).u64(cut);
-          case Release(long cut) -> out.u8(RELEASE).u64(cut);
+              out.u8(PeerRequestKind.CUT_PAGE.code())
+                  .u64(cut)
+                  .u64(shard)
+                  .u64(page)
+                  .u64(bytesMax)
+                  .u64(sumOnly ? 1 : 0);
+          case Renew(long cut) -> out.u8(PeerRequestKind.CUT_RENEW.code()).u64(cut);
+          case Release(long cut) -> out.u8(PeerRequestKind.CUT_RELEASE.code()).u64(cut);
         })
         .done();
   }
@@ -69,11 +68,11 @@ public sealed interface CutRequest {
   static Optional<CutRequest> decode(byte[] payload) {
     ByteBuffer in = WireBuffer.in(payload);
     try {
-      return switch (in.get() & 0xff) {
-        case FIND_LEADER -> Optional.of(new FindLeader(in.getLong()));
-        case HOLD -> Optional.of(new Hold(in.getLong(), in.getLong(), in.getLong()));
-        case CONFIRM -> Optional.of(new Confirm(in.getLong(), in.getLong(), in.getLong()));
-        case READ_PAGE ->
+      return switch (PeerRequestKind.of(in.get())) {
+        case CUT_LEADER -> Optional.of(new FindLeader(in.getLong()));
+        case CUT_HOLD -> Optional.of(new Hold(in.getLong(), in.getLong(), in.getLong()));
+        case CUT_CONFIRM -> Optional.of(new Confirm(in.getLong(), in.getLong(), in.getLong()));
+        case CUT_PAGE ->
             Optional.of(
                 new ReadPage(
                     in.getLong(),
@@ -81,8 +80,8 @@ public sealed interface CutRequest {
                     (int) in.getLong(),
                     Math.clamp(in.getLong(), 1, RowPage.BYTES_MAX),
                     in.getLong() != 0));
-        case RENEW -> Optional.of(new Renew(in.getLong()));
-        case RELEASE -> Optional.of(new Release(in.getLong()));
+        case CUT_RENEW -> Optional.of(new Renew(in.getLong()));
+        case CUT_RELEASE -> Optional.of(new Release(in.getLong()));
         default -> Optional.empty();
       };
     } catch (BufferUnderflowException e) {

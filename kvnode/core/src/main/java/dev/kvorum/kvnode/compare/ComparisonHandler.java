@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Answers {@link ComparisonRequest}s from this node's replicas, and passes all others on. */
+/** Answers {@link ComparisonRequest}s from this node's replicas. */
 public final class ComparisonHandler implements RequestHandler {
   private static final System.Logger LOG = System.getLogger(ComparisonHandler.class.getName());
 
@@ -30,20 +30,15 @@ public final class ComparisonHandler implements RequestHandler {
 
   private final ReadHost host;
   private final ComparisonView view;
-  private final RequestHandler others;
 
-  public ComparisonHandler(ReadHost host, ComparisonView view, RequestHandler others) {
+  public ComparisonHandler(ReadHost host, ComparisonView view) {
     this.host = host;
     this.view = view;
-    this.others = others;
   }
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    ComparisonRequest.decode(payload)
-        .ifPresentOrElse(
-            request -> answer(request, answer -> reply.send(answer.encode())),
-            () -> others.handle(node, payload, reply));
+    answer(ComparisonRequest.decode(payload).orElseThrow(), answer -> reply.send(answer.encode()));
   }
 
   /** Never blocks. */

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.compare;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -26,9 +27,6 @@ sealed interface ComparisonRequest {
   record ReadPage(long replica, long index, byte[] from, int pairsMax, boolean listed)
       implements ComparisonRequest {}
 
-  int PROPOSE = 0x8B;
-  int READ_PAGE = 0x8C;
-
   /** A node of 0.2.0 would halt at the entry. */
   static boolean isAllowed(ClusterMap map) {
     return map.allows(FeatureLevel.COMPARISONS);
@@ -37,9 +35,9 @@ sealed interface ComparisonRequest {
   default byte[] encode() {
     var out = new WireBuffer();
     return (switch (this) {
-          case Propose(long shard) -> out.u8(PROPOSE).u64(shard);
+          case Propose(long shard) -> out.u8(PeerRequestKind.COMPARISON_PROPOSE.code()).u64(shard);
           case ReadPage(long replica, long index, byte[] from, int pairsMax, boolean listed) ->
-              out.u8(READ_PAGE)
+              out.u8(PeerRequestKind.COMPARISON_PAGE.code())
                   .u64(replica)
                   .u64(index)
                   .bytes(from)
@@ -57,9 +55,9 @@ sealed interface ComparisonRequest {
   static Optional<ComparisonRequest> decode(byte[] payload) {
     ByteBuffer in = WireBuffer.in(payload);
     try {
-      return switch (in.get() & 0xff) {
-        case PROPOSE -> Optional.of(new Propose(in.getLong()));
-        case READ_PAGE ->
+      return switch (PeerRequestKind.of(in.get())) {
+        case COMPARISON_PROPOSE -> Optional.of(new Propose(in.getLong()));
+        case COMPARISON_PAGE ->
             Optional.of(
                 new ReadPage(
                     in.getLong(),

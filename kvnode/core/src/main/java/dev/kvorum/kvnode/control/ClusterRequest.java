@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -64,44 +65,34 @@ sealed interface ClusterRequest {
    */
   record Ping() implements ClusterRequest {}
 
-  int GET_NODE_REPORT = 0x81;
-  int TRANSFER_LEADERSHIP = 0x82;
-  int GET_CLUSTER_MAP = 0x83;
-  int JOIN = 0x84;
-  int FORWARDED_JOIN = 0x85;
-  int PREPARE_LEVEL = 0x86;
-  int GET_BOOTSTRAP_STATUS = 0x8D;
-  int GET_CLUSTER_VIEW = 0x90;
-  int PING = 0x92;
-
   default byte[] encode() {
     return switch (this) {
-      case GetNodeReport(long backNanos) -> bytes(GET_NODE_REPORT, backNanos);
-      case GetClusterView _ -> bytes(GET_CLUSTER_VIEW);
-      case Ping _ -> bytes(PING);
-      case GetBootstrapStatus _ -> bytes(GET_BOOTSTRAP_STATUS);
+      case GetNodeReport(long backNanos) -> bytes(PeerRequestKind.NODE_REPORT, backNanos);
+      case GetClusterView _ -> bytes(PeerRequestKind.CLUSTER_VIEW);
+      case Ping _ -> bytes(PeerRequestKind.PING);
+      case GetBootstrapStatus _ -> bytes(PeerRequestKind.BOOTSTRAP_STATUS);
       case TransferLeadership(long shard, long toReplica) ->
-          bytes(TRANSFER_LEADERSHIP, shard, toReplica);
-      case GetClusterMap(long than) -> bytes(GET_CLUSTER_MAP, than);
-      case PrepareLevel(int level) -> bytes(PREPARE_LEVEL, level);
-      case Join(NodeJoined who) -> bytes(JOIN, who);
-      case ForwardedJoin(NodeJoined who) -> bytes(FORWARDED_JOIN, who);
+          bytes(PeerRequestKind.TRANSFER_LEADERSHIP, shard, toReplica);
+      case GetClusterMap(long than) -> bytes(PeerRequestKind.CLUSTER_MAP, than);
+      case PrepareLevel(int level) -> bytes(PeerRequestKind.PREPARE_LEVEL, level);
+      case Join(NodeJoined who) -> bytes(PeerRequestKind.JOIN, who);
+      case ForwardedJoin(NodeJoined who) -> bytes(PeerRequestKind.FORWARDED_JOIN, who);
     };
   }
 
-  private static byte[] bytes(int kind, long... numbers) {
+  private static byte[] bytes(PeerRequestKind kind, long... numbers) {
     ByteBuffer out =
         ByteBuffer.allocate(1 + numbers.length * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    out.put((byte) kind);
+    out.put((byte) kind.code());
     for (long number : numbers) {
       out.putLong(number);
     }
     return out.array();
   }
 
-  private static byte[] bytes(int kind, NodeJoined who) {
+  private static byte[] bytes(PeerRequestKind kind, NodeJoined who) {
     byte[] json = MetaJson.encode(who);
-    return ByteBuffer.allocate(1 + json.length).put((byte) kind).put(json).array();
+    return ByteBuffer.allocate(1 + json.length).put((byte) kind.code()).put(json).array();
   }
 
   private static NodeJoined readNewcomer(ByteBuffer in) {
@@ -125,13 +116,13 @@ sealed interface ClusterRequest {
   static Optional<ClusterRequest> decode(byte[] payload) {
     ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
     try {
-      return switch (in.get() & 0xff) {
-        case GET_NODE_REPORT -> Optional.of(new GetNodeReport(in.getLong()));
-        case GET_CLUSTER_VIEW -> Optional.of(new GetClusterView());
+      return switch (PeerRequestKind.of(in.get())) {
+        case NODE_REPORT -> Optional.of(new GetNodeReport(in.getLong()));
+        case CLUSTER_VIEW -> Optional.of(new GetClusterView());
         case PING -> Optional.of(new Ping());
-        case GET_BOOTSTRAP_STATUS -> Optional.of(new GetBootstrapStatus());
+        case BOOTSTRAP_STATUS -> Optional.of(new GetBootstrapStatus());
         case TRANSFER_LEADERSHIP -> Optional.of(new TransferLeadership(in.getLong(), in.getLong()));
-        case GET_CLUSTER_MAP -> Optional.of(new GetClusterMap(in.getLong()));
+        case CLUSTER_MAP -> Optional.of(new GetClusterMap(in.getLong()));
         case PREPARE_LEVEL -> Optional.of(new PrepareLevel(knownLevel(in.getLong())));
         case JOIN -> Optional.of(new Join(readNewcomer(in)));
         case FORWARDED_JOIN -> Optional.of(new ForwardedJoin(readNewcomer(in)));

@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Answers {@link ClusterRequest}s, and passes all other requests on. */
+/** Answers {@link ClusterRequest}s. */
 public final class ClusterRequestHandler implements RequestHandler {
 
   private static final byte[] NOTHING = {};
@@ -22,14 +22,12 @@ public final class ClusterRequestHandler implements RequestHandler {
   private final NodePressure pressure;
   private final JoinQueue joinQueue;
   private final FeatureLevelUpgrade.Preparation levels;
-  private final RequestHandler others;
 
   /** All nodes ask for each new version. */
   private volatile EncodedMap encoded = new EncodedMap(-1, NOTHING);
 
   /**
    * @param levels prepares this node for a feature level
-   * @param others handles all other requests
    */
   public ClusterRequestHandler(
       LocalShards local,
@@ -37,25 +35,18 @@ public final class ClusterRequestHandler implements RequestHandler {
       NodeReporter nodeReporter,
       NodePressure pressure,
       JoinQueue joinQueue,
-      FeatureLevelUpgrade.Preparation levels,
-      RequestHandler others) {
+      FeatureLevelUpgrade.Preparation levels) {
     this.local = local;
     this.map = map;
     this.nodeReporter = nodeReporter;
     this.pressure = pressure;
     this.joinQueue = joinQueue;
     this.levels = levels;
-    this.others = others;
   }
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    Optional<ClusterRequest> request = ClusterRequest.decode(payload);
-    if (request.isEmpty()) {
-      others.handle(node, payload, reply);
-      return;
-    }
-    switch (request.get()) {
+    switch (ClusterRequest.decode(payload).orElseThrow()) {
       case ClusterRequest.GetNodeReport(long backNanos) ->
           // Without its log a node counts as silent, so that it gets no replicas.
           reply.send(

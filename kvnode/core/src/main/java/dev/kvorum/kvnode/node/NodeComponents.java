@@ -33,6 +33,8 @@ import dev.kvorum.kvnode.overview.OverviewHandler;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
+import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
@@ -166,7 +168,10 @@ public final class NodeComponents {
         new NodeReporter(
             local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);
     ReplicaService replicaService = replicaService();
-    forwards = new InFlightForwards(replicaService, platform.clock());
+    var forwarded =
+        new ForwardHandler(
+            local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads());
+    forwards = new InFlightForwards(platform.clock());
     pinnedViews = new PinnedViews(platform.clock(), platform.requestThreads());
     logBudget =
         new LogBudget(
@@ -184,15 +189,25 @@ public final class NodeComponents {
             platform.clock(),
             platform.readLimit(),
             platform.requestThreads());
-    var compared = new ComparisonHandler(host, comparisonView, forwards);
-    var cuts = new CutHandler(host, pinnedViews, compared, platform.heap());
-    overview = new OverviewHandler(platform.requestThreads(), cuts);
-    peers =
-        platform.connect(
-            dispatcher,
-            new ClusterRequestHandler(
-                local, map, reporter, pressure, joinQueue, this::prepareLevel, overview),
-            joinQueue);
+    var compared = new ComparisonHandler(host, comparisonView);
+    var cuts = new CutHandler(host, pinnedViews, platform.heap());
+    overview = new OverviewHandler(platform.requestThreads());
+    var cluster =
+        new ClusterRequestHandler(local, map, reporter, pressure, joinQueue, this::prepareLevel);
+    RequestHandler countedForwards = forwards.counting(forwarded);
+    RequestHandler countedReplicas = forwards.counting(replicaService);
+    RequestHandler requests =
+        PeerRequestKind.dispatch(
+            handler ->
+                switch (handler) {
+                  case FORWARDS -> countedForwards;
+                  case LEADERLESS -> countedReplicas;
+                  case CLUSTER -> cluster;
+                  case CUTS -> cuts;
+                  case OVERVIEW -> overview;
+                  case COMPARISONS -> compared;
+                });
+    peers = platform.connect(dispatcher, requests, joinQueue);
     peers.useSuspensionStore(termination);
     context = new NodeContext(self.node(), map, local, peers, platform.clock());
     health =
@@ -260,10 +275,7 @@ public final class NodeComponents {
             log::hasRoom,
             platform.readLimit(),
             platform.requestThreads());
-    var forwarded =
-        new ForwardHandler(
-            local, map, dispatcher.reachable(), platform.clock(), platform.requestThreads());
-    return new ReplicaService(host, versions, forwarded);
+    return new ReplicaService(host, versions);
   }
 
   /** Opens the replicas, if the disk belongs to a cluster. They run only after it has returned. */

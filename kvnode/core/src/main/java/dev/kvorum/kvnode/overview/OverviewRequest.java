@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.overview;
 
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Optional;
 
 /**
  * Asks a node for its status, and for the samples and events that the sender lacks. Only for nodes
@@ -18,27 +18,26 @@ public record OverviewRequest(long start, long sample, long event) {
   /** Asks only for the name of the node's phase, which costs it little. */
   public static final OverviewRequest PHASE = new OverviewRequest(-1, 0, 0);
 
-  private static final byte KIND = (byte) 0x8A;
   private static final int BYTES = 1 + 3 * Long.BYTES;
 
   byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    return out.put(KIND).putLong(start).putLong(sample).putLong(event).array();
+    return out.put((byte) PeerRequestKind.OVERVIEW.code())
+        .putLong(start)
+        .putLong(sample)
+        .putLong(event)
+        .array();
   }
 
   /**
-   * Empty for a request of another kind.
-   *
    * @throws IllegalArgumentException where it ends too early
    */
-  static Optional<OverviewRequest> decode(byte[] payload) {
-    if (payload.length == 0 || payload[0] != KIND) {
-      return Optional.empty();
-    }
+  static OverviewRequest decode(byte[] payload) {
+
     if (payload.length < BYTES) {
       throw new IllegalArgumentException("an overview request of " + payload.length + " bytes");
     }
     ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).position(1);
-    return Optional.of(new OverviewRequest(in.getLong(), in.getLong(), in.getLong()));
+    return new OverviewRequest(in.getLong(), in.getLong(), in.getLong());
   }
 }

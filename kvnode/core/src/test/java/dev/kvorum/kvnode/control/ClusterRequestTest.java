@@ -106,9 +106,6 @@ class ClusterRequestTest {
             (level, then, _) -> {
               prepared = level;
               then.run();
-            },
-            (_, _, _) -> {
-              throw new AssertionError("not handed on");
             })
         .handle(7, clusterRequest.encode(), reply);
     return replies.getLast();

@@ -15,8 +15,7 @@ class OverviewHandlerTest {
   private final List<Runnable> threads = new ArrayList<>();
   private final List<String> replies = new ArrayList<>();
   private final Reply reply = bytes -> replies.add(new String(bytes, StandardCharsets.UTF_8));
-  private final OverviewHandler handler =
-      new OverviewHandler(threads::add, (_, _, _) -> replies.add("passed on"));
+  private final OverviewHandler handler = new OverviewHandler(threads::add);
 
   @Test
   void aRequestHasItsBytesAndIsAnsweredOffTheLanesThread() {
@@ -31,9 +30,7 @@ class OverviewHandlerTest {
   }
 
   @Test
-  void otherKindsArePassedOnAndAShortRequestIsRefused() {
-    handler.handle(7, new byte[] {(byte) 0x87}, reply);
-    assertEquals(List.of("passed on"), replies);
+  void aShortRequestIsRefused() {
     assertThrows(
         IllegalArgumentException.class,
         () -> handler.handle(7, new byte[] {(byte) 0x8A, 1}, reply));

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.ByteBuffer;
@@ -82,38 +83,24 @@ sealed interface ReplicaRequest {
         : new GetValues(shard.id(), shard.epoch(), bytesMax, keys);
   }
 
-  int GET_VERSION = 0xA0;
-  int GET_VALUE = 0xA1;
-  int STORE = 0xA2;
-  int COMPARE = 0xA3;
-  int SWEEP = 0xA4;
-  int READ_JOURNAL = 0xA5;
-  int GET_VALUES = 0xA6;
-  int GET_VERSIONS = 0xA7;
-  int KINDS = 0xF0;
-
-  /** Whether a request of another node is one of these; looks at nothing but its first byte. */
-  static boolean isReplicaRequest(byte[] bytes) {
-    return bytes.length > 0 && (bytes[0] & KINDS) == GET_VERSION;
-  }
-
   default byte[] encode() {
     return switch (this) {
       case GetVersions get when get.keys().size() == 1 ->
-          begin(GET_VERSION).bytes(get.keys().getFirst()).done();
-      case GetVersions get -> encode(GET_VERSIONS, get.bytesMax(), get.keys());
-      case GetValue get -> begin(GET_VALUE).u8(get.alone() ? 1 : 0).bytes(get.key()).done();
+          begin(PeerRequestKind.GET_VERSION).bytes(get.keys().getFirst()).done();
+      case GetVersions get -> encode(PeerRequestKind.GET_VERSIONS, get.bytesMax(), get.keys());
+      case GetValue get ->
+          begin(PeerRequestKind.GET_VALUE).u8(get.alone() ? 1 : 0).bytes(get.key()).done();
       case Store store ->
-          begin(STORE)
+          begin(PeerRequestKind.STORE)
               .u32(store.remainingMillis())
               .u8(store.deletes() ? 1 : 0)
               .bytes(store.command())
               .done();
-      case Sweep _ -> begin(SWEEP).done();
-      case ReadJournal read -> read.after().encode(begin(READ_JOURNAL)).done();
-      case GetValues get -> encode(GET_VALUES, get.bytesMax(), get.keys());
+      case Sweep _ -> begin(PeerRequestKind.SWEEP).done();
+      case ReadJournal read -> read.after().encode(begin(PeerRequestKind.READ_JOURNAL)).done();
+      case GetValues get -> encode(PeerRequestKind.GET_VALUES, get.bytesMax(), get.keys());
       case Compare compare ->
-          begin(COMPARE)
+          begin(PeerRequestKind.COMPARE)
               .u8(compare.alone() ? 1 : 0)
               .range(compare.range())
               .u8(compare.direction() == Direction.FORWARD ? 0 : 1)
@@ -124,23 +111,23 @@ sealed interface ReplicaRequest {
     };
   }
 
-  private byte[] encode(int kind, int bytesMax, List<byte[]> keys) {
+  private byte[] encode(PeerRequestKind kind, int bytesMax, List<byte[]> keys) {
     WireBuffer out = begin(kind).u32(bytesMax).u32(keys.size());
     keys.forEach(out::bytes);
     return out.done();
   }
 
-  private WireBuffer begin(int kind) {
-    return new WireBuffer().u8(kind).u64(shard()).u64(epoch());
+  private WireBuffer begin(PeerRequestKind kind) {
+    return new WireBuffer().u8(kind.code()).u64(shard()).u64(epoch());
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that are no such request. */
   static ReplicaRequest decode(byte[] bytes) {
     return WireBuffer.read(
-        bytes, "a request to a replica", bytes[0], in -> read(bytes[0] & 0xff, in));
+        bytes, "a request to a replica", bytes[0], in -> read(PeerRequestKind.of(bytes[0]), in));
   }
 
-  private static ReplicaRequest read(int kind, ByteBuffer in) {
+  private static ReplicaRequest read(PeerRequestKind kind, ByteBuffer in) {
     long shard = in.getLong();
     long epoch = in.getLong();
     return switch (kind) {
@@ -163,7 +150,7 @@ sealed interface ReplicaRequest {
               in.getInt(),
               in.getInt(),
               WireBuffer.bytes(in));
-      default -> throw new IllegalArgumentException("request " + kind + ": from a newer version");
+      default -> throw new IllegalArgumentException(kind + " is no request to a replica");
     };
   }
 }

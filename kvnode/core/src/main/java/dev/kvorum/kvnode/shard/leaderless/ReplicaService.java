@@ -57,23 +57,15 @@ public final class ReplicaService implements RequestHandler {
 
   private final Host host;
   private final VersionClock versions;
-  private final RequestHandler others;
 
-  /**
-   * @param others handles all other requests
-   */
-  public ReplicaService(Host host, VersionClock versions, RequestHandler others) {
+  public ReplicaService(Host host, VersionClock versions) {
     this.host = host;
     this.versions = versions;
-    this.others = others;
   }
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    if (!ReplicaRequest.isReplicaRequest(payload)) {
-      others.handle(node, payload, reply);
-      return;
-    }
+
     ReplicaRequest request = ReplicaRequest.decode(payload);
     if (request instanceof ReplicaRequest.Store store) {
       RegisterCommand.decode(store.command()); // otherwise the replica halts when it applies it

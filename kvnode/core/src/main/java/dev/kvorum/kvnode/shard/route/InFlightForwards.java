@@ -18,15 +18,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Any thread.
  */
-public final class InFlightForwards implements RequestHandler {
+public final class InFlightForwards {
 
-  private final RequestHandler handler;
   private final Clock clock;
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile long lastNanos;
 
-  public InFlightForwards(RequestHandler host, Clock clock) {
-    this.handler = host;
+  public InFlightForwards(Clock clock) {
+
     this.clock = clock;
     this.lastNanos = clock.nanos();
   }
@@ -36,8 +35,11 @@ public final class InFlightForwards implements RequestHandler {
     return inFlight.get() == 0 && clock.nanos() - lastNanos >= nanos;
   }
 
-  @Override
-  public void handle(long node, byte[] payload, Reply reply) {
+  public RequestHandler counting(RequestHandler handler) {
+    return (node, payload, reply) -> handle(handler, node, payload, reply);
+  }
+
+  private void handle(RequestHandler handler, long node, byte[] payload, Reply reply) {
     if (RequestCodec.isForChanges(payload)) { // it may wait for long, and is lost without harm
       handler.handle(node, payload, reply);
       return;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.peer.Reply;
+import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +16,14 @@ class InFlightForwardsTest {
 
   private final FakeClock clock = new FakeClock();
   private final List<Reply> waiting = new ArrayList<>();
-  private final InFlightForwards inFlightForwards =
-      new InFlightForwards((_, _, reply) -> waiting.add(reply), clock);
+  private final InFlightForwards inFlightForwards = new InFlightForwards(clock);
+  private final RequestHandler handler =
+      inFlightForwards.counting((_, _, reply) -> waiting.add(reply));
 
   @Test
   void aRequestIsInFlightUntilItsAnswerHasLeft() {
-    inFlightForwards.handle(1, new byte[0], _ -> {});
-    inFlightForwards.handle(2, new byte[0], _ -> {});
+    handler.handle(1, new byte[0], _ -> {});
+    handler.handle(2, new byte[0], _ -> {});
     clock.passMillis(1_000);
     waiting.get(0).send(new byte[0]);
     waiting.get(0).send(new byte[0]); // only the first counts
@@ -49,7 +51,7 @@ class InFlightForwardsTest {
             sent.addAll(List.of(payload, shorter));
           }
         };
-    inFlightForwards.handle(1, new byte[0], both);
+    handler.handle(1, new byte[0], both);
     waiting.getFirst().send(new byte[2], new byte[1]);
     assertEquals(List.of(2, 1), sent.stream().map(each -> each.length).toList());
     assertTrue(inFlightForwards.areIdleFor(0));
@@ -58,12 +60,11 @@ class InFlightForwardsTest {
   @Test
   void anUnreadableRequestIsNotInFlight() {
     var broken =
-        new InFlightForwards(
+        inFlightForwards.counting(
             (_, _, _) -> {
               throw new IllegalArgumentException("garbage");
-            },
-            clock);
+            });
     assertThrows(IllegalArgumentException.class, () -> broken.handle(1, new byte[0], _ -> {}));
-    assertTrue(broken.areIdleFor(0));
+    assertTrue(inFlightForwards.areIdleFor(0));
   }
 }

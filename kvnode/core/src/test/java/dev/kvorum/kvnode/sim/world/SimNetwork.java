@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.JoinTransport;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerRefusal;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
@@ -459,7 +460,7 @@ public final class SimNetwork {
   /** Some leaders then hold for long before the last view is taken, and much happens meanwhile. */
   private long lateHold(byte[] request) {
     if (!context.scenario().has(Feature.LATE_HOLDS)
-        || (request[0] & 0xff) != CutRequest.HOLD
+        || (request[0] & 0xff) != PeerRequestKind.CUT_HOLD.code()
         || random.nextInt(4) > 0) {
       return 0;
     }

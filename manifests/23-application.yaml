@@ -30,7 +30,7 @@ spec:
             kv put greeting "hello from $HOSTNAME" && kv get greeting && echo
             sleep 10 & wait
           done
-        # A running pod keeps these values. docs/security.md says how to follow a new token or CA without a restart.
+        # A running pod keeps these values. docs/operate/users.md says how to follow a new token or CA without a restart.
         envFrom:
         - secretRef:
             name: demo-user-app

@@ -1,4 +1,4 @@
-# Kills pods of the KVCluster "demo" for ten minutes, and checks the responses that its clients got. docs/chaos.md says what else it can do.
+# Kills pods of the KVCluster "demo" for ten minutes, and checks the responses that its clients got. docs/operate/chaos.md says what else it can do.
 # It runs in the cluster's namespace, with the account and role of rbac/30 to 32. It has no token, so it suits the cluster of
 # 20-cluster.yaml.
 apiVersion: batch/v1

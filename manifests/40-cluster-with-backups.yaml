@@ -1,5 +1,5 @@
 # The cluster of 21-cluster-closed.yaml with a backup each night. It needs the Secret demo-backup with the variables for S3:
-# docs/kubernetes-backup.md.
+# docs/operate/kubernetes-backup.md.
 apiVersion: kvorum.dev/v1alpha1
 kind: KVCluster
 metadata:

@@ -1,4 +1,4 @@
-# Fills the cluster "demo" from a backup in its spec.backup.target, once. Put your backup's id here: docs/kubernetes-backup.md.
+# Fills the cluster "demo" from a backup in its spec.backup.target, once. Put your backup's id here: docs/operate/kubernetes-restore.md.
 apiVersion: kvorum.dev/v1alpha1
 kind: KVRestore
 metadata:

@@ -1,4 +1,4 @@
-# Makes a backup from the volume of the stopped node demo-0, when the cluster has lost its majority for good: docs/backup.md. Change the
+# Makes a backup from the volume of the stopped node demo-0, when the cluster has lost its majority for good: docs/operate/kubernetes-restore.md. Change the
 # claim for the other nodes. It needs the Secret of 40-cluster-with-backups.yaml.
 apiVersion: batch/v1
 kind: Job

@@ -6,7 +6,7 @@ parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-
 always=(verify)
 with_shares=(simulation long-processes live e2e)
 background=(simulation) # no busy machine can fail these
-outside_modules=(README.md docs helm manifests rbac)
+outside_modules=(README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs helm manifests rbac)
 
 describe_parts() {
   cat <<'PARTS'
@@ -16,9 +16,9 @@ describe_parts() {
   unit              those of the other modules
   java-17           the client's tests on Java 17
   try-it            the README's "Try it" where nothing was built
-  backup-drill      the commands of docs/backup.md
+  backup-drill      the commands of the pages on backup, restore and disaster recovery
   watch-clients     JavaScript clients of watches
-  spring-boot       the Spring Boot example of docs/clients.md, from its jar
+  spring-boot       the Spring Boot example of docs/develop/clients.md, from its jar
   examples          tests that run examples of the docs, and the archive
   processes         short tests with real nodes, and the data of all releases
   long-processes *  long tests with real nodes, on RocksDB and the share's other engine
@@ -47,7 +47,7 @@ inputs() {
     java-17) echo client kvnode/http/src/main/java kvnode/http/src/test/resources ;;
     try-it) echo "$program" .ci/readme ;;
     backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
-    watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/watch.md .ci/watch-clients' ;;
+    watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/develop/watch.md .ci/watch-clients' ;;
     spring-boot) echo "$program" .ci/openapi; echo kvnode/src/test/openapi ;;
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
@@ -62,9 +62,9 @@ inputs() {
 example_pages() {
   case $1 in
     try-it) echo 'README.md#Try it' ;;
-    backup-drill) echo docs/backup.md ;;
-    spring-boot) echo docs/clients.md ;;
-    examples) printf '%s\n' README.md docs/{http,java-client,locks,proxies,watch}.md ;;
+    backup-drill) printf '%s\n' docs/operate/{backup,restore,disaster-recovery}.md ;;
+    spring-boot) echo docs/develop/clients.md ;;
+    examples) printf '%s\n' README.md docs/develop/{java-client,locks,watch}.md docs/operate/proxies.md docs/reference/http.md ;;
     on-kubernetes) echo 'README.md#On Kubernetes' ;;
   esac
 }
@@ -180,7 +180,7 @@ commas() { paste -sd,; }
 checks() {
   .ci/console-lint
   maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
+    -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,*ReferenceTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
 }
 
 part_verify() {

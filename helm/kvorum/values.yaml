@@ -93,7 +93,7 @@ cluster:
     ingress:
       enabled: true
 
-# Becomes spec.backup of the cluster above: docs/kubernetes-backup.md. Without to or claimName there are no backups.
+# Becomes spec.backup of the cluster above: docs/operate/kubernetes-backup.md. Without to or claimName there are no backups.
 backup:
   # As s3://bucket/prefix.
   to: ""

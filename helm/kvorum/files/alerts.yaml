@@ -1,7 +1,7 @@
 # Alerts for Prometheus. Name this file under rule_files, or let the chart make a PrometheusRule of it (alerts.enabled).
 #
 # All nodes of a cluster must be scraped by one job, and each cluster by a job of its own, as the operator's PodMonitors do. Labels
-# "cluster", by which some tell several Kubernetes apart, and "namespace" are kept. docs/operations.md#alerts says what to do.
+# "cluster", by which some tell several Kubernetes apart, and "namespace" are kept. docs/reference/alerts.md says what to do.
 groups:
 - name: kvorum
   rules:
@@ -24,7 +24,7 @@ groups:
     annotations:
       summary: No node of {{ $labels.job }} answers
       description: Prometheus reaches none of the nodes of {{ $labels.job }}.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumShardWithoutLeader
     # A node that is cut off knows no leader either, so the others are asked, too. Nodes of 0.1.0 only tell whether they lead.
@@ -39,7 +39,7 @@ groups:
     annotations:
       summary: Shards of {{ $labels.job }} have no leader
       description: 'Shards of {{ $labels.job }} without a leader for a minute: {{ $value }}. Requests for their keys fail.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   # The node of a shard's only voter reports its replica, but no spare voters. Then the shard is well, whatever a node that is cut off says.
   - alert: KvorumShardWithoutMajority
@@ -54,7 +54,7 @@ groups:
     annotations:
       summary: Leaderless shards of {{ $labels.job }} have no majority
       description: 'Leaderless shards of {{ $labels.job }} without a majority for a minute: {{ $value }}. Only requests with w=one and r=one work for their keys.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumShardAtRisk
     expr: |
@@ -68,7 +68,7 @@ groups:
     annotations:
       summary: Shards of {{ $labels.job }} lose their majority with one more node
       description: 'Shards of {{ $labels.job }} without a voter to spare: {{ $value }}. If one more node fails, requests for their keys fail.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumNodeDown
     expr: |
@@ -80,7 +80,7 @@ groups:
     annotations:
       summary: Nodes of {{ $labels.job }} are down
       description: 'Nodes of {{ $labels.job }} that are down, or that Prometheus does not reach: {{ $value }}.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumNodeNotReady
     expr: kvorum_node_phase{phase="ready"} == 0
@@ -90,7 +90,7 @@ groups:
     annotations:
       summary: Node {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is not ready
       description: Node {{ or $labels.pod $labels.instance }} of {{ $labels.job }} runs, and has not served requests for 10 minutes.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumReplicaLags
     # In time and not in entries, whose size is anything from a few bytes to a megabyte. Each replica of a leaderless shard has a log of its own.
@@ -107,7 +107,7 @@ groups:
     annotations:
       summary: Replicas on {{ or $labels.pod $labels.instance }} of {{ $labels.job }} lag
       description: 'Replicas on {{ or $labels.pod $labels.instance }} of {{ $labels.job }} that are more than two minutes behind: {{ $value }}.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumDiskFull
     expr: kvorum_disk_writable == 0
@@ -117,7 +117,7 @@ groups:
     annotations:
       summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is full
       description: Node {{ or $labels.pod $labels.instance }} of {{ $labels.job }} refuses writes for want of disk space.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumDiskNearlyFull
     # A tenth, or twice the space below which puts are refused. That is 256 MiB on nodes that don't report it.
@@ -131,7 +131,7 @@ groups:
     annotations:
       summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is nearly full
       description: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} has {{ humanize1024 $value }}B left.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumHeapShareNearlyFull
     # The other shares hold work in flight, and empty by themselves.
@@ -144,7 +144,7 @@ groups:
     annotations:
       summary: The heap share {{ $labels.share }} of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is nearly full
       description: '{{ humanizePercentage $value }} of it is used. At its end the node refuses work that needs more.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumDataDamaged
     expr: |
@@ -155,7 +155,7 @@ groups:
     annotations:
       summary: Data on {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is damaged
       description: '{{ or $labels.pod $labels.instance }} of {{ $labels.job }} has damaged files, and has not rebuilt them yet.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumDiskHung
     expr: |
@@ -166,7 +166,7 @@ groups:
     annotations:
       summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} hangs
       description: A write to the log of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} does not return.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumLinkBroken
     expr: |
@@ -177,7 +177,7 @@ groups:
     annotations:
       summary: A link of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is broken
       description: 'Running nodes that {{ or $labels.pod $labels.instance }} of {{ $labels.job }} cannot reach: {{ $value }}.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumNodeStarved
     expr: |
@@ -188,7 +188,7 @@ groups:
     annotations:
       summary: The process of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} gets too little CPU
       description: The process of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} gets no processor for {{ humanizePercentage $value }} of the time.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumDiskSlow
     expr: |
@@ -202,7 +202,7 @@ groups:
     annotations:
       summary: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} is slow
       description: One in a hundred syncs of the log of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} takes more than {{ humanizeDuration $value }}.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumRequestsFail
     expr: |
@@ -221,7 +221,7 @@ groups:
     annotations:
       summary: Requests to {{ $labels.job }} fail
       description: '{{ humanizePercentage $value }} of the requests to {{ $labels.job }} get 500, 503, 504 or 507.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumCertificateExpiring
     expr: |
@@ -232,7 +232,7 @@ groups:
     annotations:
       summary: A certificate of {{ $labels.job }} expires soon
       description: The {{ $labels.certificate }} certificate of {{ $labels.job }} expires in {{ humanizeDuration $value }}. Then clients with TLS and the operator can't connect.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumCertificateFilesUnusable
     expr: |
@@ -243,7 +243,7 @@ groups:
     annotations:
       summary: Nodes of {{ $labels.job }} can't use their certificate files
       description: Nodes of {{ $labels.job }} go on with their former certificate. A node that restarts doesn't start.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumReplicasDiffer
     # Each node reports the number for the whole cluster.
@@ -255,7 +255,7 @@ groups:
     annotations:
       summary: Replicas of {{ $labels.job }} differ
       description: 'Replicas of {{ $labels.job }} whose data differs from that of the others: {{ $value }}.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumComparisonOverdue
     # Two of the default intervals. The age is infinite while a shard was never compared, so the first comparison gets some hours.
@@ -267,7 +267,7 @@ groups:
     annotations:
       summary: Replicas of {{ $labels.job }} are not compared
       description: A shard of {{ $labels.job }} was never compared, or not for two days. Damage to its data would go unnoticed.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumBackupMissing
     # The operator knows the age, which without any backup counts from when spec.backup was set. For a cluster with the pods NAME-0, NAME-1
@@ -292,7 +292,7 @@ groups:
     annotations:
       summary: No successful backup for 26 hours
       description: The CronJob {{ $labels.namespace }}/{{ $labels.cronjob }} has made no verified backup for {{ humanizeDuration $value }}.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumBackupNotScheduled
     expr: |
@@ -305,7 +305,7 @@ groups:
     annotations:
       summary: The CronJob for backups is missing
       description: The operator can't create the CronJob {{ $labels.namespace }}/{{ $labels.cronjob }}, so no backup starts.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
 - name: kvorum-operator
   rules:
@@ -326,7 +326,7 @@ groups:
     annotations:
       summary: Kvorum's operator is down
       description: Prometheus reaches no replica of {{ $labels.job }}. Clusters go on serving, and nothing repairs or changes them.
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md
 
   - alert: KvorumOperatorFails
     # It tries a failed step again every 5 seconds.
@@ -338,4 +338,4 @@ groups:
     annotations:
       summary: Steps of Kvorum's operator fail
       description: 'Steps of {{ $labels.job }} have failed for 10 minutes: {{ $labels.reason }}.'
-      runbook: docs/operations.md#alerts
+      runbook: docs/reference/alerts.md

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- .ci/openapi builds the Spring Boot example of docs/clients.md with this, and names the client's jar in client.jar. -->
+<!-- .ci/openapi builds the Spring Boot example of docs/develop/clients.md with this, and names the client's jar in client.jar. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

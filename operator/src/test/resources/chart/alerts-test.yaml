@@ -61,7 +61,7 @@ tests:
       exp_annotations:
         summary: Shards of orders lose their majority with one more node
         description: 'Shards of orders without a voter to spare: 2. If one more node fails, requests for their keys fail.'
-        runbook: docs/operations.md#alerts
+        runbook: docs/reference/alerts.md
   - alertname: KvorumShardAtRisk
     eval_time: 21m
 
@@ -231,7 +231,7 @@ tests:
       exp_annotations:
         summary: Replicas on orders-1 of shop/orders lag
         description: 'Replicas on orders-1 of shop/orders that are more than two minutes behind: 1.'
-        runbook: docs/operations.md#alerts
+        runbook: docs/reference/alerts.md
   - alertname: KvorumReplicaLags
     eval_time: 41m
 
@@ -265,7 +265,7 @@ tests:
       exp_annotations:
         summary: The disk of large of orders is nearly full
         description: The disk of large of orders has 5GiB left.
-        runbook: docs/operations.md#alerts
+        runbook: docs/reference/alerts.md
     - exp_labels:
         job: orders
         instance: small
@@ -273,7 +273,7 @@ tests:
       exp_annotations:
         summary: The disk of small of orders is nearly full
         description: The disk of small of orders has 200MiB left.
-        runbook: docs/operations.md#alerts
+        runbook: docs/reference/alerts.md
   promql_expr_test:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 4m
@@ -382,7 +382,7 @@ tests:
       exp_annotations:
         summary: Requests to orders fail
         description: 10% of the requests to orders get 500, 503, 504 or 507.
-        runbook: docs/operations.md#alerts
+        runbook: docs/reference/alerts.md
   - alertname: KvorumRequestsFail
     eval_time: 25m
 

@@ -5,7 +5,7 @@
  *
  * <p><b>Enters:</b> flags and environment variables ({@link dev.kvorum.chaos.ChaosOptions}).
  * <b>Leaves:</b> a report on standard output and in a folder, an Event, and an {@link
- * dev.kvorum.chaos.outcome.Exit}. {@code docs/chaos.md} is the user's manual.
+ * dev.kvorum.chaos.outcome.Exit}. {@code docs/operate/chaos.md} is the user's manual.
  *
  * <p><b>How it is laid out.</b> These packages are pure: {@code schedule} (which nodes to kill, and
  * when), {@code history} (requests and answers; only its recorder has a clock), {@code checker}

@@ -48,7 +48,8 @@ class ManifestsTest {
             "manifests/31-chaos-job-closed.yaml",
             "README.md",
             "chaos/Dockerfile",
-            "docs/chaos.md")) {
+            "docs/operate/chaos.md",
+            "docs/reference/chaos.md")) {
       List<String> named =
           VARIABLE.matcher(read(file)).results().map(found -> flag(found.group())).toList();
       assertFalse(named.isEmpty(), file);
@@ -59,7 +60,7 @@ class ManifestsTest {
   @Test
   void theManualHasEverySettingAndNoOther() throws IOException {
     Set<String> told =
-        FLAG.matcher(read("docs/chaos.md"))
+        FLAG.matcher(read("docs/reference/chaos.md"))
             .results()
             .map(found -> found.group(1))
             .collect(Collectors.toCollection(TreeSet::new));

@@ -4,7 +4,7 @@ import dev.kvorum.client.http.ProblemDetail;
 import java.io.Serializable;
 
 /**
- * An answer that is no success. {@code docs/http.md} lists the types.
+ * An answer that is no success. {@code docs/reference/errors.md} lists the types.
  *
  * @param status of HTTP
  * @param type the last part of a node's problem type, as {@code quota-exceeded}; empty if another

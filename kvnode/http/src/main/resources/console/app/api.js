@@ -14,7 +14,7 @@ import { askForToken, token } from "./session.js";
 
 export class Problem extends Error {
   /**
-   * @param {string} type as in docs/http.md, or `no-answer`
+   * @param {string} type as in docs/reference/errors.md, or `no-answer`
    * @param {string} title
    * @param {string} detail
    * @param {Response} [response]

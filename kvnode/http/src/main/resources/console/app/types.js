@@ -1,4 +1,4 @@
-// GET /admin/overview, as far as the console reads it. docs/admin-api.md explains the members.
+// GET /admin/overview, as far as the console reads it. docs/reference/admin-api.md explains the members.
 // Ids are decimal strings, and what a node doesn't know is absent.
 
 /**

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinksTest {
 
   private static final Path ROOT = Checkout.file("").toAbsolutePath().normalize();
+  private static final Path INDEX = ROOT.resolve("docs/README.md");
 
   /** What git, builds and {@code kv local} write into a checkout. */
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules", "data");
@@ -35,9 +36,9 @@ class LinksTest {
   private static final Pattern PAGE_PATH =
       Pattern.compile("(?<![\\w-])docs/[\\w/-]+\\.md(#[\\w-]+)?");
 
-  /** Released programs and alerts print these, so the pages can't move. */
+  /** Released programs and alerts print these former pages, so the index says where they went. */
   private static final List<String> PRINTED_BY_RELEASES =
-      List.of("docs/http.md", "docs/backup.md", "docs/operations.md#alerts");
+      List.of("http.md", "backup.md", "operations.md#alerts");
 
   private record Link(Path source, Path base, String target) {
     boolean leadsSomewhere() throws IOException {
@@ -75,10 +76,21 @@ class LinksTest {
   }
 
   @Test
-  void thePagesThatReleasesPrintAreStillThere() throws IOException {
-    assertEquals(
-        List.of(),
-        broken(PRINTED_BY_RELEASES.stream().map(path -> new Link(ROOT, ROOT, path)).toList()));
+  void theIndexLeadsOnFromThePagesThatReleasesPrint() throws IOException {
+    String index = read(INDEX);
+    for (String former : PRINTED_BY_RELEASES) {
+      assertTrue(index.contains("`" + former + "`: "), former);
+    }
+  }
+
+  @Test
+  void theIndexHasEveryPage() throws IOException {
+    List<Path> missing = files(INDEX.getParent());
+    missing.removeIf(file -> file.equals(INDEX) || !file.toString().endsWith(".md"));
+    for (Link link : links(INDEX)) {
+      missing.remove(link.base().resolve(link.target()));
+    }
+    assertEquals(List.of(), missing);
   }
 
   @Test

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The outcome of an operation by its HTTP response ({@code docs/http.md}). */
+/** The outcome of an operation by its HTTP response ({@code docs/reference/errors.md}). */
 final class HttpOutcomes {
 
   private static final Pattern PROBLEM = Pattern.compile("urn:kvorum:problem:([a-z-]+)");

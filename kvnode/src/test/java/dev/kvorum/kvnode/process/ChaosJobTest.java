@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The chaos job on {@code kv local}, as {@code docs/chaos.md} shows it: half a minute of kill -9 of
- * random nodes and leaders, each started again a second later. {@code -Dprocess.seed=} repeats a
- * schedule.
+ * The chaos job on {@code kv local}, as {@code docs/operate/chaos.md} shows it: half a minute of
+ * kill -9 of random nodes and leaders, each started again a second later. {@code -Dprocess.seed=}
+ * repeats a schedule.
  */
 @Tag("process")
 @Tag("slow")

@@ -194,10 +194,10 @@ class JavaClientProcessTest {
   void theExamplesOfTheManualPrintWhatItSays() throws Exception {
     var program =
         PageProgram.of(
-            Files.readString(Checkout.file("docs/java-client.md"))
+            Files.readString(Checkout.file("docs/develop/java-client.md"))
                 + Files.readString(Checkout.file("README.md"))
-                + Files.readString(Checkout.file("docs/locks.md"))
-                + Files.readString(Checkout.file("docs/watch.md")));
+                + Files.readString(Checkout.file("docs/develop/locks.md"))
+                + Files.readString(Checkout.file("docs/develop/watch.md")));
     Path source = Files.writeString(folder.resolve("Examples.java"), program.source());
     var command =
         new ProcessBuilder(

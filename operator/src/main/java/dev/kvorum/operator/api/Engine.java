@@ -2,7 +2,7 @@ package dev.kvorum.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** How shards are stored; docs/engines.md compares them. */
+/** How shards are stored; docs/operate/engines.md compares them. */
 public enum Engine {
   @JsonProperty("memory")
   MEMORY("memory"),

@@ -2,7 +2,7 @@ package dev.kvorum.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** How the replicas of a keyspace agree; docs/leaderless.md compares the modes. */
+/** How the replicas of a keyspace agree; docs/develop/leaderless.md compares the modes. */
 public enum KeyspaceMode {
   @JsonProperty("raft")
   RAFT("raft"),

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringTest {
 
   private static final String ALERTS = "helm/kvorum/files/alerts.yaml";
+  private static final String RUNBOOK = "docs/reference/alerts.md";
   private static final String DASHBOARD = "helm/kvorum/files/dashboard.json";
 
   private static final Pattern METRIC = Pattern.compile("\\bkvorum_\\w+");
@@ -60,10 +61,10 @@ class MonitoringTest {
     assertEquals("Stores", map.at("/metadata/annotations/grafana_folder").asText());
   }
 
-  /** The nodes' own tests compare docs/metrics.md with their real metrics. */
+  /** The nodes' own tests compare docs/reference/metrics.md with their real metrics. */
   @Test
   void everyMetricThatIsQueriedIsDocumented() throws IOException {
-    String documented = Yaml.text("docs/metrics.md") + Yaml.text("docs/operator.md");
+    String documented = Yaml.text("docs/reference/metrics.md");
     List<String> queries = new ArrayList<>(dashboardQueries());
     alerts().forEach(alert -> queries.add(alert.path("expr").asText()));
     TreeSet<String> unknown =
@@ -79,8 +80,7 @@ class MonitoringTest {
 
   @Test
   void everyAlertSaysWhatIsWrongAndTheManualWhatToDo() throws IOException {
-    String manual = Yaml.text("docs/operations.md");
-    assertTrue(manual.contains("\n### Alerts\n"), "the runbook's section");
+    String manual = Yaml.text(RUNBOOK);
     TreeSet<String> names = new TreeSet<>();
     for (JsonNode alert : alerts()) {
       String name = alert.path("alert").asText();
@@ -90,11 +90,11 @@ class MonitoringTest {
           List.of("critical", "warning").contains(alert.at("/labels/severity").asText()), name);
       assertFalse(alert.at("/annotations/summary").asText().isBlank(), name);
       assertFalse(alert.at("/annotations/description").asText().isBlank(), name);
-      assertEquals("docs/operations.md#alerts", alert.at("/annotations/runbook").asText(), name);
+      assertEquals(RUNBOOK, alert.at("/annotations/runbook").asText(), name);
     }
     TreeSet<String> documented =
         Pattern.compile("^\\| `(Kvorum\\w+)` \\|", Pattern.MULTILINE)
-            .matcher(manual.substring(manual.indexOf("### Alerts")))
+            .matcher(manual.substring(0, manual.indexOf("## Warnings without an alert")))
             .results()
             .map(row -> row.group(1))
             .collect(Collectors.toCollection(TreeSet::new));

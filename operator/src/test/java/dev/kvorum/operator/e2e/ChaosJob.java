@@ -44,7 +44,7 @@ final class ChaosJob {
   }
 
   /**
-   * Applies the files that docs/chaos.md names, for this cluster.
+   * Applies the files that docs/operate/chaos.md names, for this cluster.
    *
    * @param settings changes to those of the manifest: {@code DURATION} for {@code
    *     KVORUM_CHAOS_DURATION}

@@ -44,7 +44,7 @@ final class K3sMachine implements AutoCloseable {
     Release.install(operatorImage, kubeconfig);
   }
 
-  /** Installs the operator as "Without Helm" in docs/kubernetes.md does. */
+  /** Installs the operator as "Without Helm" in docs/operate/install-operator.md does. */
   void applyManifests() throws IOException, InterruptedException {
     String manifests = copy(Path.of("../manifests"));
     String rbac = copy(Path.of("../rbac"));

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Pastes the commands for an installation without Helm from docs/kubernetes.md, and checks that a
- * cluster outlives several installations of the operator.
+ * Pastes the commands for an installation without Helm from docs/operate/install-operator.md, and
+ * checks that a cluster outlives several installations of the operator.
  */
 @OnKubernetes
 @Tag("ready")
 class PlainManifestsTest {
 
-  private static final Path PAGE = Path.of("../docs/kubernetes.md");
+  private static final Path PAGE = Path.of("../docs/operate/install-operator.md");
   private static final String SECTION = "\n## Without Helm\n";
   private static final String DELETE =
       """

@@ -18,13 +18,13 @@ public record Exclusion(Fault fault, Enum<?> beside, String page, String reason)
           new Exclusion(
               Fault.BLACKOUT,
               Feature.RELAXED_SYNC,
-              "operations.md",
+              "reference/settings.md",
               "a shard whose nodes all lose power at once stays down"),
           new Exclusion(
               Fault.WIPED_DISK,
               Fault.IMPOSTOR,
-              "reshaping.md",
-              "The third node is permanently lost meanwhile, so no majority can admit them"));
+              "operate/troubleshooting.md",
+              "If the third node is permanently lost meanwhile, no majority can admit them"));
 
   /** Whether a node may lose its data for good beside these faults, in whatever way. */
   public static boolean allowsLostNode(Set<Fault> faults) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Flips a bit in an engine's files or truncates a file. The engine must either report an error or
  * return what was written up to some index. LMDB has no checksums, so it is left out (see {@code
- * docs/engines.md}). {@code -Dengine.seed=} repeats a run, {@code -Dengine.damages=} sets the
- * number of damages of the long test.
+ * docs/internals/storage.md}). {@code -Dengine.seed=} repeats a run, {@code -Dengine.damages=} sets
+ * the number of damages of the long test.
  */
 @Timeout(1800)
 class EngineDamageTest {

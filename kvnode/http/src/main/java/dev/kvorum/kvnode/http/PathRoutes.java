@@ -46,6 +46,6 @@ record PathRoutes(List<Route> routes) implements Service {
             .filter(root -> !root.equals(ROOT))
             .collect(Collectors.joining(", "));
     return Problems.answer(
-        ProblemType.PATH_NOT_FOUND, "This port serves " + served + ": see docs/http.md.");
+        ProblemType.PATH_NOT_FOUND, "This port serves " + served + ": see docs/reference/http.md.");
   }
 }

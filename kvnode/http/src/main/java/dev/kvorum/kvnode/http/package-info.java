@@ -16,7 +16,7 @@
  * block. One more thread per port closes the connections of stalled clients ({@code
  * ClientStallTimer}). Only this package and those below it import Helidon. Each of them uses only
  * later ones: {@code admin}, {@code overview}, {@code console}, {@code kv}, {@code auth}, {@code
- * metrics}, {@code connection}, {@code common}. docs/http.md, docs/admin-api.md and docs/metrics.md
- * document the API; tests compare them with this package.
+ * metrics}, {@code connection}, {@code common}. docs/reference/http.md, docs/reference/admin-api.md
+ * and docs/reference/metrics.md document the API; tests compare them with this package.
  */
 package dev.kvorum.kvnode.http;

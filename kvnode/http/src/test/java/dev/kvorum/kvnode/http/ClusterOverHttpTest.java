@@ -245,7 +245,7 @@ class ClusterOverHttpTest {
     "POST /admin/nodes/55/permit,         '',                404, no node 55",
     "DELETE /admin/nodes/55/permit,       '',                404, no node 55",
     "GET /admin/nodes/7,                  '',                405, DELETE",
-    "GET /admin/nodes/7/other,            '',                404, see docs/http.md",
+    "GET /admin/nodes/7/other,            '',                404, see docs/reference/admin-api.md",
     "GET /admin/cluster?x=1,              '',                400, x",
     "POST /admin/cluster,                 '',                405, GET"
   })

@@ -59,7 +59,7 @@ class CommandLinesTest {
   void theDocumentedWayToWriteAKeyIsGoodForTheLongest() throws Exception {
     var command =
         Pattern.compile("key64=\\$\\(printf %s 'a/../b' (.*)\\)\"")
-            .matcher(Files.readString(Checkout.file("docs/http.md")));
+            .matcher(Files.readString(Checkout.file("docs/reference/http.md")));
     assertTrue(command.find());
     String key = "a/../?>" + "k".repeat(1017);
     String encoded = "$(printf %s '" + key + "' " + command.group(1) + ")";

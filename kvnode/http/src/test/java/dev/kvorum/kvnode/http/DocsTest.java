@@ -25,23 +25,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/http.md and docs/metrics.md agree with the code. */
+/** The references of errors, limits, ranges and metrics agree with the code. */
 class DocsTest {
 
-  private static String docs;
-
-  @BeforeAll
-  static void read() throws IOException {
-    docs = Files.readString(Checkout.file("docs/http.md"));
-  }
-
   @Test
-  void everyProblemIsDocumentedWithItsStatusAndNoOther() {
-    Set<String> documented = rows(docs, "^\\| `([a-z-]+)` \\| (\\d{3}) \\|");
+  void everyProblemIsDocumentedWithItsStatusAndNoOther() throws IOException {
+    String page = Files.readString(Checkout.file("docs/reference/errors.md"));
+    Set<String> documented = rows(page, "^\\| `([a-z-]+)` \\| (\\d{3}) \\|");
     Set<String> real =
         Stream.of(ProblemType.values())
             .map(type -> type.slug() + " " + type.status().code())
@@ -51,7 +44,7 @@ class DocsTest {
 
   @Test
   void everyMetricIsDocumentedAndNoOther(@TempDir Path folder) throws IOException {
-    String page = Files.readString(Checkout.file("docs/metrics.md"));
+    String page = Files.readString(Checkout.file("docs/reference/metrics.md"));
     Set<String> documented = rows(page, "^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
     metrics.watch(HeapBudget.ofThisJvm());
@@ -74,7 +67,7 @@ class DocsTest {
 
   @Test
   void everyParameterOfARangeIsDocumented() throws IOException {
-    String page = Files.readString(Checkout.file("docs/ranges.md"));
+    String page = Files.readString(Checkout.file("docs/reference/http.md"));
     Stream.concat(ScanParameters.KNOWN.stream(), DeletionParameters.KNOWN.stream())
         .forEach(
             name ->
@@ -83,7 +76,7 @@ class DocsTest {
   }
 
   @Test
-  void everyLimitIsDocumentedWithItsNumber() {
+  void everyLimitIsDocumentedWithItsNumber() throws IOException {
     HttpLimits limits = HttpLimits.DEFAULT;
     assertEquals(1 << 10, limits.keyBytesMax());
     assertEquals(1 << 20, limits.valueBytesMax());
@@ -106,9 +99,9 @@ class DocsTest {
         "connection without a request", limits.timeouts().idleConnection().toMinutes() + " min");
   }
 
-  private static void assertLimit(String name, String number) {
+  private static void assertLimit(String name, String number) throws IOException {
     String row = "| " + name + " | " + number + " |";
-    assertTrue(docs.contains(row), row);
+    assertTrue(Files.readString(Checkout.file("docs/reference/limits.md")).contains(row), row);
   }
 
   /** The two groups of each matching row, joined by a space. */

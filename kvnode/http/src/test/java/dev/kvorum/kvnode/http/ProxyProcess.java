@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A proxy in front of a test server, with its configuration from docs/proxies.md. */
+/** A proxy in front of a test server, with its configuration from docs/operate/proxies.md. */
 final class ProxyProcess implements AutoCloseable {
 
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -200,7 +200,7 @@ final class ProxyProcess implements AutoCloseable {
   private static List<String> blocks(Kind kind) throws IOException {
     Matcher fences =
         Pattern.compile("^```" + kind.language + "\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL)
-            .matcher(Files.readString(Checkout.file("docs/proxies.md")));
+            .matcher(Files.readString(Checkout.file("docs/operate/proxies.md")));
     return fences
         .results()
         .map(block -> block.group(1))

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A slow second implementation of the table of rights in docs/security.md. It reads requests as
- * text, and uses nothing of the node's.
+ * A slow second implementation of the table of rights in docs/reference/permissions.md. It reads
+ * requests as text, and uses nothing of the node's.
  */
 final class RightsTable {
 

@@ -37,13 +37,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The node against {@link RightsTable}: every request of docs/http.md, docs/admin-api.md and
- * docs/metrics.md, and random ones.
- */
+/** The node against {@link RightsTable}: every request of the pages on HTTP, and random ones. */
 @Timeout(600)
 class RightsTableTest {
 
+  private static final List<String> PAGES =
+      List.of(
+          "docs/develop/keys.md",
+          "docs/develop/retries.md",
+          "docs/develop/consistency.md",
+          "docs/develop/ranges.md",
+          "docs/develop/batches.md",
+          "docs/reference/http.md",
+          "docs/reference/errors.md",
+          "docs/reference/admin-api.md",
+          "docs/reference/metrics.md");
   private static final Pattern CURL =
       Pattern.compile("curl ((?:[^`\n]*? )?'?http://127\\.0\\.0\\.1:\\d+[^ `'\n]*)");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -232,11 +240,10 @@ class RightsTableTest {
 
   /** Without the preflight of a browser, which has no credential. */
   private static List<Call> documented() throws IOException {
-    String pages =
-        Files.readString(Checkout.file("docs/http.md"))
-            + Files.readString(Checkout.file("docs/ranges.md"))
-            + Files.readString(Checkout.file("docs/admin-api.md"))
-            + Files.readString(Checkout.file("docs/metrics.md"));
+    StringBuilder pages = new StringBuilder();
+    for (String page : PAGES) {
+      pages.append(Files.readString(Checkout.file(page)));
+    }
     List<Call> calls =
         CURL.matcher(pages)
             .results()

@@ -52,7 +52,8 @@ final class BackupTargets {
       return provider(scheme).open(parts.group(2), environment);
     } catch (IllegalArgumentException e) {
       throw CommandFailedException.usage(
-          String.valueOf(e.getMessage()), "docs/backup.md names the variables for S3.");
+          String.valueOf(e.getMessage()),
+          "docs/reference/environment.md names the variables for S3.");
     }
   }
 

@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Logs what happens to the shards of a node, one line for each event; {@code docs/operations.md}
- * explains the lines. It keeps the last events, also those that the log leaves out. Thread-safe.
+ * Logs what happens to the shards of a node, one line for each event; {@code
+ * docs/reference/logs.md} explains the lines. It keeps the last events, also those that the log
+ * leaves out. Thread-safe.
  */
 public final class EventLog {
 

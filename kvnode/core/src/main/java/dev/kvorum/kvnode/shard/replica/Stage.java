@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import java.util.Locale;
 
 /**
- * A part of the time of a traced request; {@code docs/tracing.md} explains each kind.
+ * A part of the time of a traced request; {@code docs/reference/logs.md} explains each kind.
  *
  * @param startNanos by the clock of the node that holds this value
  * @param remoteNanos the part of a forward that the other node's stages cover; 0 for other kinds

@@ -286,7 +286,7 @@ class EventLogTest {
 
   @Test
   void theManualExplainsEachLine() throws IOException {
-    String manual = Files.readString(Checkout.file("docs/operations.md"));
+    String manual = Files.readString(Checkout.file("docs/reference/logs.md"));
     for (LogEvent event : LogEvent.values()) {
       assertTrue(manual.contains("`" + event.text() + "`"), event::text);
     }

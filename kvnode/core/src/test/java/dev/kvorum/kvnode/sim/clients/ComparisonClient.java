@@ -39,7 +39,8 @@ public record ComparisonClient(SimContext context, List<SimNode> nodes, Splittab
   }
 
   private MetaCommand nextCommand(ClusterState map) {
-    // Below the level of repairs a replacement removes a voter first, as docs/comparison.md warns.
+    // Below the level of repairs a replacement removes a voter first, as docs/operate/upgrading.md
+    // warns.
     if (random.nextInt(4) > 0
         || (map.level() < FeatureLevel.REPAIRS && context.scenario().mayLoseNodes())) {
       return new ComparisonCommand.Requested();

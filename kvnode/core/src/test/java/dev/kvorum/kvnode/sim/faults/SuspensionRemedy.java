@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The administrator who follows {@code docs/reshaping.md} when the only voter of meta needs the
- * admission of a node whose join needs that voter.
+ * The administrator who follows {@code docs/operate/troubleshooting.md} when the only voter of meta
+ * needs the admission of a node whose join needs that voter.
  */
 record SuspensionRemedy(SimContext context, List<SimNode> nodes) {
 

@@ -63,7 +63,8 @@ public final class HealthService implements Service {
   public HttpResponse ofRoot(ServerRequest request) {
     return request.prologue().method().text().equals("OPTIONS")
         ? ready()
-        : Problems.answer(ProblemType.PATH_NOT_FOUND, "Nothing is served here: see docs/http.md.");
+        : Problems.answer(
+            ProblemType.PATH_NOT_FOUND, "Nothing is served here: see docs/reference/http.md.");
   }
 
   /** A node that waits to join a cluster has started: a restart would not help. */

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * Limits for clients. A response that refuses a request for one of them names its value
- * (docs/http.md).
+ * (docs/reference/limits.md).
  *
  * @param keyBytesMax of a key, after percent-decoding; above it 414
  * @param valueBytesMax of a value; above it 413

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * All problem types of the API. A client sees {@code type} as {@code urn:kvorum:problem:} and the
- * name in kebab case, so never rename a constant. docs/http.md lists them.
+ * name in kebab case, so never rename a constant. docs/reference/errors.md lists them.
  */
 public enum ProblemType {
   MALFORMED_REQUEST(Status.BAD_REQUEST_400, "The request is not valid HTTP/1.1"),

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds what is wrong with a cluster: the alerts of {@code docs/operations.md} that nodes can see,
- * and more. Unlike an alert, a warning doesn't wait to see whether the trouble lasts. Pure.
+ * Finds what is wrong with a cluster: the alerts of {@code docs/reference/alerts.md} that nodes can
+ * see, and more. Unlike an alert, a warning doesn't wait to see whether the trouble lasts. Pure.
  */
 record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison) {
 

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;

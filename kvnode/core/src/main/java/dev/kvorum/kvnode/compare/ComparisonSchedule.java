@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.compare;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ComparisonSummary;
 import dev.kvorum.kvnode.meta.ShardComparison;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.RequestRefusal;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 
 /** The outcome of an operator's request. */

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.overview.OverviewSource;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.time.Duration;

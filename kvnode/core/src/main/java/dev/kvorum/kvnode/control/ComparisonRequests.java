@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
-import dev.kvorum.kvnode.meta.ComparisonSummary;
+import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.meta.RestoreConditions;
 import dev.kvorum.kvnode.meta.RestoreGuard;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -20,9 +20,9 @@
  * {@link dev.kvorum.kvnode.shard.replica.PendingWrite} or a {@link
  * dev.kvorum.kvnode.shard.replica.PendingRead} into the inbox of a {@link
  * dev.kvorum.kvnode.shard.replica.RaftReplica} and waits for its end, which comes exactly once. The
- * router may retry only after {@link dev.kvorum.kvnode.shard.machine.WriteResult.NotLeader} and
- * {@link dev.kvorum.kvnode.shard.machine.WriteResult.KeyNotInShard}; a write that may have been
- * applied ends as {@link dev.kvorum.kvnode.shard.machine.Outcome.Unknown}, unless its idempotency
- * key makes a retry safe.
+ * router may retry only after {@link dev.kvorum.kvnode.shard.machine.result.WriteResult.NotLeader}
+ * and {@link dev.kvorum.kvnode.shard.machine.result.WriteResult.KeyNotInShard}; a write that may
+ * have been applied ends as {@link dev.kvorum.kvnode.shard.machine.result.Outcome.Unknown}, unless
+ * its idempotency key makes a retry safe.
  */
 package dev.kvorum.kvnode.shard;

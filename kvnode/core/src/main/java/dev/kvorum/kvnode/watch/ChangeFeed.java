@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.util.List;

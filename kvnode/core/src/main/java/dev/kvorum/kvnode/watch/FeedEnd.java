@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 
 /** Why a {@link ChangeFeed} has ended. */

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
-import dev.kvorum.kvnode.shard.machine.WatchPosition;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.watch;
 
-import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.watch;
 
-import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
-import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.KeyChange;
-import dev.kvorum.kvnode.shard.machine.WatchPosition;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

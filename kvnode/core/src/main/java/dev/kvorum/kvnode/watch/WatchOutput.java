@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.time.Duration;

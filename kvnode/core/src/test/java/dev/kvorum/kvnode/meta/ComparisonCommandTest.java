@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Attempt;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Compared;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Failed;
+import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

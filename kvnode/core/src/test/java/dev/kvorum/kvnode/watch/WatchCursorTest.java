@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.WatchPosition;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -17,7 +17,7 @@ import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.io.IOException;
 import java.time.Duration;

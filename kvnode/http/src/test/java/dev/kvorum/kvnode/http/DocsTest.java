@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalOptions;
-import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

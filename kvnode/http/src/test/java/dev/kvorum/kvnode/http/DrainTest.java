@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
 import dev.kvorum.kvnode.http.metrics.Metrics;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;

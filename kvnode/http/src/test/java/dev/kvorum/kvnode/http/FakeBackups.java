@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

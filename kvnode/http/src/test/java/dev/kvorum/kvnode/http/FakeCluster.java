@@ -25,7 +25,7 @@ import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

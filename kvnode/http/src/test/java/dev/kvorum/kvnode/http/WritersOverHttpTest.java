@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
-import dev.kvorum.kvnode.shard.machine.WriterId;
-import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.WriterId;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.util.ArrayList;
 import java.util.List;

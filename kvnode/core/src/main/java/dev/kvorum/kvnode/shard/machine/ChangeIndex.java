@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

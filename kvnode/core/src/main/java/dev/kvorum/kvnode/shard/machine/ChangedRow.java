@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

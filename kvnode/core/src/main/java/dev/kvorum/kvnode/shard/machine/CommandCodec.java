@@ -2,6 +2,14 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Invariant;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;

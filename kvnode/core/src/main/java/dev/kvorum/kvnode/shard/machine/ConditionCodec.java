@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.command.Condition;
 import java.nio.ByteBuffer;
 
 /** Encodes a condition: u8 kind, u64 the version that it names, otherwise 0. */

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.access.Sha256;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.DifferingKey;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;

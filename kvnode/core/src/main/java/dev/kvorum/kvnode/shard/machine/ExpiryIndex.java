@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;

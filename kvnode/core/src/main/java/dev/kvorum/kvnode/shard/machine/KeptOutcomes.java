@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.raft.Invariant;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;

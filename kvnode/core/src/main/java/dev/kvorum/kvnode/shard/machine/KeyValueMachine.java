@@ -10,6 +10,12 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.util.Arrays;
 import java.util.Optional;
 

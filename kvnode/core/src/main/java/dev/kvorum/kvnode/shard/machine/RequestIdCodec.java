@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.WriterId;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

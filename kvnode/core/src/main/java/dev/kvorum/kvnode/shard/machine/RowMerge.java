@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

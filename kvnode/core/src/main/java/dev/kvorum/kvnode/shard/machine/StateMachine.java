@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
 

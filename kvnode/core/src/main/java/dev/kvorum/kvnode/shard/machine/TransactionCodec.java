@@ -1,6 +1,10 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.shard.machine.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.Transaction.Op;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,10 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
-import dev.kvorum.kvnode.shard.machine.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

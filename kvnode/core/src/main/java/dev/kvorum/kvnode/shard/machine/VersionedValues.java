@@ -2,6 +2,10 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

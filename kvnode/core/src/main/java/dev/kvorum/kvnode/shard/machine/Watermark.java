@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.ByteBuffer;
 
 /**

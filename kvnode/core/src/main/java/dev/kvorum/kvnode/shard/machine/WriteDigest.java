@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.raft.Invariant;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 

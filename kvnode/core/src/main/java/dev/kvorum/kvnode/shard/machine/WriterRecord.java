@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

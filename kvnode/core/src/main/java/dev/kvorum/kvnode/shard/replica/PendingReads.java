@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.EntryKind;
-import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
-import dev.kvorum.kvnode.shard.machine.Transaction;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
-import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

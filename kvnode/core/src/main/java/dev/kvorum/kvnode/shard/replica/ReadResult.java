@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 
 /** Whether a replica may answer a read. */

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.Queue;

@@ -5,8 +5,8 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.Footprint;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

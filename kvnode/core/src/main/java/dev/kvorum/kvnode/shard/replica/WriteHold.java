@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;

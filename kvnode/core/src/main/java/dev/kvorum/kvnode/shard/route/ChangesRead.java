@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import java.util.function.Supplier;
 

@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,11 +2,11 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.RowMerge;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardRows;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

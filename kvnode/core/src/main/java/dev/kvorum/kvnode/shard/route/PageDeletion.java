@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

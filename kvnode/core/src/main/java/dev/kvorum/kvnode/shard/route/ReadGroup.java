@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.route.LocalShard.ReadPermission;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.KeyChange;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.ShardChanges;
-import dev.kvorum.kvnode.shard.machine.ShardRead;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
-import dev.kvorum.kvnode.shard.machine.ShardScan.Rest;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
-import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan.Rest;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

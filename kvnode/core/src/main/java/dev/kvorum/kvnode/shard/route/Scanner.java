@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

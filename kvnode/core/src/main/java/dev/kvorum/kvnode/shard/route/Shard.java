@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.ShardChanges;
-import dev.kvorum.kvnode.shard.machine.ShardRead;
-import dev.kvorum.kvnode.shard.machine.WriteResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
 

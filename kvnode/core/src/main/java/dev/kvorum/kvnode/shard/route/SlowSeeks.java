@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**

@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

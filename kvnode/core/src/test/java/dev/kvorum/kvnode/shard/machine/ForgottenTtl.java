@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.OptionalLong;
 
 /** Code of a mutant: only the replica where a client waits stores how long a key lives. */

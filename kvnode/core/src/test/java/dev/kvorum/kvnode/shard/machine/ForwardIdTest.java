@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

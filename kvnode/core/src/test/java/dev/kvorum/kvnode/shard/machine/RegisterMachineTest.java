@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.List;
 
 /** Reads a page from one state machine. */

@@ -1,6 +1,12 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

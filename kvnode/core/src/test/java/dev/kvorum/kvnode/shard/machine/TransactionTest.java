@@ -12,9 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.raft.Entry;
-import dev.kvorum.kvnode.shard.machine.Transaction.Check;
-import dev.kvorum.kvnode.shard.machine.Transaction.Get;
-import dev.kvorum.kvnode.shard.machine.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.Transaction.Check;
+import dev.kvorum.kvnode.shard.machine.command.Transaction.Get;
+import dev.kvorum.kvnode.shard.machine.command.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.backup.CutShard;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
-import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.KeyChanges.Change;

@@ -12,10 +12,10 @@ import dev.kvorum.kvnode.meta.FinishedOperation;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
@@ -150,7 +150,7 @@ public final class RunChecker {
         new Command.Put(
             SimClient.bytes(key),
             SimClient.bytes(value),
-            dev.kvorum.kvnode.shard.machine.Condition.ALWAYS,
+            dev.kvorum.kvnode.shard.machine.command.Condition.ALWAYS,
             Optional.of(idempotencyKey));
     Outcome.OfWrite outcome =
         served(node, key, store -> store.write(ClusterState.DEFAULT_KEYSPACE, put, deadline(node)));

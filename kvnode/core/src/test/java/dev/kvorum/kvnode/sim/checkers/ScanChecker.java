@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.clients.BatchClient;
 import dev.kvorum.kvnode.sim.clients.CutClient;

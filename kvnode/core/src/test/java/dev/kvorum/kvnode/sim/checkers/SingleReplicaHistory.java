@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.sim.checkers;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.HashMap;

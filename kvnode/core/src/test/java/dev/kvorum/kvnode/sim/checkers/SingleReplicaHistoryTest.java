@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim.checkers;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.OptionalLong;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.sim.checkers;
 
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Outcome;
-import dev.kvorum.kvnode.shard.machine.Transaction;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.clients.WriterClient;

@@ -5,7 +5,7 @@ import dev.kvorum.chaos.history.Output;
 import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.sim.world.SimClock;

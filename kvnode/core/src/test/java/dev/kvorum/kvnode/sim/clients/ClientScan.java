@@ -8,7 +8,7 @@ import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.sim.checkers.ScanChecker;
 import dev.kvorum.kvnode.sim.world.SimNode;

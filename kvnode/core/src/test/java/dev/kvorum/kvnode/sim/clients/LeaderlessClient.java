@@ -11,12 +11,12 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.Command;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
-import dev.kvorum.kvnode.shard.machine.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -346,11 +346,11 @@ public final class LeaderlessClient {
         ? new Command.Put(
             SimClient.bytes(key),
             SimClient.bytes(value),
-            dev.kvorum.kvnode.shard.machine.Condition.ALWAYS,
+            dev.kvorum.kvnode.shard.machine.command.Condition.ALWAYS,
             Optional.empty())
         : new Command.Delete(
             SimClient.bytes(key),
-            dev.kvorum.kvnode.shard.machine.Condition.ALWAYS,
+            dev.kvorum.kvnode.shard.machine.command.Condition.ALWAYS,
             Optional.empty());
   }
 

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.sim.clients;
 
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;

@@ -4,9 +4,9 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RangeDeletion;
 import dev.kvorum.kvnode.sim.SimContext;

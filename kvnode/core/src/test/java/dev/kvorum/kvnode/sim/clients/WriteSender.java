@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.clients;
 
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;

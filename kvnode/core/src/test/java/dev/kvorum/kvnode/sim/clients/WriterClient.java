@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.sim.clients;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.Transaction;
-import dev.kvorum.kvnode.shard.machine.WriterId;
-import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriterId;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.checkers.WriterHistory;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import org.junit.jupiter.api.AfterEach;

@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import dev.kvorum.kvnode.sim.world.SimNode;

@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

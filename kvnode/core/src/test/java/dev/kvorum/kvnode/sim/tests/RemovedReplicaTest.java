@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.EventQueue;

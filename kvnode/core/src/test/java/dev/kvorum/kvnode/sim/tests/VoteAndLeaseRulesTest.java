@@ -4,7 +4,7 @@ import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.PendingRead.Proof;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.RequestRefusal;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;

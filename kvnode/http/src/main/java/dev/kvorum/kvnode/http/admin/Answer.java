@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Status;
 
 /** What a handler returns: the route's record {@code A} with a status, or a problem. */

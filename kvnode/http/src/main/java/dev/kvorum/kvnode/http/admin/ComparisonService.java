@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 
 /** Asks for a comparison of all replicas, and shows what comparisons have found. */
 record ComparisonService(ClusterControl cluster) {

@@ -24,7 +24,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import java.util.HexFormat;

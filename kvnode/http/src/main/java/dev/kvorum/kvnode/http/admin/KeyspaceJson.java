@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
-import dev.kvorum.kvnode.meta.ReplicationProgress;
+import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

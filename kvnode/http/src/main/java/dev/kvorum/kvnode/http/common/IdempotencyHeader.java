@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
-import dev.kvorum.kvnode.shard.machine.IdempotencyKey;
-import dev.kvorum.kvnode.shard.machine.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.ServerRequestHeaders;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.http.common.EntityTags.Comparison;
-import dev.kvorum.kvnode.shard.machine.Condition;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.ServerRequestHeaders;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.kv;
 
-import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Preconditions;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
-import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 
 /** One operation of a batch. */
 sealed interface BatchLine {

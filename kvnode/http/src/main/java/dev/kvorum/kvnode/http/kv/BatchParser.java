@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.http.common.EntityTags.Comparison;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Preconditions;
-import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.text.Base64Text;
 import dev.kvorum.kvnode.text.TtlText;
 import java.io.IOException;

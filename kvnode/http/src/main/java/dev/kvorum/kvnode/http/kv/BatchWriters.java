@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.Preconditions;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.OptionalLong;
 
 /**

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.shard.machine.Command;
-import dev.kvorum.kvnode.shard.machine.Condition;
-import dev.kvorum.kvnode.shard.machine.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.text.TtlText;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -16,7 +16,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RangeDeletion;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.shard.machine.RequestId;
-import dev.kvorum.kvnode.shard.machine.WriterId;
-import dev.kvorum.kvnode.shard.machine.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.WriterId;
+import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import io.helidon.http.ServerRequestHeaders;
 import java.nio.ByteBuffer;
 import java.util.Base64;

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.shard.machine.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import io.helidon.http.HttpPrologue;
 import io.helidon.http.Status;

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;

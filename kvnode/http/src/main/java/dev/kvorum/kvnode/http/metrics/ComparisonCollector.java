@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.metrics;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ComparisonSummary;
+import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;

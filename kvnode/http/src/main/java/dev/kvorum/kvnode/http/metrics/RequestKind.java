@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.metrics;
 
-import dev.kvorum.kvnode.shard.machine.Command;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import java.util.List;
 import java.util.stream.Stream;
 

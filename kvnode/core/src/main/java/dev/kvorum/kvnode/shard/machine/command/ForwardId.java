@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.command;
 
 /**
  * Marks one attempt of a write that the node of a follower forwards to the leader. It changes

@@ -1,5 +1,8 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.result;
 
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import java.util.List;
 import java.util.OptionalLong;
 

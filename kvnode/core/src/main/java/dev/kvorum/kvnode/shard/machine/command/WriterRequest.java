@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.command;
 
 /**
  * A request of a writer: a client that has one request open at a time, and numbers them. A shard

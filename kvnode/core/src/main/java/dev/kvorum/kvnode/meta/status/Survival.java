@@ -1,5 +1,11 @@
-package dev.kvorum.kvnode.meta;
+package dev.kvorum.kvnode.meta.status;
 
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.Topology;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

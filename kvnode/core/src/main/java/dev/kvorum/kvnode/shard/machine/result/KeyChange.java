@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.result;
 
 /**
  * The latest change of a key.

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.command;
 
 import dev.kvorum.kvnode.meta.PartitionKey;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.command;
 
 /** A precondition on the key of a write, checked when the write is applied. */
 public sealed interface Condition {

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.command;
 
 /** The 128 random bits that a writer has chosen as its name. */
 public record WriterId(long high, long low) implements Comparable<WriterId> {

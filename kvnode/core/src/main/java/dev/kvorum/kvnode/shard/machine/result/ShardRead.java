@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.result;
 
 /** The result of one attempt to read at one replica. */
 public sealed interface ShardRead {

@@ -1,6 +1,9 @@
-package dev.kvorum.kvnode.meta;
+package dev.kvorum.kvnode.meta.status;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ShardComparison;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.machine;
+package dev.kvorum.kvnode.shard.machine.result;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
-package dev.kvorum.kvnode.meta;
+package dev.kvorum.kvnode.meta.status;
 
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.Operation;
+import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.Optional;
 
 /** How far the shards of a keyspace have followed its replication factor. */

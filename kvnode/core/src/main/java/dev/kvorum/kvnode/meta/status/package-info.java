@@ -1,0 +1,2 @@
+/** Judgments of the cluster's state, for the status. */
+package dev.kvorum.kvnode.meta.status;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
@@ -174,8 +175,7 @@ class AdminTlsTest {
           NodePoll.of(
               new NodeAdminClient(HttpClient.newHttpClient(), TIMEOUT, TIMEOUT),
               new TreeMap<>(Map.of(0, endpoint)),
-              "/admin/status",
-              StatusInfo.class);
+              AdminRoutes.STATUS.of());
       return poll.answers().containsKey(0) ? ANSWERS : poll.unverified().getOrDefault(0, "silent");
     }
   }

@@ -98,8 +98,8 @@ public final class AdminJson {
       ObjectNode json = nodes.objectNode();
       map.forEach((name, each) -> json.set((String) name, node(each)));
       return json;
-    } else if (value instanceof Number number) {
-      return nodes.numberNode(number.longValue());
+    } else if (value instanceof Long || value instanceof Integer) {
+      return nodes.numberNode(((Number) value).longValue());
     }
     return value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.textNode((String) value);
   }

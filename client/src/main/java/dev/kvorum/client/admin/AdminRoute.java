@@ -50,6 +50,9 @@ public record AdminRoute<B, A>(
   }
 
   private AdminRequest<A> request(byte[] content, String... names) {
+    if (path.chars().filter(c -> c == '{').count() != names.length) {
+      throw new IllegalArgumentException(path + " doesn't take " + List.of(names));
+    }
     String target = path;
     for (String name : names) {
       target =

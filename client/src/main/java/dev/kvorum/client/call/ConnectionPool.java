@@ -38,7 +38,10 @@ final class ConnectionPool {
     NONE
   }
 
-  private record Target(Endpoint endpoint, InetSocketAddress address) {}
+  /**
+   * @param addresses how many its host has
+   */
+  private record Target(Endpoint endpoint, InetSocketAddress address, int addresses) {}
 
   /**
    * @param clock for the age of connections, in nanoseconds
@@ -134,7 +137,9 @@ final class ConnectionPool {
       InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
       for (int i = turn; i < turn + addresses.length; i++) {
         InetAddress address = addresses[i % addresses.length];
-        targets.add(new Target(endpoint, new InetSocketAddress(address, endpoint.port())));
+        targets.add(
+            new Target(
+                endpoint, new InetSocketAddress(address, endpoint.port()), addresses.length));
       }
     } catch (UnknownHostException unknown) {
       failures.put(endpoint.toString(), new ConnectFailedException(endpoint, unknown));
@@ -145,7 +150,12 @@ final class ConnectionPool {
   private @Nullable Connection open(
       Target target, long deadlineNanos, Map<String, ConnectFailedException> failures) {
     // An address that is silent must leave time for the next one.
-    long nanos = Math.min(connectTimeout.toNanos(), (deadlineNanos - System.nanoTime()) / 2);
+    long shareNanos =
+        Math.max(connectTimeout.toNanos() / target.addresses(), CONNECT_TIMEOUT.toNanos());
+    long nanos =
+        Math.min(
+            Math.min(connectTimeout.toNanos(), shareNanos),
+            (deadlineNanos - System.nanoTime()) / 2);
     try {
       var http = HttpConnection.open(target.endpoint(), target.address(), Duration.ofNanos(nanos));
       idle.opened();
@@ -204,7 +214,9 @@ final class ConnectionPool {
   }
 
   void avoid(InetSocketAddress address, Duration time) {
-    turns.addAndGet(isSticky ? 1 : 0);
+    if (isSticky && idle.avoidedNanos(address, clock.getAsLong()) <= 0) {
+      turns.incrementAndGet();
+    }
     idle.avoid(address, clock.getAsLong(), time.toNanos());
   }
 

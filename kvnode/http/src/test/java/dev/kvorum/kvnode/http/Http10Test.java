@@ -109,7 +109,7 @@ class Http10Test {
           return Optional.empty();
         };
     try (var connection = SERVERS.connect()) {
-      connection.send(RawConnection.latin1("GET /kv/default HTTP/1.0\r\n\r\n"));
+      connection.send(RawConnection.latin1("GET /kv/default?limit=2000 HTTP/1.0\r\n\r\n"));
       String text = connection.read().text();
       assertTrue(text.startsWith("{\"key\":"), text);
       String last = text.substring(text.lastIndexOf('\n') + 1);

@@ -4,6 +4,7 @@ import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -11,7 +12,6 @@ import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** Sends a request about a keyspace, and waits until it is carried out. */
@@ -39,32 +39,43 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
 
   /** Sends the request, and waits while its keyspace is made, changed or closed. */
   AdminAnswer<KeyspaceInfo> settled(AdminRequest<KeyspaceInfo> request) {
-    var last = new AtomicReference<>(client.send(request));
-    return new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL)
-        .until(
-            poller -> {
-              KeyspaceInfo now = last.get().value();
-              if (!UNDER_WAY.contains(now.phase())) {
-                return Optional.of(last.get());
-              }
-              poller.print("keyspace %s: %s%n".formatted(now.name(), now.phase()));
-              if (poller.hasWaited(TIMEOUT)) {
-                throw new CommandFailedException(
-                    ExitCode.UNKNOWN,
-                    "keyspace " + now.name() + " is still " + now.phase(),
-                    "It goes on by itself. 'kv status' shows what it waits for.");
-              }
-              Optional<AdminAnswer<KeyspaceInfo>> next =
-                  find(
-                      client.poll(
-                          AdminRoutes.KEYSPACES.of(),
-                          "the change",
-                          "'kv keyspaces list' shows the keyspace's phase."),
-                      each -> each.id().equals(now.id()));
-              next.ifPresentOrElse(last::set, () -> checkMayBeDeleted(now));
-              return Optional.of(last.get())
-                  .filter(each -> next.isEmpty() || !UNDER_WAY.contains(each.value().phase()));
-            });
+    AdminAnswer<KeyspaceInfo> first = client.send(request);
+    var poller = new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL);
+    if (isSettled(first.value(), poller)) {
+      return first;
+    }
+    poller.pause(); // the next answer may come from a node that has yet to hear of the change
+    return poller.until(_ -> onceSettled(first, poller));
+  }
+
+  private Optional<AdminAnswer<KeyspaceInfo>> onceSettled(
+      AdminAnswer<KeyspaceInfo> first, ProgressPoller poller) {
+    AdminAnswer<KeyspaceList> all =
+        client.poll(
+            AdminRoutes.KEYSPACES.of(),
+            "the change",
+            "'kv keyspaces list' shows the keyspace's phase.");
+    Optional<AdminAnswer<KeyspaceInfo>> now =
+        find(all, each -> each.id().equals(first.value().id()));
+    if (now.isEmpty()) {
+      checkMayBeDeleted(first.value());
+      return Optional.of(first);
+    }
+    return now.filter(each -> isSettled(each.value(), poller));
+  }
+
+  private static boolean isSettled(KeyspaceInfo now, ProgressPoller poller) {
+    if (!UNDER_WAY.contains(now.phase())) {
+      return true;
+    }
+    poller.print("keyspace %s: %s%n".formatted(now.name(), now.phase()));
+    if (poller.hasWaited(TIMEOUT)) {
+      throw new CommandFailedException(
+          ExitCode.UNKNOWN,
+          "keyspace " + now.name() + " is still " + now.phase(),
+          "It goes on by itself. 'kv status' shows what it waits for.");
+    }
+    return false;
   }
 
   /**

@@ -93,6 +93,7 @@ final class BatchConnection implements Closeable {
           _ -> false,
           response -> BatchAnswers.read(response, lines, requestId));
     } catch (CallFailedException failed) {
+      nodes.closeIdleConnections();
       return switch (failed.failure().orElseThrow()) {
         case Failure.Unreachable nobody ->
             BatchAnswers.all(lines, WriteOutcome.REFUSED, nobody.reason());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.console;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;

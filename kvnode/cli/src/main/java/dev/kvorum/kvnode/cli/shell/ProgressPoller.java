@@ -22,10 +22,14 @@ public final class ProgressPoller {
   public <T> T until(Function<ProgressPoller, Optional<T>> step) {
     Optional<T> result = step.apply(this);
     while (result.isEmpty()) {
-      LockSupport.parkNanos(interval.toNanos());
+      pause();
       result = step.apply(this);
     }
     return result.get();
+  }
+
+  public void pause() {
+    LockSupport.parkNanos(interval.toNanos());
   }
 
   /** Prints the lines unless they were the last ones, and returns whether it did. */

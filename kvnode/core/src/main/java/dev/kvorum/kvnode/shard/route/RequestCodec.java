@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class RequestCodec {
 
-  private static final byte VERSION = 1;
+  private static final byte VERSION = (byte) PeerRequestKind.FORWARDED.code();
   private static final byte CHANGES = 6;
   private static final byte PROJECTED_SCAN = 7;
   private static final byte READS = 9;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
@@ -9,6 +10,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,5 +81,24 @@ class IteratorReuseTest {
 
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.US_ASCII);
+  }
+
+  @Test
+  void aFinishedScanLeavesItsIteratorUntilMuchIsWritten(@TempDir Path directory) {
+    SharedDatabase database = RocksDbUnderTest.database(directory, new ArrayList<>());
+    ColumnFamily family = ColumnFamily.create(new ReplicaName(1, 0), database);
+    assertTrue(family.tryAcquire());
+    try (var view = new RocksDbView(family)) {
+      view.scan(KeyRange.ALL, Direction.FORWARD).close();
+      database.idleIterators().take(family).orElseThrow().close();
+      view.scan(KeyRange.ALL, Direction.FORWARD).close();
+      var batch = new Batch(1);
+      batch.put(bytes("a"), new byte[1 << 20]);
+      family.apply(batch);
+      assertTrue(database.idleIterators().take(family).isEmpty());
+    } finally {
+      family.release();
+      database.release();
+    }
   }
 }

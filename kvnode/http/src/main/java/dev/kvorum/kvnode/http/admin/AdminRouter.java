@@ -70,7 +70,7 @@ final class AdminRouter {
     if (byMethod.isEmpty()) {
       return Problems.answer(
           ProblemType.PATH_NOT_FOUND,
-          "docs/reference/admin-api.md lists the paths of the admin API.");
+          "For the paths of the admin API, see docs/reference/admin-api.md.");
     }
     // A HEAD would use up a page of rows.
     return isBinary

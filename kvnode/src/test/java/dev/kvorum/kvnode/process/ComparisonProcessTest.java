@@ -79,7 +79,7 @@ class ComparisonProcessTest {
   private boolean isSettled() {
     return clusterInfo().shards().stream()
         .flatMap(shard -> shard.replicas().stream())
-        .allMatch(replica -> replica.heard().orElse(false) && !replica.adopting());
+        .allMatch(replica -> replica.heard().orElse(false) && !replica.adopting().orElse(false));
   }
 
   private void damage() throws IOException, InterruptedException {

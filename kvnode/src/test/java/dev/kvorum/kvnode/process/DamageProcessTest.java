@@ -252,6 +252,9 @@ class DamageProcessTest {
             shard ->
                 shard.replicas().size() == 3
                     && shard.replicas().stream()
-                        .allMatch(replica -> replica.heard().orElse(false) && !replica.adopting()));
+                        .allMatch(
+                            replica ->
+                                replica.heard().orElse(false)
+                                    && !replica.adopting().orElse(false)));
   }
 }

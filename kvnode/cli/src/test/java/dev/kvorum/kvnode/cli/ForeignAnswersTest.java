@@ -258,7 +258,7 @@ class ForeignAnswersTest {
 
   @Test
   void anAcceptedChangeOfAKeyspaceOutlastsABadGateway() throws IOException {
-    String keyspace = "{\"id\":\"7\",\"name\":\"a\",\"phase\":\"creating\"}";
+    String keyspace = "{\"id\":\"7\",\"name\":\"a\",\"shardsWanted\":1,\"phase\":\"creating\"}";
     assertEquals(
         0,
         new ScriptedCommand(folder)
@@ -277,7 +277,7 @@ class ForeignAnswersTest {
   void aDrainReportsWhyItSeesNoProgress() throws IOException {
     UnaryOperator<String> progress =
         inTurn(
-            response(200, "{\"id\":\"1\"}"),
+            response(200, "{\"ordinal\":1}"),
             Foreign.MOVED_308.answer,
             response(200, "{\"operations\":[]}"));
     UnaryOperator<String> lookUp = ScriptedCommand.afterLookUp(progress);

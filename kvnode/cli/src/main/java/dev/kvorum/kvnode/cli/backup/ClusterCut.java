@@ -139,10 +139,7 @@ final class ClusterCut implements CutSource {
             .filter(each -> each.isLeaderless() && each.shards().contains(shard))
             .findFirst();
     if (keyspace.isPresent()) {
-      return readLeaderless(
-          keyspace.get(),
-          number,
-          AdminRoutes.LEADERLESS_ROWS.of(keyspace.get().id()).withParameter(parameter, value));
+      return readLeaderless(keyspace.get(), number, parameter, value);
     }
     AdminRequest<byte[]> request =
         AdminRoutes.CUT_ROWS
@@ -154,7 +151,7 @@ final class ClusterCut implements CutSource {
     return get(request, "shard " + shard.id(), RowPage::decode);
   }
 
-  private RowPage readLeaderless(CutKeyspace keyspace, int number, AdminRequest<byte[]> rows) {
+  private RowPage readLeaderless(CutKeyspace keyspace, int number, String parameter, Object value) {
     if (number == 0) {
       pagers.remove(keyspace.id());
     }
@@ -164,7 +161,10 @@ final class ClusterCut implements CutSource {
         .next(
             from ->
                 get(
-                    rows.withParameter("from64", Base64Text.of(from)),
+                    AdminRoutes.LEADERLESS_ROWS
+                        .of(keyspace.id())
+                        .withParameter("from64", Base64Text.of(from))
+                        .withParameter(parameter, value),
                     "keyspace " + keyspace.name(),
                     LeaderlessPage::decode));
   }

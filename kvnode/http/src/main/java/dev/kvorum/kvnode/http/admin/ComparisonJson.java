@@ -42,7 +42,7 @@ final class ComparisonJson {
         summary.running(),
         summary.oldestAtMillis().stream().boxed().findFirst(),
         summary.shards().size(),
-        (int) summary.shardsCompared(),
+        summary.shardsCompared(),
         shards);
   }
 

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Status;
 
 /** What a handler returns: the route's record {@code A} with a status, or a problem. */
+@SuppressWarnings("UnusedTypeParameter") // it ties a handler to its route
 record Answer<A>(HttpResponse response) {
   static <A extends Record> Answer<A> ok(A value) {
     return of(Status.OK_200, value);

@@ -43,6 +43,7 @@ class TidyTest {
           "backup",
           "compare",
           "shard.leaderless",
+          "shard.transaction",
           "shard.route",
           "shard.hosting",
           "health",

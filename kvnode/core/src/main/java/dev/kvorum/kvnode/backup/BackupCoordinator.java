@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;
@@ -74,16 +75,8 @@ public final class BackupCoordinator implements BackupControl {
         if (e.reason() != CutRefusedException.Reason.UNAVAILABLE || attempt == ATTEMPTS) {
           throw e;
         }
-        pause();
+        node.clock().sleepNanos(this, PAUSE_NANOS);
       }
-    }
-  }
-
-  /** A late reply of the last attempt may wake the thread early. */
-  private void pause() {
-    long until = node.clock().nanos() + PAUSE_NANOS;
-    for (long left = PAUSE_NANOS; left > 0; left = until - node.clock().nanos()) {
-      node.clock().parkNanos(this, left);
     }
   }
 
@@ -95,7 +88,7 @@ public final class BackupCoordinator implements BackupControl {
         names.isEmpty()
             ? KeyspaceSelection.all(state, modes)
             : KeyspaceSelection.named(state, names, modes);
-    return new CutAttempt(id, node, calls).run(state, keyspaces);
+    return new CutAttempt(id, Purpose.BACKUP, node, calls).run(state, keyspaces);
   }
 
   @Override

@@ -5,10 +5,14 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -16,8 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 
 /**
@@ -42,17 +48,19 @@ final class CutAttempt {
   private static final long CONFIRM_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final long id;
+  private final Purpose purpose;
   private final NodeContext node;
   private final CutRequestSender calls;
   private final LeaderSearch search;
   private final Map<Long, Long> leaders = new TreeMap<>();
   private final Map<Long, CutReply.Held> held = new TreeMap<>();
 
-  CutAttempt(long id, NodeContext node, CutRequestSender calls) {
+  CutAttempt(long id, Purpose purpose, NodeContext node, CutRequestSender calls) {
     this.id = id;
     this.node = node;
     this.calls = calls;
-    search = new LeaderSearch(node, calls);
+    this.purpose = purpose;
+    search = new LeaderSearch(node, calls, purpose);
   }
 
   static boolean isLaterAttempt(long cut, long other) {
@@ -81,6 +89,7 @@ final class CutAttempt {
                       keyspace.isLeaderless() ? leaderless(keyspace, state) : tile(keyspace, state))
               .toList();
       long pauseMicros = TimeUnit.NANOSECONDS.toMicros(confirm());
+      tiled.stream().filter(keyspace -> !keyspace.isLeaderless()).forEach(this::resolveLocks);
       return new Cut(
           HexFormat.of().toHexDigits(id),
           state.clusterId().toString(),
@@ -89,15 +98,20 @@ final class CutAttempt {
           tiled,
           selection.leftOut());
     } catch (CutRefusedException e) {
-      var release = new CutRequest.Release(id);
-      calls.send(
-          leaders.values().stream()
-              .distinct()
-              .map(leader -> new CutRequestSender.Call(leader, release))
-              .toList(),
-          WriteHold.NANOS_MAX);
+      release();
       throw e;
     }
+  }
+
+  /** Ends the holds, and closes the views. */
+  void release() {
+    var release = new CutRequest.Release(id);
+    calls.send(
+        leaders.values().stream()
+            .distinct()
+            .map(leader -> new CutRequestSender.Call(leader, release))
+            .toList(),
+        WriteHold.NANOS_MAX);
   }
 
   private void hold(Map<Long, Long> leaderOfShard, long atMillis) {
@@ -105,7 +119,7 @@ final class CutAttempt {
     held.putAll(
         ask(
             leaderOfShard,
-            shard -> new CutRequest.Hold(id, shard, atMillis),
+            shard -> new CutRequest.Hold(id, shard, atMillis, purpose),
             CutReply.Held.class,
             WriteHold.NANOS_MAX));
   }
@@ -182,6 +196,69 @@ final class CutAttempt {
         .mapToLong(CutReply.Confirmed::heldNanos)
         .max()
         .orElse(0);
+  }
+
+  /**
+   * Lets the views have the prepared writes that a decision in the cut commits (safety rule T11).
+   */
+  private void resolveLocks(CutKeyspace keyspace) {
+    Map<Long, List<AttemptId>> open = new TreeMap<>();
+    Map<Long, List<AttemptId>> byHome = new TreeMap<>();
+    for (CutShard shard : keyspace.shards()) {
+      long shardId = Long.parseLong(shard.id());
+      List<AttemptId> attempts = Objects.requireNonNull(held.get(shardId)).openAttempts();
+      if (!attempts.isEmpty()) {
+        open.put(shardId, attempts);
+      }
+    }
+    open.values().stream()
+        .flatMap(List::stream)
+        .distinct()
+        .forEach(
+            attempt ->
+                byHome
+                    .computeIfAbsent(homeOf(attempt, keyspace), _ -> new ArrayList<>())
+                    .add(attempt));
+    Map<AttemptId, Tickets> decided = new TreeMap<>();
+    ask(
+            byHome,
+            (shard, attempts) -> new CutRequest.GetDecisions(id, shard, attempts),
+            CutReply.Decisions.class)
+        .forEach(reply -> decided.putAll(reply.tickets()));
+    ask(
+        open,
+        (shard, attempts) -> new CutRequest.SetCommits(id, shard, decisionsOf(attempts, decided)),
+        CutReply.Done.class);
+  }
+
+  private static long homeOf(AttemptId attempt, CutKeyspace keyspace) {
+    return keyspace.shards().stream()
+        .filter(shard -> shard.range().contains(attempt.homeHash()))
+        .mapToLong(shard -> Long.parseLong(shard.id()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static CutReply.Decisions decisionsOf(
+      List<AttemptId> attempts, Map<AttemptId, Tickets> decided) {
+    Map<AttemptId, Tickets> some = new TreeMap<>(decided);
+    some.keySet().retainAll(Set.copyOf(attempts));
+    return new CutReply.Decisions(some);
+  }
+
+  /** Asks the views of some shards, each about its attempts. */
+  private <T extends CutReply> Collection<T> ask(
+      Map<Long, List<AttemptId>> byShard,
+      BiFunction<Long, List<AttemptId>, CutRequest> request,
+      Class<T> expected) {
+    Map<Long, Long> asked = new TreeMap<>(leaders);
+    asked.keySet().retainAll(byShard.keySet());
+    return ask(
+            asked,
+            shard -> request.apply(shard, Objects.requireNonNull(byShard.get(shard))),
+            expected,
+            CONFIRM_NANOS)
+        .values();
   }
 
   /** Asks the leaders of some shards; all must give the expected reply. */

@@ -5,18 +5,24 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.replica.HoldResult;
 import dev.kvorum.kvnode.shard.replica.PendingRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.ReadHost;
+import dev.kvorum.kvnode.shard.route.ReplyCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Answers {@link CutRequest}s from the replicas of this node. */
 public final class CutHandler implements RequestHandler {
@@ -38,20 +44,30 @@ public final class CutHandler implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    answer(CutRequest.decode(payload).orElseThrow(), answer -> reply.send(answer.encode()));
+    answer(CutRequest.decode(payload), answer -> reply.send(answer.encode()));
   }
 
   /** Never blocks. A replica that ends meanwhile gives no answer. */
   void answer(CutRequest request, Consumer<CutReply> reply) {
     switch (request) {
-      case CutRequest.FindLeader(long shard) ->
-          asLeader(shard, reply, leader -> prove(leader, reply));
+      case CutRequest.FindLeader find ->
+          asLeader(find.shard(), reply, leader -> find(leader, find.purpose(), reply));
       case CutRequest.Hold hold ->
           asLeader(hold.shard(), reply, leader -> hold(leader, hold, reply));
       case CutRequest.Confirm confirm -> confirm(confirm, reply);
       case CutRequest.ReadPage page ->
           host.threads()
               .execute(() -> pageReads.read(page.bytesMax(), bytes -> read(page, bytes), reply));
+      case CutRequest.Scan scan ->
+          host.threads()
+              .execute(
+                  () ->
+                      pageReads.read(scan.request().bytesMax(), bytes -> scan(scan, bytes), reply));
+      case CutRequest.GetDecisions(long cut, long shard, List<AttemptId> attempts) ->
+          reply.accept(
+              inView(cut, shard, view -> new CutReply.Decisions(view.decisionsOf(attempts))));
+      case CutRequest.SetCommits(long cut, long shard, CutReply.Decisions commits) ->
+          reply.accept(inView(cut, shard, view -> setCommits(view, commits)));
       case CutRequest.Renew(long cut) -> {
         views.renew(cut);
         reply.accept(DONE);
@@ -76,6 +92,25 @@ public final class CutHandler implements RequestHandler {
     }
   }
 
+  private CutReply inView(long cut, long shard, Function<ShardViewPager, CutReply> action) {
+    return views.find(cut, shard).map(action).orElseGet(CutReply.Gone::new);
+  }
+
+  private static CutReply setCommits(ShardViewPager view, CutReply.Decisions commits) {
+    view.setCommits(commits.tickets());
+    return DONE;
+  }
+
+  /** A snapshot is refused before any shard holds its writes for it (safety rule B14). */
+  private void find(RaftReplica leader, Purpose purpose, Consumer<CutReply> reply) {
+    if (purpose == Purpose.SNAPSHOT
+        && (leader.refusesSnapshots() || !views.hasRoomForSnapshot(leader.shard()))) {
+      reply.accept(new CutReply.InUse());
+    } else {
+      prove(leader, reply);
+    }
+  }
+
   private void prove(RaftReplica leader, Consumer<CutReply> reply) {
     var unproven = new CutReply.NotLeader(OptionalLong.empty());
     var round =
@@ -89,16 +124,21 @@ public final class CutHandler implements RequestHandler {
   }
 
   private void hold(RaftReplica leader, CutRequest.Hold hold, Consumer<CutReply> reply) {
-    if (!views.hasRoom(hold.cut(), hold.shard())) {
+    if (!views.hasRoom(hold)) {
       reply.accept(new CutReply.InUse());
       return;
     }
     leader.holdWrites(
         hold.cut(),
+        hold.purpose(),
         result ->
             reply.accept(
                 switch (result) {
                   case HoldResult.Held held -> keep(held, hold);
+                  case HoldResult.Busy _ ->
+                      hold.purpose() == Purpose.SNAPSHOT
+                          ? new CutReply.InUse()
+                          : new CutReply.Failed("its leader holds writes for another cut");
                   case HoldResult.Refused(String why) -> new CutReply.Failed(why);
                 }));
   }
@@ -112,8 +152,8 @@ public final class CutHandler implements RequestHandler {
     }
     var selection = new ShardView.Selection(state.range(), hold.atMillis() - held.stampMillis());
     CutShard shard = CutShard.of(view, host.self(), new LogPosition(view.index(), held.term()));
-    return views.add(hold.cut(), hold.shard(), new ShardViewPager(view, selection))
-        ? new CutReply.Held(shard, state.frozen().isPresent())
+    return views.add(hold, new ShardViewPager(view, selection))
+        ? new CutReply.Held(shard, state.frozen().isPresent(), view.openAttempts())
         : new CutReply.InUse();
   }
 
@@ -142,18 +182,29 @@ public final class CutHandler implements RequestHandler {
   }
 
   private CutReply read(CutRequest.ReadPage request, int bytesMax) {
-    Optional<ShardViewPager> pages = views.find(request.cut(), request.shard());
-    if (pages.isEmpty()) {
-      return new CutReply.Gone();
-    }
-    views.renew(request.cut());
+    return read(request.cut(), request.shard(), pages -> read(pages, request, bytesMax));
+  }
+
+  private CutReply scan(CutRequest.Scan scan, int bytesMax) {
+    ScanRequest request = scan.request().with(scan.request().rowsMax(), bytesMax);
+    return read(
+        scan.cut(),
+        scan.shard(),
+        pages ->
+            pages
+                .scan(request)
+                .<CutReply>map(page -> new CutReply.Page(ReplyCodec.encode(page)))
+                .orElseGet(CutReply.Gone::new));
+  }
+
+  private CutReply read(long cut, long shard, Function<ShardViewPager, CutReply> read) {
+    views.renew(cut);
     try {
       return host.readLimit()
-          .read(() -> read(pages.get(), request, bytesMax), READ_WAIT_NANOS)
+          .read(() -> inView(cut, shard, read), READ_WAIT_NANOS)
           .orElseGet(() -> new CutReply.Failed("the disk of its node is busy"));
     } catch (EngineException e) {
-      LOG.log(
-          System.Logger.Level.WARNING, "shard " + request.shard() + ": a backup can't read it", e);
+      LOG.log(System.Logger.Level.WARNING, "shard " + shard + ": a backup can't read it", e);
       return new CutReply.Failed("its engine can't be read; the log of its node says why");
     }
   }

@@ -1,29 +1,38 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.peer.PeerRequestKind;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * Requests between nodes that concern a cut; each gets a {@link CutReply}. As bytes, little-endian:
- * u8 kind, then u64 for each field. Nodes of release 0.1.0 end the connection, so they get none.
+ * u8 kind, then u64 for each number. Nodes of release 0.1.0 end the connection, so they get none.
  */
 public sealed interface CutRequest {
-
   /** Asks whether a node leads a shard, as a round proves. It wakes a quiescent group. */
-  record FindLeader(long shard) implements CutRequest {}
+  record FindLeader(long shard, Purpose purpose) implements CutRequest {}
 
   /**
    * Asks a leader to hold its writes and to take a view.
    *
    * @param atMillis the moment of the cut by the coordinator's wall clock
    */
-  record Hold(long cut, long shard, long atMillis) implements CutRequest {}
+  record Hold(long cut, long shard, long atMillis, Purpose purpose) implements CutRequest {}
 
   /** Asks a leader to end its hold, and to prove that it was never broken. */
   record Confirm(long cut, long shard, long term) implements CutRequest {}
+
+  /** Asks the view of a home how it has decided some attempts. */
+  record GetDecisions(long cut, long shard, List<AttemptId> attempts) implements CutRequest {}
+
+  /** Tells a view which of its locks are committed in the cut. */
+  record SetCommits(long cut, long shard, CutReply.Decisions commits) implements CutRequest {}
 
   /**
    * Asks for a page of a view.
@@ -33,56 +42,80 @@ public sealed interface CutRequest {
   record ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly)
       implements CutRequest {}
 
+  /** Asks for the rows of a range in a view. */
+  record Scan(long cut, long shard, ScanRequest request) implements CutRequest {}
+
   /** Begins the lease of a cut's views anew. */
   record Renew(long cut) implements CutRequest {}
 
   /** Ends the holds of a cut, and closes its views. */
   record Release(long cut) implements CutRequest {}
 
+  default PeerRequestKind kind() {
+    return switch (this) {
+      case FindLeader find ->
+          find.purpose() == Purpose.BACKUP
+              ? PeerRequestKind.CUT_LEADER
+              : PeerRequestKind.SNAPSHOT_LEADER;
+      case Hold hold ->
+          hold.purpose() == Purpose.BACKUP
+              ? PeerRequestKind.CUT_HOLD
+              : PeerRequestKind.SNAPSHOT_HOLD;
+      case Confirm _ -> PeerRequestKind.CUT_CONFIRM;
+      case GetDecisions _ -> PeerRequestKind.CUT_DECISIONS;
+      case SetCommits _ -> PeerRequestKind.CUT_COMMITS;
+      case ReadPage _ -> PeerRequestKind.CUT_PAGE;
+      case Scan _ -> PeerRequestKind.SNAPSHOT_SCAN;
+      case Renew _ -> PeerRequestKind.CUT_RENEW;
+      case Release _ -> PeerRequestKind.CUT_RELEASE;
+    };
+  }
+
   default byte[] encode() {
-    var out = new WireBuffer();
+    var out = new WireBuffer().u8(kind().code());
     return (switch (this) {
-          case FindLeader(long shard) -> out.u8(PeerRequestKind.CUT_LEADER.code()).u64(shard);
-          case Hold(long cut, long shard, long atMillis) ->
-              out.u8(PeerRequestKind.CUT_HOLD.code()).u64(cut).u64(shard).u64(atMillis);
-          case Confirm(long cut, long shard, long term) ->
-              out.u8(PeerRequestKind.CUT_CONFIRM.code()).u64(cut).u64(shard).u64(term);
+          case FindLeader(long shard, _) -> out.u64(shard);
+          case Hold(long cut, long shard, long atMillis, _) ->
+              out.u64(cut).u64(shard).u64(atMillis);
+          case Confirm(long cut, long shard, long term) -> out.u64(cut).u64(shard).u64(term);
+          case GetDecisions(long cut, long shard, List<AttemptId> attempts) ->
+              StepCodec.attempts(attempts, out.u64(cut).u64(shard));
+          case SetCommits(long cut, long shard, CutReply.Decisions commits) ->
+              commits.write(out.u64(cut).u64(shard));
           case ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly) ->
-              out.u8(PeerRequestKind.CUT_PAGE.code())
-                  .u64(cut)
-                  .u64(shard)
-                  .u64(page)
-                  .u64(bytesMax)
-                  .u64(sumOnly ? 1 : 0);
-          case Renew(long cut) -> out.u8(PeerRequestKind.CUT_RENEW.code()).u64(cut);
-          case Release(long cut) -> out.u8(PeerRequestKind.CUT_RELEASE.code()).u64(cut);
+              out.u64(cut).u64(shard).u64(page).u64(bytesMax).u64(sumOnly ? 1 : 0);
+          case Scan(long cut, long shard, ScanRequest request) ->
+              request.encode(out.u64(cut).u64(shard), true);
+          case Renew(long cut) -> out.u64(cut);
+          case Release(long cut) -> out.u64(cut);
         })
         .done();
   }
 
-  /**
-   * Empty for a request that is none of these.
-   *
-   * @throws IllegalArgumentException where it ends too early
-   */
-  static Optional<CutRequest> decode(byte[] payload) {
+  /** Throws {@link IllegalArgumentException} for bytes that are no such request. */
+  static CutRequest decode(byte[] payload) {
     ByteBuffer in = WireBuffer.in(payload);
     try {
-      return switch (PeerRequestKind.of(in.get())) {
-        case CUT_LEADER -> Optional.of(new FindLeader(in.getLong()));
-        case CUT_HOLD -> Optional.of(new Hold(in.getLong(), in.getLong(), in.getLong()));
-        case CUT_CONFIRM -> Optional.of(new Confirm(in.getLong(), in.getLong(), in.getLong()));
+      PeerRequestKind kind = PeerRequestKind.of(in.get());
+      return switch (kind) {
+        case CUT_LEADER -> new FindLeader(in.getLong(), Purpose.BACKUP);
+        case SNAPSHOT_LEADER -> new FindLeader(in.getLong(), Purpose.SNAPSHOT);
+        case CUT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.BACKUP);
+        case SNAPSHOT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.SNAPSHOT);
+        case CUT_CONFIRM -> new Confirm(in.getLong(), in.getLong(), in.getLong());
+        case CUT_DECISIONS -> new GetDecisions(in.getLong(), in.getLong(), StepCodec.attempts(in));
+        case CUT_COMMITS -> new SetCommits(in.getLong(), in.getLong(), CutReply.Decisions.read(in));
         case CUT_PAGE ->
-            Optional.of(
-                new ReadPage(
-                    in.getLong(),
-                    in.getLong(),
-                    (int) in.getLong(),
-                    Math.clamp(in.getLong(), 1, RowPage.BYTES_MAX),
-                    in.getLong() != 0));
-        case CUT_RENEW -> Optional.of(new Renew(in.getLong()));
-        case CUT_RELEASE -> Optional.of(new Release(in.getLong()));
-        default -> Optional.empty();
+            new ReadPage(
+                in.getLong(),
+                in.getLong(),
+                (int) in.getLong(),
+                Math.clamp(in.getLong(), 1, RowPage.BYTES_MAX),
+                in.getLong() != 0);
+        case SNAPSHOT_SCAN -> new Scan(in.getLong(), in.getLong(), ScanRequest.decode(in, true));
+        case CUT_RENEW -> new Renew(in.getLong());
+        case CUT_RELEASE -> new Release(in.getLong());
+        default -> throw new IllegalArgumentException(kind + " is no cut request");
       };
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a cut request of " + payload.length + " bytes", e);

@@ -54,7 +54,7 @@ public final class CutRequestSender {
       here.answer(call.request(), reply);
     } else if (level.isEmpty()) {
       reply.accept(failed(call, "isn't connected"));
-    } else if (level.getAsInt() < FeatureLevel.CUTS) {
+    } else if (level.getAsInt() < call.request().kind().level()) {
       reply.accept(
           failed(
               call,

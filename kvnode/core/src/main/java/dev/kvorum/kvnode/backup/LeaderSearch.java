@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,10 @@ final class LeaderSearch {
   private final NodeContext node;
   private final CutRequestSender calls;
 
-  LeaderSearch(NodeContext node, CutRequestSender calls) {
+  private final Purpose purpose;
+
+  LeaderSearch(NodeContext node, CutRequestSender calls, Purpose purpose) {
+    this.purpose = purpose;
     this.node = node;
     this.calls = calls;
   }
@@ -46,7 +50,8 @@ final class LeaderSearch {
       List<CutRequestSender.Call> asked = new ArrayList<>();
       for (ShardDescriptor shard : missing) {
         long target = Optional.ofNullable(hints.remove(shard.id())).orElse(candidate(shard, round));
-        asked.add(new CutRequestSender.Call(target, new CutRequest.FindLeader(shard.id())));
+        asked.add(
+            new CutRequestSender.Call(target, new CutRequest.FindLeader(shard.id(), purpose)));
       }
       List<CutReply> replies = calls.send(asked, WriteHold.NANOS_MAX);
       for (int i = 0; i < replies.size(); i++) {
@@ -56,6 +61,10 @@ final class LeaderSearch {
           case CutReply.NotLeader(OptionalLong leader) ->
               leader.ifPresent(hint -> hints.put(shard, hint));
           case CutReply.Failed(String why) -> failures.put(shard, " (" + why + ")");
+          case CutReply.InUse _ ->
+              throw new CutRefusedException(
+                  CutRefusedException.Reason.IN_USE,
+                  "shard " + shard + " has just served a snapshot");
           default -> throw new IllegalStateException("no reply to a search: " + replies.get(i));
         }
       }

@@ -2,31 +2,41 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The views that this node keeps for cuts: one of each shard at most, as each pins files or memory.
- * A view is closed when its lease ends, so a client that has died blocks no later cut. Thread-safe.
+ * The views that this node keeps for cuts: of each shard one for a backup and a few for snapshots,
+ * as each pins files or memory. A view is closed when its lease ends, so a client that has died
+ * blocks no later cut. Thread-safe.
  */
 public final class PinnedViews {
-
-  /** How long a view is kept after the last request for its cut. */
+  /** How long the view of a backup is kept after the last request for its cut. */
   public static final Duration LEASE = Duration.ofSeconds(60);
+
+  /** The same for a snapshot, which one request reads. */
+  private static final Duration SNAPSHOT_LEASE = Duration.ofSeconds(15);
+
+  private static final int SNAPSHOTS_MAX = 4;
 
   /** How long a view waits for its confirmation. */
   private static final long UNCONFIRMED_NANOS = 4 * WriteHold.NANOS_MAX;
 
-  private record Kept(long cut, ShardViewPager pages, long untilNanos) {}
+  private record Kept(CutRequest.Hold hold, ShardViewPager pages, long untilNanos) {
+    boolean isOf(long shard, Purpose purpose) {
+      return hold.shard() == shard && hold.purpose() == purpose;
+    }
+  }
 
   private final Clock clock;
   private final Executor threads;
-  private final Map<Long, Kept> byShard = new TreeMap<>();
+  private final List<Kept> views = new ArrayList<>();
 
   /**
    * @param threads closes views, which waits for a page that is being read
@@ -36,40 +46,53 @@ public final class PinnedViews {
     this.threads = threads;
   }
 
-  /**
-   * Whether a cut may have a view of a shard: it has none yet, or only that of an earlier attempt.
-   */
-  synchronized boolean hasRoom(long cut, long shard) {
-    Kept other = byShard.get(shard);
-    return other == null || CutAttempt.isLaterAttempt(cut, other.cut());
+  /** Whether a cut may have a view of a shard. That of an earlier attempt makes room for it. */
+  synchronized boolean hasRoom(CutRequest.Hold hold) {
+    return hold.purpose() == Purpose.SNAPSHOT
+        ? hasRoomForSnapshot(hold.shard())
+        : views.stream()
+            .noneMatch(kept -> kept.isOf(hold.shard(), Purpose.BACKUP) && !isReplaced(kept, hold));
+  }
+
+  synchronized boolean hasRoomForSnapshot(long shard) {
+    return views.stream().filter(kept -> kept.isOf(shard, Purpose.SNAPSHOT)).count()
+        < SNAPSHOTS_MAX;
+  }
+
+  private static boolean isReplaced(Kept kept, CutRequest.Hold by) {
+    return kept.isOf(by.shard(), by.purpose())
+        && CutAttempt.isLaterAttempt(by.cut(), kept.hold().cut());
   }
 
   /** Keeps a view if there is room for it, and closes it otherwise. */
-  synchronized boolean add(long cut, long shard, ShardViewPager pages) {
-    if (!hasRoom(cut, shard)) {
+  synchronized boolean add(CutRequest.Hold hold, ShardViewPager pages) {
+    if (!hasRoom(hold)) {
       threads.execute(pages::close);
       return false;
     }
-    Kept earlier = byShard.put(shard, new Kept(cut, pages, clock.nanos() + UNCONFIRMED_NANOS));
-    if (earlier != null) {
-      threads.execute(earlier.pages()::close);
-    }
+    closeIf(kept -> isReplaced(kept, hold));
+    views.add(new Kept(hold, pages, clock.nanos() + UNCONFIRMED_NANOS));
     return true;
   }
 
   synchronized Optional<ShardViewPager> find(long cut, long shard) {
-    return Optional.ofNullable(byShard.get(shard))
-        .filter(kept -> kept.cut() == cut)
-        .map(Kept::pages);
+    return views.stream()
+        .filter(kept -> kept.hold().cut() == cut && kept.hold().shard() == shard)
+        .map(Kept::pages)
+        .findFirst();
   }
 
   synchronized void renew(long cut) {
-    long until = clock.nanos() + LEASE.toNanos();
-    byShard.replaceAll((_, kept) -> kept.cut() == cut ? new Kept(cut, kept.pages(), until) : kept);
+    views.replaceAll(kept -> kept.hold().cut() == cut ? renewed(kept) : kept);
+  }
+
+  private Kept renewed(Kept kept) {
+    Duration lease = kept.hold().purpose() == Purpose.BACKUP ? LEASE : SNAPSHOT_LEASE;
+    return new Kept(kept.hold(), kept.pages(), clock.nanos() + lease.toNanos());
   }
 
   void release(long cut) {
-    closeIf(kept -> kept.cut() == cut);
+    closeIf(kept -> kept.hold().cut() == cut);
   }
 
   /** Closes the views whose lease has ended. */
@@ -78,7 +101,7 @@ public final class PinnedViews {
   }
 
   private synchronized void closeIf(Predicate<Kept> isOver) {
-    for (Iterator<Kept> each = byShard.values().iterator(); each.hasNext(); ) {
+    for (Iterator<Kept> each = views.iterator(); each.hasNext(); ) {
       Kept kept = each.next();
       if (isOver.test(kept)) {
         each.remove();
@@ -89,7 +112,7 @@ public final class PinnedViews {
 
   /** The node stops: closes all views before it returns. */
   public synchronized void close() {
-    byShard.values().forEach(kept -> kept.pages().close());
-    byShard.clear();
+    views.forEach(kept -> kept.pages().close());
+    views.clear();
   }
 }

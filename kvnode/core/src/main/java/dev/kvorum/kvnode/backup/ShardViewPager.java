@@ -1,7 +1,12 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,12 +29,30 @@ public final class ShardViewPager implements AutoCloseable {
     this.selection = selection;
   }
 
-  /** Empty for a page that is out of turn, and after the view was closed. */
+  /**
+   * Empty for a page that is out of turn, before the commits are set, and after the view was
+   * closed.
+   */
   public synchronized Optional<RowPage> read(int page, int bytesMax) {
     return readable.stream()
-        .filter(position -> position.page() == page)
+        .filter(position -> position.page() == page && view.isReadable())
         .findFirst()
         .map(position -> read(position, bytesMax));
+  }
+
+  /** Empty before the commits are set, and after the view was closed. */
+  synchronized Optional<ShardScan> scan(ScanRequest request) {
+    return readable.isEmpty() || !view.isReadable()
+        ? Optional.empty()
+        : Optional.of(view.scan(request));
+  }
+
+  Map<AttemptId, Tickets> decisionsOf(List<AttemptId> attempts) {
+    return view.decisionsOf(attempts);
+  }
+
+  void setCommits(Map<AttemptId, Tickets> commits) {
+    view.setCommits(commits);
   }
 
   private RowPage read(Position position, int bytesMax) {

@@ -38,7 +38,7 @@ public final class ComparisonHandler implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    answer(ComparisonRequest.decode(payload).orElseThrow(), answer -> reply.send(answer.encode()));
+    answer(ComparisonRequest.decode(payload), answer -> reply.send(answer.encode()));
   }
 
   /** Never blocks. */

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /**
  * Requests between nodes that compare replicas; each gets a {@link ComparisonReply}. As bytes,
@@ -47,25 +46,20 @@ sealed interface ComparisonRequest {
         .done();
   }
 
-  /**
-   * Empty for a request that is none of these.
-   *
-   * @throws IllegalArgumentException where it ends too early
-   */
-  static Optional<ComparisonRequest> decode(byte[] payload) {
+  /** Throws {@link IllegalArgumentException} for bytes that are no such request. */
+  static ComparisonRequest decode(byte[] payload) {
     ByteBuffer in = WireBuffer.in(payload);
     try {
       return switch (PeerRequestKind.of(in.get())) {
-        case COMPARISON_PROPOSE -> Optional.of(new Propose(in.getLong()));
+        case COMPARISON_PROPOSE -> new Propose(in.getLong());
         case COMPARISON_PAGE ->
-            Optional.of(
-                new ReadPage(
-                    in.getLong(),
-                    in.getLong(),
-                    WireBuffer.bytes(in),
-                    Math.clamp(in.getInt(), 1, ComparedPage.PAIRS_MAX),
-                    WireBuffer.flag(in)));
-        default -> Optional.empty();
+            new ReadPage(
+                in.getLong(),
+                in.getLong(),
+                WireBuffer.bytes(in),
+                Math.clamp(in.getInt(), 1, ComparedPage.PAIRS_MAX),
+                WireBuffer.flag(in));
+        default -> throw new IllegalArgumentException("no comparison request");
       };
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a comparison request of " + payload.length + " bytes", e);

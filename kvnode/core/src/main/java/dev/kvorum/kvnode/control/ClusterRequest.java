@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.peer.PeerRequestKind;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Optional;
 
 /**
  * Requests between nodes that concern the cluster itself. As bytes, little-endian: u8 kind, then
@@ -108,25 +107,21 @@ sealed interface ClusterRequest {
     return (int) level;
   }
 
-  /**
-   * Empty for a request that is none of these.
-   *
-   * @throws IllegalArgumentException where it ends too early, or has invalid content
-   */
-  static Optional<ClusterRequest> decode(byte[] payload) {
+  /** Throws {@link IllegalArgumentException} for bytes that are no such request. */
+  static ClusterRequest decode(byte[] payload) {
     ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
     try {
       return switch (PeerRequestKind.of(in.get())) {
-        case NODE_REPORT -> Optional.of(new GetNodeReport(in.getLong()));
-        case CLUSTER_VIEW -> Optional.of(new GetClusterView());
-        case PING -> Optional.of(new Ping());
-        case BOOTSTRAP_STATUS -> Optional.of(new GetBootstrapStatus());
-        case TRANSFER_LEADERSHIP -> Optional.of(new TransferLeadership(in.getLong(), in.getLong()));
-        case CLUSTER_MAP -> Optional.of(new GetClusterMap(in.getLong()));
-        case PREPARE_LEVEL -> Optional.of(new PrepareLevel(knownLevel(in.getLong())));
-        case JOIN -> Optional.of(new Join(readNewcomer(in)));
-        case FORWARDED_JOIN -> Optional.of(new ForwardedJoin(readNewcomer(in)));
-        default -> Optional.empty();
+        case NODE_REPORT -> new GetNodeReport(in.getLong());
+        case CLUSTER_VIEW -> new GetClusterView();
+        case PING -> new Ping();
+        case BOOTSTRAP_STATUS -> new GetBootstrapStatus();
+        case TRANSFER_LEADERSHIP -> new TransferLeadership(in.getLong(), in.getLong());
+        case CLUSTER_MAP -> new GetClusterMap(in.getLong());
+        case PREPARE_LEVEL -> new PrepareLevel(knownLevel(in.getLong()));
+        case JOIN -> new Join(readNewcomer(in));
+        case FORWARDED_JOIN -> new ForwardedJoin(readNewcomer(in));
+        default -> throw new IllegalArgumentException("no cluster request");
       };
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a cluster request of " + payload.length + " bytes", e);

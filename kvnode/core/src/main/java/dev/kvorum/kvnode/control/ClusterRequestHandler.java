@@ -46,7 +46,7 @@ public final class ClusterRequestHandler implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    switch (ClusterRequest.decode(payload).orElseThrow()) {
+    switch (ClusterRequest.decode(payload)) {
       case ClusterRequest.GetNodeReport(long backNanos) ->
           // Without its log a node counts as silent, so that it gets no replicas.
           reply.send(

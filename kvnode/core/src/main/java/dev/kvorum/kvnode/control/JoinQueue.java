@@ -43,12 +43,10 @@ public final class JoinQueue implements RequestHandler {
   /** Takes a request from a one-shot connection, whose sender may be anybody. */
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    Optional<ClusterRequest> request = ClusterRequest.decode(payload);
-    if (request.isPresent()
-        && request.get() instanceof ClusterRequest.Join asked
-        && asked.newcomer().node() == node) {
+    ClusterRequest request = ClusterRequest.decode(payload);
+    if (request instanceof ClusterRequest.Join asked && asked.newcomer().node() == node) {
       add(asked, reply);
-    } else if (request.isPresent() && request.get() instanceof ClusterRequest.GetBootstrapStatus) {
+    } else if (request instanceof ClusterRequest.GetBootstrapStatus) {
       answerBootstrap(node, reply);
     } else {
       throw new IllegalArgumentException(

@@ -34,6 +34,9 @@ public final class FeatureLevel {
   /** Nodes that know it take part in cuts, whichever level the cluster uses. */
   public static final int CUTS = 2;
 
+  /** Nodes that know it prepare for a level and tell their bootstrap status when asked. */
+  public static final int LEVEL_REQUESTS = 2;
+
   /** Restores of backups. */
   public static final int RESTORES = 2;
 
@@ -107,6 +110,9 @@ public final class FeatureLevel {
 
   /** Forwarded scans of several shards. */
   public static final int SCAN_GROUPS = 4;
+
+  /** Atomic batches with keys of several partitions, and scans of snapshots. */
+  public static final int CROSS_SHARD_TRANSACTIONS = 4;
 
   /** The newest one that this build knows. */
   public static final int NEWEST = 4;

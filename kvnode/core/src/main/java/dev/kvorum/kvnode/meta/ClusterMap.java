@@ -74,6 +74,11 @@ public final class ClusterMap {
     return known.index().locate(keyspace, hash);
   }
 
+  /** The same by the id of a keyspace. */
+  public Optional<ShardDescriptor> locate(long keyspace, int hash) {
+    return known.index().locate(keyspace, hash);
+  }
+
   /** The shards that own a keyspace's ranges, in their order: they tile all hashes. */
   public List<ShardDescriptor> shardsOf(String keyspace) {
     return known.index().shardsOf(keyspace);

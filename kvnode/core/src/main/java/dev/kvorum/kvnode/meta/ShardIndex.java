@@ -11,11 +11,13 @@ import java.util.stream.Collectors;
 /** Finds a state's shards for requests, by hash and by id, and the nodes of replicas. */
 final class ShardIndex {
 
-  static final ShardIndex EMPTY = new ShardIndex(Map.of(), Set.of(), Set.of(), Map.of(), Map.of());
+  static final ShardIndex EMPTY =
+      new ShardIndex(Map.of(), Map.of(), Set.of(), Set.of(), Map.of(), Map.of());
 
   /** Those that serve. */
   private final Map<String, ShardTiles> keyspaces;
 
+  private final Map<Long, String> names;
   private final Set<String> full;
   private final Set<String> leaderless;
   private final Map<Long, ShardDescriptor> byId;
@@ -23,11 +25,13 @@ final class ShardIndex {
 
   private ShardIndex(
       Map<String, ShardTiles> keyspaces,
+      Map<Long, String> names,
       Set<String> full,
       Set<String> leaderless,
       Map<Long, ShardDescriptor> byId,
       Map<Long, Long> nodeOfReplica) {
     this.keyspaces = keyspaces;
+    this.names = names;
     this.full = full;
     this.leaderless = leaderless;
     this.byId = byId;
@@ -43,12 +47,21 @@ final class ShardIndex {
     }
     return new ShardIndex(
         keyspaces,
+        namesById(state),
         names(state, Keyspace::full),
         names(state, Keyspace::isLeaderless),
         state.shards().stream().collect(Collectors.toMap(ShardDescriptor::id, shard -> shard)),
         state.shards().stream()
             .flatMap(shard -> shard.replicas().stream())
             .collect(Collectors.toMap(Placement::replica, Placement::node)));
+  }
+
+  private static Map<Long, String> namesById(ClusterState state) {
+    Map<Long, String> names = new HashMap<>();
+    for (Keyspace keyspace : state.keyspaces()) {
+      names.put(keyspace.id(), keyspace.name());
+    }
+    return names;
   }
 
   private static Set<String> names(ClusterState state, Predicate<Keyspace> wanted) {
@@ -68,6 +81,10 @@ final class ShardIndex {
 
   Optional<ShardDescriptor> locate(String keyspace, int hash) {
     return Optional.ofNullable(keyspaces.get(keyspace)).map(tiles -> tiles.at(hash));
+  }
+
+  Optional<ShardDescriptor> locate(long keyspace, int hash) {
+    return Optional.ofNullable(names.get(keyspace)).flatMap(name -> locate(name, hash));
   }
 
   List<ShardDescriptor> shardsOf(String keyspace) {

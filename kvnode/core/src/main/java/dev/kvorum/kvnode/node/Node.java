@@ -215,7 +215,7 @@ public final class Node implements AutoCloseable {
     core.deadlines().stop();
     walWriter.stop();
     threads.join("wal");
-    core.saveJournals();
+    core.context().local().saveJournals();
     core.closeViews();
     platform.engines().close();
     if (log.damage().isEmpty()) {

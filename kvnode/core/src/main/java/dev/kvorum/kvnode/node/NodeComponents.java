@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.backup.CutHandler;
 import dev.kvorum.kvnode.backup.CutRequestSender;
 import dev.kvorum.kvnode.backup.LeaderlessReader;
 import dev.kvorum.kvnode.backup.PinnedViews;
+import dev.kvorum.kvnode.backup.SnapshotScans;
 import dev.kvorum.kvnode.compare.ComparisonCoordinator;
 import dev.kvorum.kvnode.compare.ComparisonHandler;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
@@ -18,7 +19,6 @@ import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.NameRegistration;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.RoundTripProber;
-import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.DiskMembership;
@@ -48,7 +48,6 @@ import dev.kvorum.kvnode.shard.leaderless.ReplicaService;
 import dev.kvorum.kvnode.shard.leaderless.Sweeper;
 import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
-import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -66,6 +65,8 @@ import dev.kvorum.kvnode.shard.route.NodeRegistration;
 import dev.kvorum.kvnode.shard.route.ReadHost;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.SuspendableStore;
+import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
+import dev.kvorum.kvnode.shard.transaction.TransactionRecovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -121,6 +122,8 @@ public final class NodeComponents {
   private final NodeMeter meter;
   private final NodePressure pressure;
   private final Router router;
+  private final TransactionCoordinator transactions;
+  private final TransactionRecovery transactionRecovery;
   private final KeyspaceStores stores;
   private final JournalFollower journalFollower;
   private final Sweeper sweeper;
@@ -224,6 +227,8 @@ public final class NodeComponents {
                 this::damage));
     prober = new RoundTripProber(context, peers, meter.roundTrips(), pressure, health);
     deadlines = new DeadlineWatch(platform.clock());
+    // An old copy of the disk repeats a boot, but at another time.
+    long runId = self.node() ^ Long.reverse(self.boot()) ^ platform.clock().wallMillis();
     router =
         new Router(
             context,
@@ -231,12 +236,16 @@ public final class NodeComponents {
             deadlines,
             meter.retryStats(),
             platform.requestThreads(),
-            // An old copy of the disk repeats a boot, but at another time.
-            self.node() ^ Long.reverse(self.boot()) ^ platform.clock().wallMillis());
+            runId);
     var coordinatorContext =
         new CoordinatorContext(context, deadlines, replicaService, versions, meter.movedBytes());
     var leaderless = new LeaderlessStore(coordinatorContext, router, platform.requestThreads());
-    stores = new KeyspaceStores(map, router, leaderless);
+    transactions = new TransactionCoordinator(context, router, platform.requestThreads(), runId);
+    transactionRecovery =
+        new TransactionRecovery(context, router, liveness::isSilent, platform.requestThreads());
+    var cutSender = new CutRequestSender(context, peers, deadlines, cuts);
+    var snapshots = new SnapshotScans(context, cutSender, router, platform.requestThreads(), runId);
+    stores = new KeyspaceStores(map, router, leaderless, transactions, snapshots::open);
     journalFollower = new JournalFollower(coordinatorContext, dispatcher);
     sweeper = new Sweeper(coordinatorContext, journalFollower, options.sweepInterval());
     levels =
@@ -252,7 +261,7 @@ public final class NodeComponents {
     backups =
         new BackupCoordinator(
             context,
-            new CutRequestSender(context, peers, deadlines, cuts),
+            cutSender,
             router,
             new LeaderlessReader(context, leaderless, platform.heap()),
             leaderless,
@@ -300,6 +309,8 @@ public final class NodeComponents {
     health.tick(now);
     control.tick(now);
     naming.tick(now);
+    transactions.tick(now);
+    transactionRecovery.tick(now);
     pinnedViews.tick(now);
     comparisonView.tick(now);
     comparisons.tick(now);
@@ -404,21 +415,6 @@ public final class NodeComponents {
 
   public BackupControl backups() {
     return backups;
-  }
-
-  /** After the replicas have stopped, and before the engines are closed. */
-  void saveJournals() {
-    local.leaderlessReplicas().stream()
-        .map(RaftReplica::machine)
-        .forEach(NodeComponents::saveJournal);
-  }
-
-  private static void saveJournal(StateMachine machine) {
-    try {
-      machine.journal().orElseThrow().save(machine.engine());
-    } catch (EngineException e) {
-      e.throwUnlessDamage(); // the other replicas sweep instead
-    }
   }
 
   /** Closes the views of backups and comparisons, before the engines are closed. */

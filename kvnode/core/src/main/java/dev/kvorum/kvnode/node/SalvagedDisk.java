@@ -18,9 +18,13 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +96,7 @@ public final class SalvagedDisk implements CutSource {
     KeyspaceSelection selection = KeyspaceSelection.ofSalvage(state);
     List<CutKeyspace> keyspaces =
         selection.taken().stream()
-            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis)))
+            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis, report)))
             .toList();
     cut =
         new Cut(
@@ -120,7 +124,8 @@ public final class SalvagedDisk implements CutSource {
    * time of a shard may be days behind the wall clock, so a key keeps the rest of its life from
    * when the node has stopped (safety rule B8).
    */
-  private List<CutShard> view(Keyspace keyspace, ClusterState state, long stoppedMillis) {
+  private List<CutShard> view(
+      Keyspace keyspace, ClusterState state, long stoppedMillis, Consumer<String> report) {
     Map<CutShard, RaftReplica> here = new LinkedHashMap<>();
     state
         .allShardsOf(keyspace.name())
@@ -128,10 +133,12 @@ public final class SalvagedDisk implements CutSource {
         .forEach(replica -> describe(replica).ifPresent(shard -> here.put(shard, replica)));
     var coverage = new HashRangeCoverage();
     List<CutShard> parts = new ArrayList<>();
+    List<ShardView> taken = new ArrayList<>();
     for (CutShard shard : here.keySet().stream().sorted(HashRangeCoverage.NEWEST_FIRST).toList()) {
       for (HashRange range : coverage.claim(shard.range())) {
         ShardView view =
-            ShardView.of(Objects.requireNonNull(here.get(shard)).machine().engine()).orElseThrow();
+            ShardView.of(Objects.requireNonNull(here.get(shard)).machine()).orElseThrow();
+        taken.add(view);
         views.put(
             shard.within(range),
             new ShardViewPager(
@@ -140,12 +147,31 @@ public final class SalvagedDisk implements CutSource {
         parts.add(shard.within(range));
       }
     }
+    resolveLocks(keyspace, taken, report);
     return parts;
+  }
+
+  /** Prepared writes count if this disk has their commit. Those without a decision are left out. */
+  private static void resolveLocks(
+      Keyspace keyspace, List<ShardView> views, Consumer<String> report) {
+    List<AttemptId> open = views.stream().flatMap(view -> view.openAttempts().stream()).toList();
+    Map<AttemptId, Tickets> decided = new HashMap<>();
+    views.forEach(view -> decided.putAll(view.decisionsOf(open)));
+    for (ShardView view : views) {
+      view.setCommits(decided);
+      for (byte[] key : view.writtenKeys(attempt -> !decided.containsKey(attempt))) {
+        report.accept(
+            "keyspace %s: key %s keeps its old value, as this disk lacks the decision of its transaction"
+                .formatted(
+                    keyspace.name(),
+                    PrintableText.escaped(new String(key, StandardCharsets.UTF_8))));
+      }
+    }
   }
 
   /** Empty for a replica that has no state yet, or may lack rows of its restore. */
   private Optional<CutShard> describe(RaftReplica replica) {
-    return ShardView.of(replica.machine().engine())
+    return ShardView.of(replica.machine())
         .flatMap(
             view -> {
               try (view) {

@@ -1,10 +1,8 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The kinds of requests between nodes, by the first byte of a request. */
 public enum PeerRequestKind {
@@ -15,8 +13,8 @@ public enum PeerRequestKind {
   CLUSTER_MAP(0x83, FeatureLevel.FIRST, Handler.CLUSTER),
   JOIN(0x84, FeatureLevel.FIRST, Handler.CLUSTER),
   FORWARDED_JOIN(0x85, FeatureLevel.FIRST, Handler.CLUSTER),
-  PREPARE_LEVEL(0x86, 2, Handler.CLUSTER),
-  BOOTSTRAP_STATUS(0x8D, 2, Handler.CLUSTER),
+  PREPARE_LEVEL(0x86, FeatureLevel.LEVEL_REQUESTS, Handler.CLUSTER),
+  BOOTSTRAP_STATUS(0x8D, FeatureLevel.LEVEL_REQUESTS, Handler.CLUSTER),
   CLUSTER_VIEW(0x90, FeatureLevel.FIRST, Handler.CLUSTER),
   PING(0x92, FeatureLevel.PINGS, Handler.CLUSTER),
   CUT_HOLD(0x87, FeatureLevel.CUTS, Handler.CUTS),
@@ -25,6 +23,11 @@ public enum PeerRequestKind {
   CUT_LEADER(0x8E, FeatureLevel.CUTS, Handler.CUTS),
   CUT_RENEW(0x8F, FeatureLevel.CUTS, Handler.CUTS),
   CUT_RELEASE(0x91, FeatureLevel.CUTS, Handler.CUTS),
+  CUT_DECISIONS(0x93, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
+  CUT_COMMITS(0x94, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
+  SNAPSHOT_LEADER(0x95, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
+  SNAPSHOT_HOLD(0x96, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
+  SNAPSHOT_SCAN(0x97, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
   OVERVIEW(0x8A, FeatureLevel.OVERVIEW, Handler.OVERVIEW),
   COMPARISON_PROPOSE(0x8B, FeatureLevel.COMPARISONS, Handler.COMPARISONS),
   COMPARISON_PAGE(0x8C, FeatureLevel.COMPARISONS, Handler.COMPARISONS),
@@ -47,9 +50,13 @@ public enum PeerRequestKind {
     LEADERLESS
   }
 
-  private static final Map<Integer, PeerRequestKind> BY_CODE =
-      Stream.of(values())
-          .collect(Collectors.toUnmodifiableMap(PeerRequestKind::code, kind -> kind));
+  private static final @Nullable PeerRequestKind[] BY_CODE = new PeerRequestKind[1 << Byte.SIZE];
+
+  static {
+    for (PeerRequestKind kind : values()) {
+      BY_CODE[kind.code] = kind;
+    }
+  }
 
   private final int code;
   private final int level;
@@ -65,7 +72,7 @@ public enum PeerRequestKind {
    * @throws IllegalArgumentException if this version has no such kind
    */
   public static PeerRequestKind of(byte first) {
-    PeerRequestKind kind = BY_CODE.get(first & 0xff);
+    PeerRequestKind kind = BY_CODE[first & 0xff];
     if (kind == null) {
       throw new IllegalArgumentException("request " + (first & 0xff) + ": from a newer version");
     }

@@ -8,14 +8,20 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The views that a node keeps, and their pages. */
@@ -27,16 +33,17 @@ class PinnedViewsTest {
   private final FakeClock clock = new FakeClock();
   private final PinnedViews views = new PinnedViews(clock, Runnable::run);
   private final Engine engine = new MemoryStore().open(1);
-  private final ScriptedLog log = new ScriptedLog(ScriptedLog.machine(engine));
+  private final KeyValueMachine machine = ScriptedLog.machine(engine);
+  private final ScriptedLog log = new ScriptedLog(machine);
 
   @Test
   void aViewThatNobodyAsksForIsClosed() {
     ShardViewPager unconfirmed = pages();
-    views.add(CUT, 1, unconfirmed);
+    views.add(backup(CUT, 1), unconfirmed);
     pass(2_000);
     assertEquals(Optional.empty(), unconfirmed.read(0, 1));
     ShardViewPager confirmed = pages();
-    views.add(OTHER, 1, confirmed);
+    views.add(backup(OTHER, 1), confirmed);
     views.renew(OTHER);
     pass(59_000);
     views.renew(OTHER);
@@ -49,14 +56,26 @@ class PinnedViewsTest {
   @Test
   void aShardHasOneViewWhichOnlyALaterAttemptReplaces() {
     ShardViewPager first = pages();
-    assertTrue(views.add(CUT + 2, 1, first));
-    assertFalse(views.add(OTHER, 1, pages()));
-    assertFalse(views.add(CUT + 1, 1, pages()), "an earlier attempt that comes late");
-    assertTrue(views.add(OTHER, 2, pages()));
-    assertTrue(views.add(CUT + 3, 1, pages()));
+    assertTrue(views.add(backup(CUT + 2, 1), first));
+    assertFalse(views.add(backup(OTHER, 1), pages()));
+    assertFalse(views.add(backup(CUT + 1, 1), pages()), "an earlier attempt that comes late");
+    assertTrue(views.add(backup(OTHER, 2), pages()));
+    assertTrue(views.add(backup(CUT + 3, 1), pages()));
     assertEquals(Optional.empty(), first.read(0, 1));
     views.release(CUT + 2);
     assertTrue(views.find(CUT + 3, 1).isPresent());
+  }
+
+  @Test
+  void fourSnapshotsFitBesideABackup() {
+    for (int cut = 1; cut <= 5; cut++) {
+      assertEquals(
+          cut < 5, views.add(new CutRequest.Hold(100L * cut, 1, 0, Purpose.SNAPSHOT), pages()));
+    }
+    assertTrue(views.add(backup(CUT, 1), pages()));
+    views.renew(100);
+    pass(15_000);
+    assertEquals(Optional.empty(), views.find(100, 1));
   }
 
   @Test
@@ -93,21 +112,30 @@ class PinnedViewsTest {
 
   @Test
   void requestsAndRepliesAreReadAsTheyWereWritten() {
+    var attempt = new AttemptId(1, 2, 3, -4);
+    var decisions =
+        new CutReply.Decisions(Map.of(attempt, new Tickets(new TreeMap<>(Map.of(-5, 6L)))));
     for (CutRequest request :
         List.of(
-            new CutRequest.FindLeader(1),
-            new CutRequest.Hold(-1, 2, 3),
+            new CutRequest.FindLeader(1, Purpose.BACKUP),
+            new CutRequest.FindLeader(1, Purpose.SNAPSHOT),
+            new CutRequest.Hold(-1, 2, 3, Purpose.BACKUP),
+            new CutRequest.Hold(-1, 2, 3, Purpose.SNAPSHOT),
+            new CutRequest.GetDecisions(-1, 2, List.of(attempt)),
+            new CutRequest.SetCommits(-1, 2, decisions),
             new CutRequest.Confirm(-1, 2, 3),
             new CutRequest.ReadPage(-1, 2, 3, 4, true),
             new CutRequest.Renew(-1),
             new CutRequest.Release(-1))) {
-      assertEquals(Optional.of(request), CutRequest.decode(request.encode()));
+      assertEquals(request, CutRequest.decode(request.encode()));
     }
     for (CutReply reply :
         List.of(
             new CutReply.Done(),
             new CutReply.NotLeader(OptionalLong.of(-1)),
-            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), true),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), true, List.of()),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), false, List.of(attempt)),
+            decisions,
             new CutReply.Confirmed(1),
             new CutReply.InUse(),
             new CutReply.Gone(),
@@ -116,9 +144,13 @@ class PinnedViewsTest {
     }
   }
 
+  private static CutRequest.Hold backup(long cut, long shard) {
+    return new CutRequest.Hold(cut, shard, 0, Purpose.BACKUP);
+  }
+
   private ShardViewPager pages() {
     return new ShardViewPager(
-        ShardView.of(engine).orElseThrow(), new ShardView.Selection(HashRange.ALL, 0));
+        ShardView.of(machine).orElseThrow(), new ShardView.Selection(HashRange.ALL, 0));
   }
 
   private void pass(long millis) {

@@ -145,9 +145,7 @@ class ComparedPageTest {
             (text, request) -> {
               assertEquals(text, hex.formatHex(request.encode()));
               assertEquals(
-                  text,
-                  hex.formatHex(
-                      ComparisonRequest.decode(hex.parseHex(text)).orElseThrow().encode()));
+                  text, hex.formatHex(ComparisonRequest.decode(hex.parseHex(text)).encode()));
             });
     Map.of(
             "01010500000000000000",

@@ -58,13 +58,13 @@ class ClusterRequestTest {
 
   private static void assertBytes(String hex, ClusterRequest clusterRequest) {
     byte[] payload = HexFormat.of().parseHex(hex);
-    assertEquals(clusterRequest, ClusterRequest.decode(payload).orElseThrow());
+    assertEquals(clusterRequest, ClusterRequest.decode(payload));
     assertArrayEquals(payload, clusterRequest.encode());
   }
 
   @Test
   void otherRequestsAreNotDecodedAndCutOnesAreRefused() {
-    assertEquals(Optional.empty(), ClusterRequest.decode(new byte[] {1}));
+    assertThrows(IllegalArgumentException.class, () -> ClusterRequest.decode(new byte[] {1}));
     assertThrows(
         IllegalArgumentException.class,
         () -> ClusterRequest.decode(new byte[] {(byte) 0x81, 1, 2}));

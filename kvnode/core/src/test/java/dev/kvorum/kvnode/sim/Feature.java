@@ -21,6 +21,8 @@ public enum Feature {
   WATCHES(10),
   /** Applications add to counters as writers, and delete ranges. */
   WRITERS(16),
+  /** Clients use transactions across shards, and snapshots. Only the kind turns this on. */
+  TRANSACTIONS(0),
   /** Clients use a leaderless keyspace. */
   LEADERLESS(6),
   /** That keyspace is backed up. */

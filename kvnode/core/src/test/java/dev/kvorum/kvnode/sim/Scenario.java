@@ -59,7 +59,8 @@ public record Scenario(
     BACKED_UP(Feature.ADMINISTRATOR, Feature.BACKUPS, Feature.FILLS),
     COUNTED(Feature.ADMINISTRATOR, Feature.WRITERS),
     COMPARED(Feature.ADMINISTRATOR, Feature.COMPARISONS),
-    ZONED(Feature.ADMINISTRATOR, Feature.ZONES);
+    ZONED(Feature.ADMINISTRATOR, Feature.ZONES),
+    TRANSACTED(Feature.ADMINISTRATOR, Feature.TRANSACTIONS, Feature.BACKUPS, Feature.WATCHES);
 
     private final Set<Feature> features;
 

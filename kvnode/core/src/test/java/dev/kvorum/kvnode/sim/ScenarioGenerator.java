@@ -62,7 +62,7 @@ final class ScenarioGenerator {
         features,
         shape,
         seconds * SECOND,
-        kind == Kind.LEADERLESS ? 0 : load.nextInt(3, 11),
+        kind == Kind.LEADERLESS ? 0 : load.nextInt(3, kind == Kind.TRANSACTED ? 4 : 11),
         kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9),
         limits(wal),
         wal,
@@ -73,7 +73,7 @@ final class ScenarioGenerator {
 
   private Shape shape() {
     SplittableRandom random = streams.of("shape");
-    int shards = random.nextInt(1, 4);
+    int shards = random.nextInt(1, 4) + (kind == Kind.TRANSACTED ? 1 : 0);
     int replicas =
         switch (random.nextInt(10)) {
           case 0 -> 1;
@@ -183,6 +183,7 @@ final class ScenarioGenerator {
       case DECEIVED -> Stream.of(Fault.IMPOSTOR);
       case LEADERLESS -> coin ? Stream.of(Fault.HELD_BACK) : Stream.empty();
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
+      case TRANSACTED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED -> Stream.empty();
     };
   }

@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.sim.clients.RangeClient;
 import dev.kvorum.kvnode.sim.clients.RestoreClient;
 import dev.kvorum.kvnode.sim.clients.SimAdministrator;
 import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.clients.TransactionClient;
 import dev.kvorum.kvnode.sim.clients.WatchingClient;
 import dev.kvorum.kvnode.sim.clients.WriteSender;
 import dev.kvorum.kvnode.sim.clients.WriterClient;
@@ -195,6 +196,9 @@ public final class Simulation {
       cutClient.ifPresent(CutClient::begin);
       restoreClient.ifPresent(RestoreClient::begin);
       rangeClient.ifPresent(RangeClient::begin);
+      if (has(Feature.TRANSACTIONS)) {
+        TransactionClient.begin(context, nodes, random("transactions"));
+      }
       context.events().runUntil(context.scenario().nanos() / 20);
       nodes.forEach(node -> node.disk().faults().honesty(context.scenario().disks()));
       context.events().runUntil(context.scenario().nanos());
@@ -269,6 +273,7 @@ public final class Simulation {
         .or(convergenceChecker::full)
         .or(convergenceChecker::refused)
         .or(convergenceChecker::expired)
+        .or(convergenceChecker::locked)
         .or(
             () ->
                 watchingClients.stream().flatMap(client -> client.missing().stream()).findFirst());

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -12,16 +13,26 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
+import dev.kvorum.kvnode.shard.route.Snapshot;
+import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /**
  * Hands each request to the store for the mode of its keyspace.
  *
  * @param raft for keyspaces whose shards have leaders
+ * @param transactions for their transactions in several partitions
+ * @param snapshots of such a keyspace, by its name
  */
-public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore leaderless)
+public record KeyspaceStores(
+    ClusterMap map,
+    KeyValueStore raft,
+    KeyValueStore leaderless,
+    TransactionCoordinator transactions,
+    Function<String, Snapshot> snapshots)
     implements KeyValueStore {
 
   private KeyValueStore of(String keyspace) {
@@ -38,7 +49,12 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
 
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
-    return of(keyspace).write(keyspace, command, deadlineNanos);
+    KeyValueStore store = of(keyspace);
+    return command instanceof Transaction transaction
+            && !isLeaderless(keyspace)
+            && !transaction.isInOnePartition()
+        ? transactions.commit(keyspace, transaction, deadlineNanos)
+        : store.write(keyspace, command, deadlineNanos);
   }
 
   @Override
@@ -90,5 +106,11 @@ public record KeyspaceStores(ClusterMap map, KeyValueStore raft, KeyValueStore l
   @Override
   public Optional<KeyspaceLayout> layout(String keyspace) {
     return raft.layout(keyspace);
+  }
+
+  @Override
+  public Snapshot snapshot(String keyspace) {
+    KeyValueStore store = of(keyspace);
+    return isLeaderless(keyspace) ? store.snapshot(keyspace) : snapshots.apply(keyspace);
   }
 }

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,12 +86,12 @@ final class ChangeIndex {
   }
 
   /** Adds a row if changes are kept. */
-  void add(byte[] key, long version, KeyChange.Type type, long nowMillis, Batch batch) {
+  void add(ChangedRow row, long version, Batch batch) {
     if (historyMillis == 0) {
       return;
     }
-    var change =
-        new IndexedChange(version, PartitionKey.hash(key), new ChangedRow(type, nowMillis, key));
+    var change = new IndexedChange(version, PartitionKey.hash(row.key()), row);
+    long nowMillis = row.stampMillis();
     changes.add(change);
     batch.put(EngineKeys.change(version, change.hash()), change.row().encode());
     oldestVersion = Math.min(oldestVersion, version);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,8 +32,10 @@ final class ChangeReader {
 
   private final KeyValueMachine machine;
   private final ChangeIndex index;
+  private final LockTable locks;
 
-  ChangeReader(KeyValueMachine machine, ChangeIndex index) {
+  ChangeReader(KeyValueMachine machine, ChangeIndex index, LockTable locks) {
+    this.locks = locks;
     this.machine = machine;
     this.index = index;
   }
@@ -83,6 +86,9 @@ final class ChangeReader {
     private final Map<ByteBuffer, Integer> deleted = new HashMap<>();
 
     private int bytes;
+
+    /** Noted after the stamp and before the view: these keys have not expired (safety rule T8). */
+    private Set<byte[]> locked = Set.of();
 
     /** The version as of which keys are found absent. */
     private long absentAt = applied;
@@ -153,6 +159,7 @@ final class ChangeReader {
     }
 
     private ChangesResult.Page rows(List<Part> parts) {
+      locked = locks.holders(request.keys()).keySet();
       long reached =
           parts.stream().mapToLong(part -> part.position().version()).min().orElseThrow();
       try (View view = machine.engine().view();
@@ -207,11 +214,16 @@ final class ChangeReader {
 
     private void add(ChangedRow row, long version, Optional<byte[]> stored) {
       if (row.type() == KeyChange.Type.PUT) {
+        long etag = row.reserved().orElse(version);
         stored
-            .filter(bytes -> StoredValue.versionOf(bytes) == version) // else a later row tells it
-            .filter(bytes -> !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stampMillis))
+            .filter(bytes -> StoredValue.versionOf(bytes) == etag) // else a later row tells it
+            .filter(
+                bytes ->
+                    !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stampMillis)
+                        || locked.contains(row.key()))
             .map(StoredValue::decode)
-            .map(value -> new KeyChange(KeyChange.Type.PUT, row.key(), value.value(), version))
+            .map(
+                value -> new KeyChange(KeyChange.Type.PUT, row.key(), value.value(), version, etag))
             .ifPresent(this::add);
       } else if (stored.isEmpty()) {
         addAbsent(new KeyChange(row.type(), row.key(), new byte[0], absentAt));

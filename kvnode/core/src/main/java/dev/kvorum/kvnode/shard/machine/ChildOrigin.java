@@ -1,11 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
-import dev.kvorum.kvnode.engine.Cursor;
-import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
 import java.nio.ByteBuffer;
@@ -32,8 +29,9 @@ public record ChildOrigin(
 
   /**
    * The first state of a replica of the child, without its values: the range, the counters, the
-   * idempotency keys used for that range, and the writers. These are read from the parent's engine,
-   * which keeps them unchanged as of the split until it removes the child's keys.
+   * idempotency keys, locks and decisions of that range, the writers and the fences. These are read
+   * from the parent's engine, which keeps them unchanged as of the split until it removes the
+   * child's keys.
    *
    * @param index of the child's log that it begins at
    * @param parent the engine of the parent's replica, at the split or after it
@@ -44,14 +42,14 @@ public record ChildOrigin(
     batch.put(EngineKeys.COUNTERS, counters.encode());
     copy(parent, EngineKeys.dedupe(child.range()), batch);
     copy(parent, EngineKeys.writers(child.range().from()), batch);
+    copy(parent, EngineKeys.locks(child.range()), batch);
+    copy(parent, EngineKeys.decisions(child.range()), batch);
+    copy(parent, EngineKeys.fences(child.range().from()), batch);
     return batch;
   }
 
   private static void copy(Engine parent, KeyRange range, Batch batch) {
-    try (View view = parent.view();
-        Cursor records = view.scan(range, Direction.FORWARD)) {
-      records.forEachRemaining(record -> batch.put(record.key(), record.value()));
-    }
+    EngineKeys.forEach(parent, range, row -> batch.put(row.key(), row.value()));
   }
 
   void encode(WireBuffer out, boolean withSettings) {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
@@ -28,7 +29,7 @@ import java.util.OptionalLong;
  */
 public final class CommandCodec {
 
-  private static final byte VERSION = 1;
+  static final byte VERSION = 1;
   static final byte PUT = 1;
   static final byte DELETE = 2;
   static final byte PUT_WITH_TTL = 3;
@@ -115,11 +116,14 @@ public final class CommandCodec {
 
   /** Whether a command is made by {@link #cleanUp}. */
   public static boolean isCleanUp(byte[] encoded) {
-    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == CLEAN_UP;
+    return operationOf(encoded) == CLEAN_UP;
   }
 
   /** How many values a command stores at most. */
   static long putCount(byte[] encoded) {
+    if (StepCodec.isStep(encoded)) {
+      return decodeKeys(encoded).putCount();
+    }
     return switch (encoded[OPERATION_AT]) {
       case PUT, PUT_WITH_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
       case LOAD -> loadedRows(encoded).size();
@@ -129,13 +133,16 @@ public final class CommandCodec {
   }
 
   static Optional<RequestId> requestIdOf(byte[] encoded) {
+    if (StepCodec.isStep(encoded)) {
+      return decodeKeys(encoded).requestId();
+    }
     return isLoad(encoded) || encoded[REQUEST_ID_AT] == 0
         ? Optional.empty()
         : RequestIdCodec.decode(littleEndian(encoded).position(REQUEST_ID_AT));
   }
 
   static Optional<ForwardId> forwardIdOf(byte[] encoded) {
-    return isLoad(encoded)
+    return isLoad(encoded) || StepCodec.isStep(encoded)
         ? Optional.empty()
         : RequestIdCodec.decodeForwardId(littleEndian(encoded).position(REQUEST_ID_AT));
   }
@@ -159,7 +166,7 @@ public final class CommandCodec {
 
   /** Whether a command is made by {@link #load}. */
   public static boolean isLoad(byte[] encoded) {
-    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == LOAD;
+    return operationOf(encoded) == LOAD;
   }
 
   /** The rows of a {@link #load} command. */
@@ -174,13 +181,13 @@ public final class CommandCodec {
       loadedRows(encoded);
       return FeatureLevel.RESTORES;
     }
-    int level = decode(encoded, ValueBytes.SKIPPED).featureLevel();
+    int level = decodeKeys(encoded).featureLevel();
     return forwardIdOf(encoded).isPresent() ? Math.max(level, FeatureLevel.FORWARD_IDS) : level;
   }
 
   /** Whether a command is made by {@link #expire} or {@link #cleanUp}. */
   public static boolean isExpire(byte[] encoded) {
-    return encoded.length > OPERATION_AT && encoded[OPERATION_AT] == EXPIRE || isCleanUp(encoded);
+    return operationOf(encoded) == EXPIRE || isCleanUp(encoded);
   }
 
   /**
@@ -188,8 +195,13 @@ public final class CommandCodec {
    * a transaction reads several.
    */
   static boolean usesStoredValues(byte[] encoded) {
-    return encoded.length > OPERATION_AT
-        && (encoded[OPERATION_AT] == TOUCH || encoded[OPERATION_AT] == TRANSACTION);
+    byte operation = operationOf(encoded);
+    return operation == TOUCH || operation == TRANSACTION || StepCodec.isStep(encoded);
+  }
+
+  /** 0 for bytes that end before it. */
+  static byte operationOf(byte[] encoded) {
+    return encoded.length > OPERATION_AT ? encoded[OPERATION_AT] : 0;
   }
 
   /** The time of {@link #catchUp}; 0 for any other command that expires keys. */
@@ -217,6 +229,15 @@ public final class CommandCodec {
    */
   public static Command decode(byte[] encoded) {
     return decode(encoded, ValueBytes.COPIED);
+  }
+
+  /** As {@link #decode}, also for the step of a transaction. Its puts have empty values. */
+  public static Proposal decodeKeys(byte[] encoded) {
+    return decodeProposal(encoded, ValueBytes.SKIPPED);
+  }
+
+  static Proposal decodeProposal(byte[] encoded, ValueBytes values) {
+    return StepCodec.isStep(encoded) ? StepCodec.decode(encoded, values) : decode(encoded, values);
   }
 
   static Command decode(byte[] encoded, ValueBytes values) {

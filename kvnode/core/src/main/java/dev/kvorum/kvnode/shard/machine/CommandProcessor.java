@@ -1,13 +1,15 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
-import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -29,14 +31,24 @@ record CommandProcessor(
     long nowMillis,
     Batch batch,
     boolean wantsOutcome) {
-  /** Applies a write or a transaction. */
-  Outcome.OfWrite apply(Command command, Entry entry) {
+  /** Applies a write, a transaction, or the part of one at its home. */
+  Outcome.OfWrite apply(Proposal command, Entry entry) {
     if (command.requestId().isEmpty()) {
       return apply(command, wantsOutcome);
     }
     return switch (command.requestId().get()) {
       case IdempotencyKey key -> applyOnce(key, command, entry);
       case WriterRequest request -> applyOnce(request, List.of(command)).getFirst();
+    };
+  }
+
+  /** Whether a transaction would be answered from the record of an earlier copy. */
+  boolean isRepeat(TransactionStep.Decide decide) {
+    tables.expire(nowMillis, batch);
+    return switch (decide.requestId().orElse(null)) {
+      case null -> false;
+      case IdempotencyKey key -> !tables.keys().find(key).isEmpty();
+      case WriterRequest request -> tables.writers().newWrites(request, List.of(decide)).isEmpty();
     };
   }
 
@@ -55,19 +67,24 @@ record CommandProcessor(
     return new Outcome.GroupWritten(outcomes);
   }
 
-  private Outcome.OfWrite apply(Command command, boolean wantsExact) {
+  private Outcome.OfWrite apply(Proposal command, boolean wantsExact) {
     return switch (command) {
       case Command.Write write -> values.apply(write, nowMillis, batch, wantsExact);
-      case Transaction transaction ->
-          new TransactionProcessor(values).apply(transaction, nowMillis, batch, wantsExact);
-      case WriteGroup _ -> throw new Invariant.Broken("a group is applied write by write");
+      case Transaction transaction -> transactions(wantsExact).apply(transaction, batch);
+      case TransactionStep.Decide decide -> transactions(wantsExact).apply(decide, batch);
+      case WriteGroup _, TransactionStep _ ->
+          throw new Invariant.Broken("only writes and transactions are applied here");
     };
   }
 
+  TransactionProcessor transactions(boolean wantsReads) {
+    return new TransactionProcessor(values, nowMillis, wantsReads);
+  }
+
   /** Another request with the same key is refused, and so is a new key when the table is full. */
-  private Outcome.OfWrite applyOnce(IdempotencyKey key, Command command, Entry entry) {
+  private Outcome.OfWrite applyOnce(IdempotencyKey key, Proposal command, Entry entry) {
     tables.expire(nowMillis, batch);
-    byte[] digest = DedupeRecord.digestOf(entry.data());
+    byte[] digest = digestOf(command, entry);
     List<DedupeRecord> before = tables.keys().find(key);
     for (DedupeRecord known : before) {
       if (known.isOfRequest(digest)) {
@@ -81,16 +98,24 @@ record CommandProcessor(
       return new Outcome.IdempotencyTableFull();
     }
     Outcome.OfWrite outcome = applyToKeep(command);
-    int partition = PartitionKey.hash(command.key());
+
     var record =
         new DedupeRecord(
-            entry.index(), nowMillis, partition, digest, KeptOutcomes.withoutReads(outcome));
+            entry.index(), nowMillis, command.hash(), digest, KeptOutcomes.withoutReads(outcome));
     tables.keys().remember(key, record, batch);
     return outcome;
   }
 
+  /** That of a transaction in several partitions doesn't depend on how many shards it needs. */
+  private byte[] digestOf(Proposal command, Entry entry) {
+    return command instanceof TransactionStep
+            || command instanceof Transaction transaction && !transaction.isInOnePartition()
+        ? tables.writers().digestOf(command).bytes()
+        : DedupeRecord.digestOf(entry.data());
+  }
+
   /** Writes that were applied before are answered even if the others are refused. */
-  private List<Outcome.OfWrite> applyOnce(WriterRequest request, List<? extends Command> writes) {
+  private List<Outcome.OfWrite> applyOnce(WriterRequest request, List<? extends Proposal> writes) {
     tables.expire(nowMillis, batch);
     WriterTable writers = tables.writers();
     if (writers.isSuperseded(request)) {
@@ -103,7 +128,7 @@ record CommandProcessor(
     Optional<Outcome.OfWrite> refusal = refusal(request, writes, before);
     List<WriterRecord.AppliedWrite> applied = new ArrayList<>(before.writes());
     List<Outcome.OfWrite> outcomes = new ArrayList<>(writes.size());
-    for (Command write : writes) {
+    for (Proposal write : writes) {
       WriteDigest digest = writers.digestOf(write);
       Optional<Outcome.OfWrite> first = before.outcomeOf(digest);
       if (first.isPresent()) {
@@ -123,9 +148,9 @@ record CommandProcessor(
   }
 
   private Optional<Outcome.OfWrite> refusal(
-      WriterRequest request, List<? extends Command> writes, WriterRecord before) {
+      WriterRequest request, List<? extends Proposal> writes, WriterRecord before) {
     WriterTable writers = tables.writers();
-    List<? extends Command> added = writers.newWrites(request, writes);
+    List<? extends Proposal> added = writers.newWrites(request, writes);
     if (!added.isEmpty() && !before.hasRoomFor(added)) {
       return Optional.of(new Outcome.TooManyWrites());
     }
@@ -137,14 +162,20 @@ record CommandProcessor(
   /**
    * All replicas need the exact outcome for a repeat; only a transaction's reads are made again.
    */
-  private Outcome.OfWrite applyToKeep(Command command) {
+  private Outcome.OfWrite applyToKeep(Proposal command) {
     return apply(command, wantsOutcome || command instanceof Command.Write);
   }
 
-  private Outcome.OfWrite repeat(Command command, Outcome.OfWrite first) {
-    return command instanceof Transaction transaction
-            && first instanceof Outcome.OfTransaction judged
-        ? new TransactionProcessor(values).repeat(transaction, judged, nowMillis, wantsOutcome)
-        : first;
+  private Outcome.OfWrite repeat(Proposal command, Outcome.OfWrite first) {
+    if (!wantsOutcome || !(first instanceof Outcome.OfTransaction judged)) {
+      return first;
+    }
+    return command instanceof TransactionStep.Decide decide
+        ? transactions(true).repeat(decide.part(), decide.readBytesMax(), judged)
+        : transactions(true)
+            .repeat(
+                TransactionPart.whole(((Transaction) command).operations()),
+                Transaction.VALUE_BYTES_MAX,
+                judged);
   }
 }

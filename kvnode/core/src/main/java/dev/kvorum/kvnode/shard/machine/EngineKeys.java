@@ -1,13 +1,20 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.DifferingKey;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 
 /** The key layout of a replica's engine: the first byte of an engine key gives its kind. */
 public final class EngineKeys {
@@ -35,7 +42,11 @@ public final class EngineKeys {
   private static final byte EXPIRY = 3;
   private static final byte CHANGE = 4;
   private static final byte WRITER = 5;
+  private static final byte LOCKS = 6;
+  private static final byte DECISION = 7;
+  private static final byte FENCE = 8;
   private static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
+  private static final int ATTEMPT_KEY_BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
   private static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
 
   static final KeyRange ALL_DATA = KeyRange.prefix(new byte[] {DATA});
@@ -124,7 +135,8 @@ public final class EngineKeys {
   public static boolean belongsTo(HashRange range, byte[] engineKey) {
     return switch (engineKey[0]) {
       case DATA -> range.contains(PartitionKey.hash(userKeyOf(engineKey)));
-      case DEDUPE, WRITER -> range.contains(ByteBuffer.wrap(engineKey).getInt(1));
+      case DEDUPE, WRITER, LOCKS, DECISION, FENCE ->
+          range.contains(ByteBuffer.wrap(engineKey).getInt(1));
       case EXPIRY -> range.contains(PartitionKey.hash(userKeyOfExpiry(engineKey)));
       case CHANGE -> range.contains(hashOfChange(engineKey));
       default -> true;
@@ -142,12 +154,9 @@ public final class EngineKeys {
     };
   }
 
-  /**
-   * Whether an engine key is ever looked up by itself; rows of an index and writers are found by
-   * scans.
-   */
+  /** Whether an engine key is ever looked up by itself; all other rows are found by scans. */
   public static boolean isReadByKey(byte[] engineKey) {
-    return engineKey[0] != EXPIRY && engineKey[0] != CHANGE && engineKey[0] != WRITER;
+    return engineKey[0] <= DEDUPE;
   }
 
   /** Names the row of an engine key for people. */
@@ -160,6 +169,8 @@ public final class EngineKeys {
       case WRITER ->
           DifferingKey.of(
               "writer", HexFormat.of().formatHex(engineKey, WRITER_PREFIX_BYTES, engineKey.length));
+      case LOCKS, DECISION, FENCE ->
+          DifferingKey.of("transaction", HexFormat.of().formatHex(engineKey));
       default -> DifferingKey.of("state", HexFormat.of().formatHex(engineKey));
     };
   }
@@ -171,8 +182,50 @@ public final class EngineKeys {
 
   /** The engine keys of all idempotency keys of a range of hashes. */
   static KeyRange dedupe(HashRange range) {
-    byte[] end = range.to() == HashRange.END ? ALL_DEDUPE.end() : beginningWith(range.to());
-    return new KeyRange(beginningWith(range.from()), end);
+    return byHash(DEDUPE, range);
+  }
+
+  /** The locks of an attempt after the big-endian hash of their partition. */
+  static byte[] locks(int hash, AttemptId attempt) {
+    return StepCodec.attempt(
+            attempt, new WireBuffer(ATTEMPT_KEY_BYTES).raw(beginningWith(LOCKS, hash)))
+        .done();
+  }
+
+  static KeyRange locks(HashRange range) {
+    return byHash(LOCKS, range);
+  }
+
+  /** The decision of an attempt after its big-endian home hash. */
+  static byte[] decision(AttemptId attempt) {
+    return StepCodec.attempt(
+            attempt,
+            new WireBuffer(ATTEMPT_KEY_BYTES).raw(beginningWith(DECISION, attempt.homeHash())))
+        .done();
+  }
+
+  static KeyRange decisions(HashRange range) {
+    return byHash(DECISION, range);
+  }
+
+  /** A node's id after the big-endian first hash of the shard that keeps its fence. */
+  static byte[] fence(long firstHash, long node) {
+    return new WireBuffer().raw(beginningWith(FENCE, firstHash)).u64(node).done();
+  }
+
+  static KeyRange fences(long firstHash) {
+    return KeyRange.prefix(beginningWith(FENCE, firstHash));
+  }
+
+  static long nodeOfFence(byte[] fenceKey) {
+    return WireBuffer.in(fenceKey).getLong(1 + Integer.BYTES);
+  }
+
+  static void forEach(Engine engine, KeyRange range, Consumer<KeyValue> action) {
+    try (View view = engine.view();
+        Cursor rows = view.scan(range, Direction.FORWARD)) {
+      rows.forEachRemaining(action);
+    }
   }
 
   /** A writer's id after the first hash of the shard that keeps its record, all big-endian. */
@@ -187,8 +240,7 @@ public final class EngineKeys {
 
   /** The engine keys of all writers of the shard that begins at a hash. */
   static KeyRange writers(long firstHash) {
-    return KeyRange.prefix(
-        ByteBuffer.allocate(WRITER_PREFIX_BYTES).put(WRITER).putInt((int) firstHash).array());
+    return KeyRange.prefix(beginningWith(WRITER, firstHash));
   }
 
   static WriterId writerOf(byte[] writerKey) {
@@ -207,8 +259,16 @@ public final class EngineKeys {
     return new KeyRange(data(userKeys.start()), end);
   }
 
-  private static byte[] beginningWith(long hash) {
-    return dedupe((int) hash, new byte[0]);
+  private static KeyRange byHash(byte space, HashRange range) {
+    return new KeyRange(
+        beginningWith(space, range.from()),
+        range.to() == HashRange.END
+            ? new byte[] {(byte) (space + 1)}
+            : beginningWith(space, range.to()));
+  }
+
+  private static byte[] beginningWith(byte space, long hash) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(space).putInt((int) hash).array();
   }
 
   private static byte[] prefixed(byte space, byte[] key) {

@@ -1,11 +1,17 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -33,7 +39,14 @@ import java.util.function.Supplier;
  */
 public final class EngineReader {
 
+  /** For a read that waits for every exclusive lock. */
+  public static final LongPredicate ALL_LOCKS = _ -> true;
+
+  /** For a read that may return the old value of a locked key. */
+  public static final LongPredicate NO_LOCKS = _ -> false;
+
   private final StateMachine machine;
+  private final LockTable locks;
   private final LongSupplier nowMillis;
 
   /**
@@ -42,47 +55,86 @@ public final class EngineReader {
    */
   public EngineReader(StateMachine machine, LongSupplier nowMillis) {
     this.machine = machine;
+    locks = machine.transactions().map(TransactionTables::locks).orElseGet(LockTable::new);
     this.nowMillis = nowMillis;
   }
 
   /**
+   * The tickets of the locks that this replica has applied so far. A read that has its read index
+   * need not wait for later ones: their transactions commit after the read has begun.
+   */
+  public LongPredicate locksSoFar() {
+    Optional<ShardState> state = machine.shardState();
+    long version = machine.version();
+    return ticket -> ticket <= version || state.filter(machine::isStillIn).isEmpty();
+  }
+
+  /** Whether the shard serves a key that has an exclusive lock with one of these tickets. */
+  public boolean isLocked(byte[] key, LongPredicate awaited) {
+    return LockTable.isAwaited(locks.holders(key), awaited)
+        && machine.shardState().filter(state -> state.serves(PartitionKey.hash(key))).isPresent();
+  }
+
+  /**
+   * Takes the stamp, looks for a lock, and reads the engine, in this order (safety rule T7).
+   *
+   * @param awaited the tickets of the exclusive locks for which it answers {@link Outcome.Locked}
    * @param age called after the engine was read
    */
-  public ShardRead find(byte[] key, Supplier<OptionalLong> age) {
+  public ShardRead find(byte[] key, LongPredicate awaited, Supplier<OptionalLong> age) {
     Optional<ShardState> before = machine.shardState();
     if (before.isEmpty() || !before.get().serves(PartitionKey.hash(key))) {
       return new ShardRead.KeyNotInShard();
     }
-    long stamp = machine.stampMillis(); // before the engine is read
+    long stamp = machine.stampMillis();
+    List<LockTable.Holder> holders = locks.holders(key);
+    if (LockTable.isAwaited(holders, awaited)) {
+      return new ShardRead.Answered(new Outcome.Locked());
+    }
     Optional<byte[]> stored =
         machine
             .engine()
             .get(EngineKeys.data(key))
-            .filter(bytes -> !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stamp));
+            .filter(
+                bytes ->
+                    !holders.isEmpty()
+                        || !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stamp));
     if (!machine.isStillIn(before.get())) {
       return new ShardRead.KeyNotInShard();
     }
-    return new ShardRead.Answered(found(stored, age.get()));
+    // The transaction of an exclusive lock may have committed long ago.
+    boolean hasAge = !LockTable.isAwaited(holders, ALL_LOCKS);
+    return new ShardRead.Answered(found(stored, hasAge ? age.get() : OptionalLong.empty()));
   }
 
   /** Empty if the shard doesn't serve. The caller closes the rows. */
   public Optional<ShardRows> rows(ScanRequest request) {
     Optional<ShardState> before = machine.shardState();
-    long stamp = machine.stampMillis(); // before the view is taken
+    long stamp = machine.stampMillis(); // before the locks and the view
+    NavigableMap<byte[], List<LockTable.Holder>> locked = locks.holders(request.range());
     View view = machine.engine().view();
     Optional<ShardRows> rows = Optional.empty();
     try {
       rows =
           before
               .filter(machine::isStillIn)
-              .or(() -> view.get(EngineKeys.SHARD).map(ShardState::decode))
+              .or(() -> stateWithoutLocks(view))
               .filter(ShardState::isServing)
-              .map(shard -> new ShardRows(view, shard, stamp, nowMillis, request));
+              .map(shard -> new ShardRows(view, shard, stamp, locked, nowMillis, request));
       return rows;
     } finally {
       if (rows.isEmpty()) {
         view.close();
       }
+    }
+  }
+
+  /** Empty if the view has locks, as those that were noted belong to another state. */
+  private static Optional<ShardState> stateWithoutLocks(View view) {
+    try (Cursor locks = view.scan(EngineKeys.locks(HashRange.ALL), Direction.FORWARD)) {
+      return locks.hasNext()
+          ? Optional.empty()
+          : view.get(EngineKeys.SHARD).map(ShardState::decode);
     }
   }
 

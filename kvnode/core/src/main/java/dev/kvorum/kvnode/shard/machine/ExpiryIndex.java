@@ -25,6 +25,9 @@ final class ExpiryIndex {
   /** Rows of other shards that a search for the next deadline skips. */
   private static final int SKIPPED_MAX = 10_000;
 
+  /** A locked key whose deadline has passed is looked at again after this time. */
+  private static final long LOCKED_RETRY_MILLIS = 500;
+
   private final Engine engine;
   private final VersionedValues values;
   private final LongAdder expiredKeys = new LongAdder();
@@ -116,12 +119,25 @@ final class ExpiryIndex {
     if (deadline.isEmpty() || deadline.get() == StoredValue.NEVER) {
       return;
     }
-    if (StoredValue.isExpired(deadline.get(), nowMillis)) {
-      values.delete(key, KeyChange.Type.EXPIRE, nowMillis, batch);
-      expiredKeys.increment();
+    if (values.isExpired(key, stored.orElseThrow(), nowMillis)) {
+      remove(key, nowMillis, batch);
+    } else if (StoredValue.isExpired(deadline.get(), nowMillis)) {
+      add(key, nowMillis + LOCKED_RETRY_MILLIS, batch);
     } else {
       add(key, rowMillis(stored.orElseThrow(), nowMillis), batch);
     }
+  }
+
+  /** Removes an expired key ahead of its row. The key has no lock, or is not overdue. */
+  void removeIfExpired(byte[] key, long nowMillis, Batch batch) {
+    if (values.isOverdue(key, nowMillis)) {
+      remove(key, nowMillis, batch);
+    }
+  }
+
+  private void remove(byte[] key, long nowMillis, Batch batch) {
+    values.delete(key, KeyChange.Type.EXPIRE, nowMillis, batch);
+    expiredKeys.increment();
   }
 
   /** The stamp at which the first row of an own key is due, or an earlier one. */

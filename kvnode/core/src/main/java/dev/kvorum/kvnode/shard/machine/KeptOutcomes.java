@@ -20,9 +20,11 @@ final class KeptOutcomes {
 
   /** The outcome as it is stored: without the values that a transaction has read. */
   static Outcome.OfWrite withoutReads(Outcome.OfWrite outcome) {
-    return outcome instanceof Outcome.OfTransaction judged
-        ? judged.with(judged.operations().stream().map(KeptOutcomes::withoutRead).toList())
-        : outcome;
+    return outcome instanceof Outcome.OfTransaction judged ? withoutReads(judged) : outcome;
+  }
+
+  static Outcome.OfTransaction withoutReads(Outcome.OfTransaction judged) {
+    return judged.with(judged.operations().stream().map(KeptOutcomes::withoutRead).toList());
   }
 
   private static Outcome withoutRead(Outcome ofOperation) {
@@ -31,14 +33,15 @@ final class KeptOutcomes {
 
   static void encode(Outcome.OfWrite outcome, WireBuffer out) {
     switch (outcome) {
-      case Outcome.Committed(List<Outcome> operations) -> encode(COMMITTED, operations, out);
-      case Outcome.NotCommitted(List<Outcome> operations) -> encode(NOT_COMMITTED, operations, out);
+      case Outcome.Committed(List<Outcome> operations) -> encode(operations, out.u8(COMMITTED));
+      case Outcome.NotCommitted(List<Outcome> operations) ->
+          encode(operations, out.u8(NOT_COMMITTED));
       default -> encodeSingle(outcome, out);
     }
   }
 
-  private static void encode(int kind, List<Outcome> operations, WireBuffer out) {
-    out.u8(kind).u32(operations.size());
+  static void encode(List<Outcome> operations, WireBuffer out) {
+    out.u32(operations.size());
     operations.forEach(operation -> encodeSingle(operation, out));
   }
 
@@ -70,6 +73,7 @@ final class KeptOutcomes {
           Outcome.Refusal _,
           Outcome.OfRead _,
           Outcome.OfTransaction _,
+          Outcome.OfStep _,
           Outcome.GroupWritten _ ->
           throw new Invariant.Broken("only outcomes of applied writes are remembered");
     }
@@ -84,7 +88,7 @@ final class KeptOutcomes {
     };
   }
 
-  private static List<Outcome> operations(ByteBuffer in) {
+  static List<Outcome> operations(ByteBuffer in) {
     return WireBuffer.list(in, each -> single(each.get(), each));
   }
 

@@ -1,13 +1,14 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import java.util.List;
 
 /** The footprint of a {@link KeyValueMachine}. */
-record KeyValueFootprint(RequestTables tables) implements Footprint {
+record KeyValueFootprint(RequestTables tables, TransactionTables transactions)
+    implements Footprint {
   @Override
   public long addedRowBytes(byte[] command) {
     long rows = CommandCodec.putCount(command);
@@ -16,11 +17,15 @@ record KeyValueFootprint(RequestTables tables) implements Footprint {
 
   @Override
   public long idempotencyBytes() {
-    return tables.heapBytes();
+    return tables.heapBytes() + transactions.heapBytes();
   }
 
   @Override
   public long addedIdempotencyBytes(byte[] command) {
+    return addedRequestBytes(command) + TransactionTables.addedBytes(command);
+  }
+
+  private long addedRequestBytes(byte[] command) {
     return switch (CommandCodec.requestIdOf(command).orElse(null)) {
       case null -> 0;
       case IdempotencyKey _ -> isRepeat(command) ? 0 : DedupeTable.RECORD_BYTES;
@@ -50,11 +55,11 @@ record KeyValueFootprint(RequestTables tables) implements Footprint {
     };
   }
 
-  private List<? extends Command> newWrites(WriterRequest request, byte[] encoded) {
+  private List<? extends Proposal> newWrites(WriterRequest request, byte[] encoded) {
     // Only a request that the table knows is compared by its values.
     boolean isKnown = tables.writers().find(request).isPresent();
-    Command command =
-        CommandCodec.decode(encoded, isKnown ? ValueBytes.COPIED : ValueBytes.SKIPPED);
+    Proposal command =
+        CommandCodec.decodeProposal(encoded, isKnown ? ValueBytes.COPIED : ValueBytes.SKIPPED);
     return tables
         .writers()
         .newWrites(

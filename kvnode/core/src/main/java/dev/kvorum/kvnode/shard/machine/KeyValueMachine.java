@@ -4,14 +4,13 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -47,6 +46,7 @@ public final class KeyValueMachine implements StateMachine {
   private final ChangeIndex changeIndex;
   private final ChangeReader changeReader;
   private final RequestTables requestTables = new RequestTables();
+  private final TransactionTables transactions = new TransactionTables();
   private Counters counters = Counters.ZERO;
   private Optional<ShardState> state = Optional.empty();
   private ChangeListener changeListener = ChangeListener.NONE;
@@ -75,8 +75,9 @@ public final class KeyValueMachine implements StateMachine {
     this.shardLineage = shardLineage;
     this.founding = founding;
     changeIndex = new ChangeIndex(engine);
-    changeReader = new ChangeReader(this, changeIndex);
-    versionedValues = new VersionedValues(engine, changeIndex, this::nextVersion);
+    changeReader = new ChangeReader(this, changeIndex, transactions.locks());
+    versionedValues =
+        new VersionedValues(engine, changeIndex, transactions.locks(), this::nextVersion);
     expiryIndex = new ExpiryIndex(engine, versionedValues);
     expiryUpgrade = new ExpiryIndexUpgrade(engine, expiryIndex, versionedValues);
     reload();
@@ -122,7 +123,12 @@ public final class KeyValueMachine implements StateMachine {
 
   @Override
   public Footprint footprint() {
-    return new KeyValueFootprint(requestTables);
+    return new KeyValueFootprint(requestTables, transactions);
+  }
+
+  @Override
+  public Optional<TransactionTables> transactions() {
+    return Optional.of(transactions);
   }
 
   @Override
@@ -155,8 +161,8 @@ public final class KeyValueMachine implements StateMachine {
     return changeReader.page(request);
   }
 
-  /** The last version that the engine has for certain. Thread-safe. */
-  long version() {
+  @Override
+  public long version() {
     return publishedVersion;
   }
 
@@ -202,7 +208,7 @@ public final class KeyValueMachine implements StateMachine {
     setState(engine.get(EngineKeys.SHARD).map(ShardState::decode));
     counters = Counters.decode(engine.get(EngineKeys.COUNTERS));
     expiryUpgrade.reload();
-    requestTables.reload(engine, state.map(ShardState::range).orElse(HashRange.ALL));
+    reloadTables(state.map(ShardState::range).orElse(HashRange.ALL));
     findNextRemoval();
     publishCounters();
     published = state;
@@ -376,7 +382,14 @@ public final class KeyValueMachine implements StateMachine {
     }
   }
 
+  private void reloadTables(HashRange own) {
+    requestTables.reload(engine, own);
+    transactions.reload(engine, own);
+  }
+
+  /** The locks come before the stamp (safety rule T7). */
   private void publishCounters() {
+    transactions.locks().publish();
     publishedStampMillis = counters.stampMillis();
     publishedVersion = counters.version();
   }
@@ -420,6 +433,7 @@ public final class KeyValueMachine implements StateMachine {
     switch (command) {
       case ShardCommand.Split(long _, ChildShard child) -> {
         requestTables.split(next.get().range(), child.range(), batch);
+        transactions.split(next.get().range(), child.range(), batch);
         changeIndex.splitAt(child.range().from(), batch);
         shardLineage.split(engine, batch);
       }
@@ -439,7 +453,7 @@ public final class KeyValueMachine implements StateMachine {
       }
       case ShardCommand.Begin _ -> {
         engine.apply(batch);
-        requestTables.reload(engine, next.get().range());
+        reloadTables(next.get().range());
       }
       case ShardCommand.Freeze _, ShardCommand.Unfreeze _, ShardCommand.Compare _ ->
           engine.apply(batch);
@@ -484,6 +498,7 @@ public final class KeyValueMachine implements StateMachine {
             keepsItsTime ? donor.counters.at(counters.stampMillis()) : donor.counters);
     batch.put(EngineKeys.COUNTERS, counters.encode());
     expiryUpgrade.reset(batch);
+    transactions.absorb(donor.transactions, batch);
     long merged = counters.version();
     changeIndex.jump(state.orElseThrow().range(), before.version(), merged, batch);
     donor.changeIndex.jump(
@@ -496,27 +511,25 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   private WriteResult apply(Entry entry, Batch batch, boolean wantsOutcome) {
-    Command command = CommandCodec.decode(entry.data());
-    if (command instanceof WriteGroup group) {
-      List<Command.Write> served = group.writes().stream().filter(this::serves).toList();
-      return served.isEmpty()
-          ? new WriteResult.KeyNotInShard()
-          : new WriteResult.Ended(processor(entry, batch, wantsOutcome).apply(group, served));
+    Proposal proposal = CommandCodec.decodeProposal(entry.data(), ValueBytes.COPIED);
+    boolean isServed =
+        proposal instanceof WriteGroup group
+            ? group.writes().stream().anyMatch(this::serves)
+            : serves(proposal);
+    if (!isServed) {
+      return new WriteResult.KeyNotInShard();
     }
-    return serves(command)
-        ? new WriteResult.Ended(processor(entry, batch, wantsOutcome).apply(command, entry))
-        : new WriteResult.KeyNotInShard();
-  }
-
-  /** Moves the shard's time on to the entry. */
-  private CommandProcessor processor(Entry entry, Batch batch, boolean wantsOutcome) {
     advanceStamp(entry);
-    return new CommandProcessor(
-        versionedValues, requestTables, counters.stampMillis(), batch, wantsOutcome);
+    var commands =
+        new CommandProcessor(
+            versionedValues, requestTables, counters.stampMillis(), batch, wantsOutcome);
+    return new WriteResult.Ended(
+        new LockingProcessor(commands, transactions, expiryIndex, state.orElseThrow().range())
+            .apply(proposal, entry));
   }
 
-  private boolean serves(Command command) {
-    return state.isPresent() && state.get().serves(PartitionKey.hash(command.key()));
+  private boolean serves(Proposal proposal) {
+    return state.isPresent() && state.get().serves(proposal.hash());
   }
 
   private void advanceStamp(Entry entry) {

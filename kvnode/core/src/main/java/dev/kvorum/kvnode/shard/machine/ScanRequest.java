@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
@@ -100,5 +101,30 @@ public record ScanRequest(
           keys.openEnded() ? Optional.empty() : Optional.of(new KeyRange(keys.end(), range.end()));
       case REVERSE -> Optional.of(after(folder));
     };
+  }
+
+  public WireBuffer encode(WireBuffer out, boolean withProjection) {
+    out.range(range).u8(direction == Direction.FORWARD ? 0 : 1);
+    out.consistency(consistency).u32(rowsMax).u32(bytesMax);
+    if (withProjection) {
+      out.u8(projection.content() == Projection.Content.VALUES ? 1 : 0);
+      out.u32(projection.prefixBytes()).bytes(projection.delimiter());
+    }
+    return out;
+  }
+
+  public static ScanRequest decode(ByteBuffer in, boolean hasProjection) {
+    return new ScanRequest(
+        WireBuffer.range(in),
+        WireBuffer.direction(in),
+        WireBuffer.consistency(in),
+        in.getInt(),
+        in.getInt(),
+        hasProjection
+            ? new Projection(
+                WireBuffer.flag(in) ? Projection.Content.VALUES : Projection.Content.SIZES,
+                in.getInt(),
+                WireBuffer.bytes(in))
+            : Projection.ALL);
   }
 }

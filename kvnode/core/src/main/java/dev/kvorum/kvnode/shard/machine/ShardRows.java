@@ -1,13 +1,19 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +26,7 @@ public final class ShardRows implements AutoCloseable {
   private final View view;
   private final ShardState shard;
   private final long stampMillis;
+  private final NavigableMap<byte[], List<LockTable.Holder>> locked;
   private final LongSupplier nowMillis;
   private final ScanRequest request;
 
@@ -32,9 +39,16 @@ public final class ShardRows implements AutoCloseable {
 
   /**
    * @param view is closed with this
+   * @param locked the locks in the range, noted after the stamp and before the view
    */
   ShardRows(
-      View view, ShardState shard, long stampMillis, LongSupplier nowMillis, ScanRequest request) {
+      View view,
+      ShardState shard,
+      long stampMillis,
+      NavigableMap<byte[], List<LockTable.Holder>> locked,
+      LongSupplier nowMillis,
+      ScanRequest request) {
+    this.locked = locked;
     this.view = view;
     this.shard = shard;
     this.stampMillis = stampMillis;
@@ -45,6 +59,23 @@ public final class ShardRows implements AutoCloseable {
 
   HashRange covered() {
     return shard.range();
+  }
+
+  /** The first key of a page that has an exclusive lock with one of these tickets. */
+  public Optional<byte[]> firstLocked(ShardScan.Page page, LongPredicate awaited) {
+    if (locked.isEmpty()) {
+      return Optional.empty();
+    }
+    return (request.direction() == Direction.FORWARD ? locked : locked.descendingMap())
+        .entrySet().stream()
+            .filter(entry -> LockTable.isAwaited(entry.getValue(), awaited))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .filter(
+                first ->
+                    page.last()
+                        .map(last -> request.order().compare(first, last) <= 0)
+                        .orElse(true));
   }
 
   /** Moves to the next key, past the rest of a folder; false at the end. */
@@ -60,7 +91,8 @@ public final class ShardRows implements AutoCloseable {
       KeyValue pair = cursor.next();
       key = EngineKeys.userKeyOf(pair.key());
       if (shard.range().contains(PartitionKey.hash(key))
-          && !StoredValue.isExpired(StoredValue.deadlineOf(pair.value()), stampMillis)) {
+          && (!StoredValue.isExpired(StoredValue.deadlineOf(pair.value()), stampMillis)
+              || locked.containsKey(key))) {
         row = decode(pair.value());
         return true;
       }

@@ -2,19 +2,26 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
-import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
- * The state and the keys of a shard at one index of its log, for a backup. It pins files or memory
- * of the engine until it is closed. One thread at a time uses it.
+ * The state and the keys of a shard at one index of its log, for a backup or a snapshot. It pins
+ * files or memory of the engine until it is closed. One thread at a time uses it.
  */
 public final class ShardView implements AutoCloseable {
 
@@ -23,21 +30,88 @@ public final class ShardView implements AutoCloseable {
   private final Counters counters;
   private final long index;
 
-  private ShardView(View view, ShardState state) {
+  private final List<PartitionLocks> locks;
+  private final Map<AttemptId, Outcome.Decided> decisions;
+
+  /** Empty while it isn't known which of the locks are committed. */
+  private volatile Optional<View> committed = Optional.empty();
+
+  private ShardView(View view, ShardState state, TransactionTables tables) {
     this.view = view;
     this.state = state;
     counters = Counters.decode(view.get(EngineKeys.COUNTERS));
     index = view.appliedIndex();
+    locks = tables.locks().all();
+    decisions = Map.copyOf(tables.decisions().decisions());
+    if (openAttempts().isEmpty()) {
+      setCommits(Map.of());
+    }
   }
 
-  /** Empty for a replica that has no state yet. */
-  public static Optional<ShardView> of(Engine engine) {
-    View view = engine.view();
+  /** Empty for a replica that has no state yet. Called between two batches of the machine. */
+  public static Optional<ShardView> of(StateMachine machine) {
+    View view = machine.engine().view();
     Optional<ShardState> state = view.get(EngineKeys.SHARD).map(ShardState::decode);
     if (state.isEmpty()) {
       view.close();
     }
-    return state.map(found -> new ShardView(view, found));
+    return state.map(found -> new ShardView(view, found, machine.transactions().orElseThrow()));
+  }
+
+  /** The attempts that have prepared writes here. The views of their homes know if they commit. */
+  public List<AttemptId> openAttempts() {
+    return locks.stream()
+        .filter(PartitionLocks::hasWrites)
+        .map(PartitionLocks::attempt)
+        .distinct()
+        .toList();
+  }
+
+  /** The tickets of those attempts that this shard has decided. Any thread. */
+  public Map<AttemptId, Tickets> decisionsOf(List<AttemptId> attempts) {
+    Map<AttemptId, Tickets> found = new TreeMap<>();
+    for (AttemptId attempt : attempts) {
+      Optional.ofNullable(decisions.get(attempt))
+          .ifPresent(decided -> found.put(attempt, decided.tickets()));
+    }
+    return found;
+  }
+
+  /**
+   * From now on the rows have the prepared writes with these tickets, and no others. Any thread.
+   */
+  public void setCommits(Map<AttemptId, Tickets> commits) {
+    committed = Optional.of(CommittedView.of(view, locks, commits, counters.stampMillis()));
+  }
+
+  /** Whether rows can be read: there are no open attempts, or their commits are set. */
+  public boolean isReadable() {
+    return committed.isPresent();
+  }
+
+  /** The keys that some attempts are to write. */
+  public List<byte[]> writtenKeys(Predicate<AttemptId> attempts) {
+    return locks.stream()
+        .filter(each -> attempts.test(each.attempt()))
+        .flatMap(each -> each.keys().stream())
+        .filter(LockedKey::isExclusive)
+        .map(LockedKey::key)
+        .toList();
+  }
+
+  /** One page of a range, as a scan of the shard would have read it at the view's moment. */
+  public ShardScan scan(ScanRequest request) {
+    long stamp = counters.stampMillis();
+    try (var rows =
+        new ShardRows(
+            committed.orElseThrow(),
+            state,
+            stamp,
+            new TreeMap<>(Arrays::compareUnsigned),
+            () -> stamp,
+            request)) {
+      return RowMerge.page(List.of(rows), request, _ -> true);
+    }
   }
 
   public ShardState state() {
@@ -75,7 +149,9 @@ public final class ShardView implements AutoCloseable {
     List<BackupRow> rows = new ArrayList<>();
     long bytes = 0;
     try (Cursor pairs =
-        view.scan(EngineKeys.data(new KeyRange(from, new byte[0])), Direction.FORWARD)) {
+        committed
+            .orElseThrow()
+            .scan(EngineKeys.data(new KeyRange(from, new byte[0])), Direction.FORWARD)) {
       while (pairs.hasNext()) {
         KeyValue pair = pairs.next();
         byte[] key = EngineKeys.userKeyOf(pair.key());

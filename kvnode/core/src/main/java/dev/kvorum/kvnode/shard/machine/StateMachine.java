@@ -104,6 +104,16 @@ public interface StateMachine {
     return Footprint.NONE;
   }
 
+  /** The last version that the engine has for certain; 0 without versions. Thread-safe. */
+  default long version() {
+    return 0;
+  }
+
+  /** Only a shard with keys and a leader has them. Thread-safe. */
+  default Optional<TransactionTables> transactions() {
+    return Optional.empty();
+  }
+
   /** How many expired keys this machine has removed. Thread-safe. */
   long expiredKeys();
 

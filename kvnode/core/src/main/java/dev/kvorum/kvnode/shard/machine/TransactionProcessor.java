@@ -4,111 +4,132 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.Transaction.Op;
+import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Applies transactions. All replicas look at every key before the first write, and so come to the
- * same outcome; only the one whose client waits keeps values for it.
+ * Judges and applies the operations of a transaction in one shard. All replicas look at every key
+ * before the first write, and so come to the same outcome.
+ *
+ * @param nowMillis the stamp of the entry
+ * @param wantsReads whether a client waits for the values of gets
  */
-final class TransactionProcessor {
-
+record TransactionProcessor(VersionedValues values, long nowMillis, boolean wantsReads) {
   /**
-   * For the values that the keys have before the transaction: one of the largest, with its version
-   * and deadline. Otherwise a small command makes all replicas rewrite more than their memory.
+   * The outcomes as far as they are known before the first write.
+   *
+   * @param stored what the key of each operation has, unless one has failed
    */
-  private static final int VALUE_BYTES_MAX = (1 << 20) + (16 << 10);
-
-  private final VersionedValues values;
-
-  TransactionProcessor(VersionedValues values) {
-    this.values = values;
+  record Judged(List<Outcome> outcomes, List<Optional<byte[]>> stored) {
+    boolean holds() {
+      return outcomes.stream().noneMatch(TransactionProcessor::isFailure);
+    }
   }
 
-  /**
-   * @param nowMillis the stamp of the transaction's entry
-   * @param wantsOutcome whether a client waits for the outcome
-   */
-  Outcome.OfTransaction apply(
-      Transaction transaction, long nowMillis, Batch batch, boolean wantsOutcome) {
+  Outcome.OfTransaction apply(Transaction transaction, Batch batch) {
     List<Op> operations = transaction.operations();
-    List<Optional<byte[]>> stored = new ArrayList<>(operations.size());
-    List<Outcome> outcomes = judge(operations, stored, nowMillis, wantsOutcome);
+    return apply(
+        TransactionPart.whole(operations),
+        Transaction.VALUE_BYTES_MAX,
+        Collections.nCopies(operations.size(), Outcome.NOT_DONE),
+        batch);
+  }
+
+  Outcome.OfTransaction apply(TransactionStep.Decide decide, Batch batch) {
+    return apply(decide.part(), decide.readBytesMax(), decide.others(), batch);
+  }
+
+  private Outcome.OfTransaction apply(
+      TransactionPart part, int readBytesMax, List<Outcome> others, Batch batch) {
+    Judged judged = judge(part.operations(), readBytesMax);
+    List<Outcome> outcomes = new ArrayList<>(others);
+    part.place(judged.outcomes(), outcomes);
     if (outcomes.stream().anyMatch(TransactionProcessor::isFailure)) {
-      outcomes.replaceAll(each -> each instanceof Outcome.ConditionHeld ? Outcome.NOT_DONE : each);
-      return new Outcome.NotCommitted(outcomes);
+      return notCommitted(part, outcomes);
     }
-    for (int i = 0; i < operations.size(); i++) {
-      if (operations.get(i) instanceof Command.Write write) {
-        outcomes.set(i, values.apply(write, stored.get(i), nowMillis, batch));
+    for (int i = 0; i < part.operations().size(); i++) {
+      if (part.operations().get(i) instanceof Command.Write write) {
+        outcomes.set(
+            part.positions().get(i), values.apply(write, judged.stored().get(i), nowMillis, batch));
       }
     }
     return new Outcome.Committed(outcomes);
   }
 
-  /** The first outcome of a repeated transaction, with what its keys have now. */
-  Outcome.OfTransaction repeat(
-      Transaction transaction, Outcome.OfTransaction first, long nowMillis, boolean wantsOutcome) {
-    if (!wantsOutcome) {
-      return first;
+  /** Keeps the first failure, and the gets of this part. */
+  private static Outcome.NotCommitted notCommitted(TransactionPart part, List<Outcome> outcomes) {
+    List<Outcome> kept = new ArrayList<>(Collections.nCopies(outcomes.size(), Outcome.NOT_DONE));
+    int first = 0;
+    while (!isFailure(outcomes.get(first))) {
+      first++;
     }
+    kept.set(first, outcomes.get(first));
+    for (int i = 0; i < part.operations().size(); i++) {
+      if (part.operations().get(i) instanceof Transaction.Get) {
+        kept.set(part.positions().get(i), outcomes.get(part.positions().get(i)));
+      }
+    }
+    return new Outcome.NotCommitted(kept);
+  }
+
+  /** The first outcome of a repeated transaction, with what the keys of a part have now. */
+  Outcome.OfTransaction repeat(
+      TransactionPart part, int readBytesMax, Outcome.OfTransaction first) {
     List<Outcome> outcomes = new ArrayList<>(first.operations());
-    var room = new Room();
-    for (int i = 0; i < outcomes.size(); i++) {
+    var room = new Room(readBytesMax);
+    for (int i = 0; i < part.operations().size(); i++) {
+      int position = part.positions().get(i);
       // One that was too large has failed the batch, which its repeat says, too.
-      if (transaction.operations().get(i) instanceof Transaction.Get get
-          && outcomes.get(i) instanceof Outcome.NotDone) {
-        outcomes.set(i, judge(get, find(get.key(), nowMillis), room, nowMillis, true));
+      if (part.operations().get(i) instanceof Transaction.Get get
+          && outcomes.get(position) instanceof Outcome.NotDone) {
+        outcomes.set(position, judge(get, find(get.key()), room));
       }
     }
     return first.with(outcomes);
   }
 
-  /**
-   * The outcomes as far as they are known before the first write. After the first failure only
-   * reads go on.
-   *
-   * @param stored gets what the keys have, unless an operation fails
-   */
-  private List<Outcome> judge(
-      List<Op> operations, List<Optional<byte[]>> stored, long nowMillis, boolean wantsOutcome) {
+  /** After the first failure only reads go on. */
+  Judged judge(List<Op> operations, int readBytesMax) {
     List<Outcome> outcomes = new ArrayList<>(operations.size());
-    var room = new Room();
+    List<Optional<byte[]>> stored = new ArrayList<>(operations.size());
+    var room = new Room(readBytesMax);
     boolean failed = false;
     for (Op operation : operations) {
       if (failed && !(operation instanceof Transaction.Get)) {
         outcomes.add(Outcome.NOT_DONE);
         continue;
       }
-      stored.add(find(operation.key(), nowMillis));
-      Outcome outcome = judge(operation, stored.getLast(), room, nowMillis, wantsOutcome);
+      stored.add(find(operation.key()));
+      Outcome outcome = judge(operation, stored.getLast(), room);
       failed |= isFailure(outcome);
       outcomes.add(outcome);
     }
-    return outcomes;
+    return new Judged(outcomes, stored);
   }
 
   /**
    * The stored value of a key. Of an expired value, which takes no {@link Room}, only the deadline
    * is kept.
    */
-  private Optional<byte[]> find(byte[] key, long nowMillis) {
+  private Optional<byte[]> find(byte[] key) {
     return values
         .find(EngineKeys.data(key))
         .map(
             stored ->
-                StoredValue.isExpired(StoredValue.deadlineOf(stored), nowMillis)
+                values.isExpired(key, stored, nowMillis)
                     ? StoredValue.withoutValue(stored)
                     : stored);
   }
 
-  private static Outcome judge(
-      Op operation, Optional<byte[]> stored, Room room, long nowMillis, boolean wantsOutcome) {
-    Optional<byte[]> live = VersionedValues.live(stored, nowMillis);
-    if (!room.take(live)) {
+  private Outcome judge(Op operation, Optional<byte[]> stored, Room room) {
+    Optional<byte[]> live = values.live(operation.key(), stored, nowMillis);
+    if (!room.take(operation, live)) {
       return new Outcome.ValuesTooLarge();
     }
     OptionalLong current = VersionedValues.version(live);
@@ -121,7 +142,7 @@ final class TransactionProcessor {
           failed.outcome();
       case Command.Write _ -> Outcome.NOT_DONE;
       case Transaction.Check _ -> new Outcome.ConditionHeld(current);
-      case Transaction.Get _ -> wantsOutcome ? found(live, nowMillis) : Outcome.NOT_DONE;
+      case Transaction.Get _ -> wantsReads ? found(live) : Outcome.NOT_DONE;
     };
   }
 
@@ -135,7 +156,7 @@ final class TransactionProcessor {
     };
   }
 
-  private static Outcome found(Optional<byte[]> live, long nowMillis) {
+  private Outcome found(Optional<byte[]> live) {
     if (live.isEmpty()) {
       return new Outcome.Missing(OptionalLong.empty());
     }
@@ -151,16 +172,24 @@ final class TransactionProcessor {
         || outcome instanceof Outcome.OutOfRange;
   }
 
-  /** The remainder of {@link #VALUE_BYTES_MAX}. */
+  /** The remainders of {@link Transaction#VALUE_BYTES_MAX}: for all values, and for gets. */
   private static final class Room {
+    private int bytes = Transaction.VALUE_BYTES_MAX;
+    private int readBytes;
 
-    private int bytes = VALUE_BYTES_MAX;
+    Room(int readBytesMax) {
+      readBytes = readBytesMax;
+    }
 
-    boolean take(Optional<byte[]> value) {
+    boolean take(Op operation, Optional<byte[]> value) {
       int wanted = value.map(found -> found.length).orElse(0);
-      boolean fits = wanted <= bytes;
-      bytes -= fits ? wanted : 0;
-      return fits;
+      int read = operation instanceof Transaction.Get ? wanted : 0;
+      if (wanted > bytes || read > Math.max(0, readBytes)) {
+        return false;
+      }
+      bytes -= wanted;
+      readBytes -= read;
+      return true;
     }
   }
 }

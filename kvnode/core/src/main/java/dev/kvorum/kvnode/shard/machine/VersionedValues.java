@@ -27,6 +27,7 @@ final class VersionedValues {
 
   private final Engine engine;
   private final ChangeIndex changes;
+  private final LockTable locks;
   private final LongSupplier nextVersion;
 
   /** The values that the current batch has written, encoded; empty for a deleted key. */
@@ -43,7 +44,8 @@ final class VersionedValues {
   /**
    * @param nextVersion returns a new version at each call
    */
-  VersionedValues(Engine engine, ChangeIndex changes, LongSupplier nextVersion) {
+  VersionedValues(Engine engine, ChangeIndex changes, LockTable locks, LongSupplier nextVersion) {
+    this.locks = locks;
     this.engine = engine;
     this.changes = changes;
     this.nextVersion = nextVersion;
@@ -84,7 +86,7 @@ final class VersionedValues {
    */
   Outcome.OfWrite apply(
       Command.Write command, Optional<byte[]> stored, long nowMillis, Batch batch) {
-    Optional<byte[]> live = live(stored, nowMillis);
+    Optional<byte[]> live = live(command.key(), stored, nowMillis);
     OptionalLong current = version(live);
     if (!holds(command.condition(), current)) {
       return new Outcome.PreconditionFailed(current);
@@ -135,9 +137,13 @@ final class VersionedValues {
   }
 
   private long deadlineAfter(Command.Add add, Optional<byte[]> live, long nowMillis) {
-    return live.isPresent() && !getsTtl(add, live)
+    return keepsDeadline(add, live)
         ? StoredValue.deadlineOf(live.get())
         : deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
+  }
+
+  static boolean keepsDeadline(Command.Add add, Optional<byte[]> live) {
+    return live.isPresent() && !getsTtl(add, live);
   }
 
   /** Whether the add gives a living key its first deadline. */
@@ -145,6 +151,54 @@ final class VersionedValues {
     return add.ttlIfNone()
         && live.isPresent()
         && StoredValue.deadlineOf(live.get()) == StoredValue.NEVER;
+  }
+
+  /** Takes some versions, and returns the first. */
+  long reserveVersions(long count) {
+    long first = nextVersion.getAsLong();
+    for (long taken = 1; taken < count; taken++) {
+      nextVersion.getAsLong();
+    }
+    return first;
+  }
+
+  /**
+   * @param stored what {@link #find} returns for the key of a write whose condition holds
+   */
+  PreparedWrite prepare(
+      Command.Write write, Optional<byte[]> stored, long version, long nowMillis) {
+    return PreparedWrite.of(
+        write, live(write.key(), stored, nowMillis), version, defaultTtlMillis, nowMillis);
+  }
+
+  /**
+   * Applies a prepared write. Its change gets a new version, as a watch may have passed the
+   * reserved one (safety rule T10).
+   */
+  void commit(LockedKey lock, long nowMillis, Batch batch) {
+    if (!lock.isExclusive()) {
+      return;
+    }
+    byte[] key = lock.key();
+    Optional<byte[]> stored = find(EngineKeys.data(key));
+    switch (lock.intent()) {
+      case PUT -> {
+        long deadline = lock.deadline(stored, nowMillis);
+        long indexed = index(key, deadline, stored, nowMillis, batch);
+        var row =
+            new ChangedRow(KeyChange.Type.PUT, nowMillis, OptionalLong.of(lock.version()), key);
+        changes.add(row, nextVersion.getAsLong(), batch);
+        write(key, new StoredValue(lock.version(), deadline, indexed, lock.value()), batch);
+      }
+      case DELETE -> {
+        index(key, StoredValue.NEVER, stored, nowMillis, batch);
+        delete(key, KeyChange.Type.DELETE, nowMillis, batch);
+      }
+      case TOUCH ->
+          setDeadline(
+              key, stored.orElseThrow(), lock.deadline(stored, nowMillis), nowMillis, batch);
+      case READ -> {}
+    }
   }
 
   /** Value and version stay. */
@@ -165,7 +219,7 @@ final class VersionedValues {
   /** Returns the version of the change. */
   private long changed(byte[] key, KeyChange.Type type, long nowMillis, Batch batch) {
     long version = nextVersion.getAsLong();
-    changes.add(key, version, type, nowMillis, batch);
+    changes.add(new ChangedRow(type, nowMillis, OptionalLong.empty(), key), version, batch);
     return version;
   }
 
@@ -190,7 +244,7 @@ final class VersionedValues {
     return put.ttlMillis().orElse(defaultTtlMillis);
   }
 
-  private static long deadline(long ttlMillis, long nowMillis) {
+  static long deadline(long ttlMillis, long nowMillis) {
     return ttlMillis == 0 ? StoredValue.NEVER : nowMillis + ttlMillis;
   }
 
@@ -247,8 +301,21 @@ final class VersionedValues {
   }
 
   /** Empty if the key has expired. */
-  static Optional<byte[]> live(Optional<byte[]> stored, long nowMillis) {
-    return stored.filter(bytes -> !StoredValue.isExpired(StoredValue.deadlineOf(bytes), nowMillis));
+  Optional<byte[]> live(byte[] key, Optional<byte[]> stored, long nowMillis) {
+    return stored.filter(bytes -> !isExpired(key, bytes, nowMillis));
+  }
+
+  /** A locked key doesn't expire (safety rule T8). */
+  boolean isExpired(byte[] key, byte[] stored, long nowMillis) {
+    return StoredValue.isExpired(StoredValue.deadlineOf(stored), nowMillis) && !locks.isLocked(key);
+  }
+
+  /** Whether a key is stored and its deadline has passed. */
+  boolean isOverdue(byte[] key, long nowMillis) {
+    return mayHaveRows
+        && find(EngineKeys.data(key))
+            .filter(stored -> StoredValue.isExpired(StoredValue.deadlineOf(stored), nowMillis))
+            .isPresent();
   }
 
   static OptionalLong version(Optional<byte[]> live) {

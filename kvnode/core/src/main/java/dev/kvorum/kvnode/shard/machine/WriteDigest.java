@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -13,6 +15,15 @@ import java.security.MessageDigest;
  * the same whether the write has an entry of its own or is one of a group.
  */
 record WriteDigest(long high, long low) {
+  static WriteDigest of(byte[] bytes) {
+    ByteBuffer digest = ByteBuffer.wrap(bytes);
+    return new WriteDigest(digest.getLong(), digest.getLong());
+  }
+
+  byte[] bytes() {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
+  }
+
   /** Computes one digest after the other, on one thread. */
   static final class Hasher {
     private static final int TRANSACTION = 0;
@@ -20,17 +31,20 @@ record WriteDigest(long high, long low) {
     private final MessageDigest sha256 = Sha256.newDigest();
     private final WireBuffer buffer = new WireBuffer();
 
-    WriteDigest of(Command command) {
+    WriteDigest of(Proposal command) {
       switch (command) {
+        case TransactionStep.Decide decide -> {
+          return WriteDigest.of(decide.digest());
+        }
         case Command.Write write -> update(write);
         case Transaction transaction -> {
           buffer.u8(TRANSACTION);
           transaction.operations().forEach(this::update);
         }
-        case WriteGroup _ -> throw new Invariant.Broken("each write of a group has its own digest");
+        case WriteGroup _, TransactionStep _ ->
+            throw new Invariant.Broken("only writes and transactions have a digest");
       }
-      ByteBuffer digest = ByteBuffer.wrap(sha256.digest());
-      return new WriteDigest(digest.getLong(), digest.getLong());
+      return WriteDigest.of(sha256.digest());
     }
 
     private void update(Transaction.Op operation) {

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -45,7 +45,7 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
   }
 
   /** Whether a request may have so many writes, and no more operations than one transaction. */
-  boolean hasRoomFor(List<? extends Command> added) {
+  boolean hasRoomFor(List<? extends Proposal> added) {
     return writes.size() + added.size() <= WriterRequest.WRITES_MAX
         && operations() + operationsOf(added) <= Transaction.OPERATIONS_MAX;
   }
@@ -59,10 +59,10 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
     return count;
   }
 
-  static int operationsOf(List<? extends Command> writes) {
+  static int operationsOf(List<? extends Proposal> writes) {
     int count = 0;
-    for (Command write : writes) {
-      count += write instanceof Transaction transaction ? transaction.operations().size() : 1;
+    for (Proposal write : writes) {
+      count += write.operationCount();
     }
     return count;
   }

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import java.util.Comparator;
@@ -62,12 +62,12 @@ final class WriterTable {
         .filter(record -> record.sequence() == request.sequence());
   }
 
-  WriteDigest digestOf(Command write) {
+  WriteDigest digestOf(Proposal write) {
     return hasher.of(write);
   }
 
   /** Those writes of a request that would be applied now. */
-  List<? extends Command> newWrites(WriterRequest request, List<? extends Command> writes) {
+  List<? extends Proposal> newWrites(WriterRequest request, List<? extends Proposal> writes) {
     Optional<WriterRecord> record = find(request);
     if (record.isEmpty()) {
       return isSuperseded(request) ? List.of() : writes;
@@ -78,7 +78,7 @@ final class WriterTable {
   }
 
   /** How much the table grows by the {@link #newWrites} of a request. */
-  long addedBytes(WriterRequest request, List<? extends Command> newWrites) {
+  long addedBytes(WriterRequest request, List<? extends Proposal> newWrites) {
     long bytes = WriterRecord.OPERATION_BYTES * WriterRecord.operationsOf(newWrites);
     WriterRecord before = oldestFirst.get(request.writer());
     if (before == null) {

@@ -16,6 +16,16 @@ public interface Clock {
     LockSupport.parkNanos(blocker, nanos);
   }
 
+  /** Waits for the whole time, though a late reply may unpark the thread. */
+  default void sleepNanos(Object blocker, long nanos) {
+    long until = nanos() + nanos;
+    for (long left = nanos;
+        left > 0 && !Thread.currentThread().isInterrupted();
+        left = until - nanos()) {
+      parkNanos(blocker, left);
+    }
+  }
+
   Clock SYSTEM =
       new Clock() {
         @Override

@@ -13,6 +13,9 @@ public sealed interface HoldResult {
    */
   record Held(ShardView view, long term, long stampMillis) implements HoldResult {}
 
-  /** The replica doesn't lead, or holds for another cut, or the hold has ended without a view. */
+  /** The leader holds for another cut, or rests after a snapshot. */
+  record Busy() implements HoldResult {}
+
+  /** The replica doesn't lead, or the hold has ended without a view. */
   record Refused(String why) implements HoldResult {}
 }

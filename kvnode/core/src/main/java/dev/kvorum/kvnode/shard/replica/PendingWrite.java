@@ -5,7 +5,9 @@ import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -27,17 +29,18 @@ public final class PendingWrite implements ReplicaInput {
     USED,
     FREED;
 
-    public static DiskSpace of(Command command) {
-      return switch (command) {
+    public static DiskSpace of(Proposal proposal) {
+      return switch (proposal) {
         case Command.Put _, Command.Touch _, Command.Add _ -> USED;
         case Command.Delete _ -> FREED;
-        case Transaction transaction ->
-            transaction.operations().stream().allMatch(Command.Delete.class::isInstance)
-                ? FREED
-                : USED;
-        case WriteGroup group ->
-            group.writes().stream().allMatch(Command.Delete.class::isInstance) ? FREED : USED;
+        case Transaction transaction -> of(transaction.operations());
+        case WriteGroup group -> of(group.writes());
+        case TransactionStep step -> of(step.operations()); // a commit is never refused
       };
+    }
+
+    private static DiskSpace of(List<? extends Transaction.Op> operations) {
+      return operations.stream().allMatch(Command.Delete.class::isInstance) ? FREED : USED;
     }
   }
 
@@ -97,6 +100,12 @@ public final class PendingWrite implements ReplicaInput {
     Consumer<WriteResult> report = _ -> stages.accept(timed.end(clock.nanos()));
     return new PendingWrite(
         kind, command, diskSpace, deadlineNanos, report.andThen(end), Optional.of(timed));
+  }
+
+  /** A copy that runs an action before its callback. */
+  PendingWrite whenEnded(Runnable action) {
+    Consumer<WriteResult> first = _ -> action.run();
+    return new PendingWrite(kind, command, diskSpace, deadlineNanos, first.andThen(end), trace);
   }
 
   Optional<WriteTrace> trace() {

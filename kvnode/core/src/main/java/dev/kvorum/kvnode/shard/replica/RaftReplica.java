@@ -231,8 +231,8 @@ public final class RaftReplica {
    * Holds the writes of this leader for a cut, and answers with a view. The answer comes on the
    * replica thread; a replica that has ended gives none.
    */
-  public void holdWrites(long cut, Consumer<HoldResult> answer) {
-    inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.begin(cut, answer, now)));
+  public void holdWrites(long cut, WriteHold.Purpose purpose, Consumer<HoldResult> answer) {
+    inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.begin(cut, purpose, answer, now)));
   }
 
   /**
@@ -242,6 +242,11 @@ public final class RaftReplica {
    */
   public void confirmHold(long cut, long term, Consumer<OptionalLong> answer) {
     inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.confirm(cut, term, answer, now)));
+  }
+
+  /** Whether this leader rests after its last hold for a snapshot. */
+  public boolean refusesSnapshots() {
+    return driver.refusesSnapshots();
   }
 
   /** Ends the hold of a cut that is void. */

@@ -41,6 +41,7 @@ final class ReplicaDriver {
   private final Proposals proposals;
   private final PendingReads reads;
   private final WriteHold hold;
+  private final LockQueue lockQueue;
   private final ReplicaEvents events;
   private final ChangeWaiters changeWaiters;
 
@@ -85,6 +86,7 @@ final class ReplicaDriver {
     proposals = new Proposals(options, context, machine, core, traced);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
     hold = new WriteHold(core, machine, proposals, reads, context.limits().queuedMax());
+    lockQueue = new LockQueue(machine, core, hold, context.limits().queuedMax());
     lastTick = now;
     nextRoundTrips = now;
     published = new PublishedState(core.status());
@@ -115,6 +117,11 @@ final class ReplicaDriver {
     return proposals.forwarded();
   }
 
+  /** Thread-safe. */
+  boolean refusesSnapshots() {
+    return hold.refusesSnapshots(context.clock().nanos());
+  }
+
   /** The state was at least as new as this moment. Thread-safe. */
   long freshAsOfNanos() {
     return reads.freshAsOfNanos();
@@ -138,6 +145,7 @@ final class ReplicaDriver {
       turn.removeFirst();
     }
     hold.endIfBroken(now);
+    lockQueue.release(now);
     if (inbox.takeProbe()) {
       reads.probe();
     }
@@ -181,7 +189,7 @@ final class ReplicaDriver {
     reads.applied(core.applied());
     hold.takeViewIfApplied();
     publishPending();
-    if (applier.canApply()) { // otherwise a tick checks again
+    if (applier.canApply() || lockQueue.isDue()) { // otherwise a tick checks again
       inbox.wake();
     }
   }
@@ -235,6 +243,7 @@ final class ReplicaDriver {
     turn.forEach(inbox::put); // of a turn that damage has cut short; the closed inbox refuses them
     turn.clear();
     changeWaiters.close();
+    lockQueue.endAll();
     hold.endAll();
     proposals.endAll();
     reads.endAll();
@@ -256,7 +265,7 @@ final class ReplicaDriver {
       case PendingWrite write -> {
         inbox.requestTaken();
         if (admission.admits(write, core, now)) {
-          hold.take(write, now);
+          lockQueue.take(write, now);
         } else {
           write.end(new Outcome.Busy());
         }
@@ -369,6 +378,7 @@ final class ReplicaDriver {
     }
     lastTick = now;
     proposals.tick(now);
+    lockQueue.expire(now);
     if (core.leads()) {
       published.stamp(Math.abs(proposals.stamp()), now);
     }
@@ -402,7 +412,7 @@ final class ReplicaDriver {
   }
 
   private void publishPending() {
-    published.pending(proposals.size() + reads.size() + hold.size());
+    published.pending(proposals.size() + reads.size() + hold.size() + lockQueue.size());
   }
 
   private void publishStatus() {

@@ -23,7 +23,9 @@ public record Stage(Kind kind, long startNanos, long endNanos, long remoteNanos,
     APPLY,
     READ_INDEX,
     ENGINE,
-    ROUND;
+    ROUND,
+    PREPARE,
+    LOCK;
 
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -24,6 +24,17 @@ public final class WriteHold {
 
   private static final long ROUND_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
+  /**
+   * After a hold for a snapshot, a leader takes none for so many times as long (safety rule B14).
+   */
+  private static final int REST_FACTOR = 32;
+
+  /** What a cut is made for. */
+  public enum Purpose {
+    BACKUP,
+    SNAPSHOT
+  }
+
   private final RaftCore core;
   private final StateMachine machine;
   private final Proposals proposals;
@@ -33,13 +44,16 @@ public final class WriteHold {
   private @Nullable Hold hold;
   private long sinceNanos;
 
+  /** No hold for a snapshot begins before this time. */
+  private volatile OptionalLong restUntilNanos = OptionalLong.empty();
+
   /** Waits for the view of the current hold. */
   private Optional<Consumer<HoldResult>> unanswered = Optional.empty();
 
   /**
    * @param lastIndex of the log, which has an entry of the leader's own term by then
    */
-  private record Hold(long cut, long term, long lastIndex, long stampMillis) {}
+  private record Hold(long cut, Purpose purpose, long term, long lastIndex, long stampMillis) {}
 
   WriteHold(
       RaftCore core, StateMachine machine, Proposals proposals, PendingReads reads, int queuedMax) {
@@ -70,13 +84,18 @@ public final class WriteHold {
     }
   }
 
-  void begin(long cut, Consumer<HoldResult> answer, long now) {
+  /** Thread-safe. */
+  boolean refusesSnapshots(long now) {
+    return restUntilNanos.stream().anyMatch(until -> now - until < 0);
+  }
+
+  void begin(long cut, Purpose purpose, Consumer<HoldResult> answer, long now) {
     if (!core.acceptsProposals()) {
       answer.accept(new HoldResult.Refused("its leader has just changed"));
-    } else if (hold != null) {
-      answer.accept(new HoldResult.Refused("its leader holds writes for another cut"));
+    } else if (hold != null || purpose == Purpose.SNAPSHOT && refusesSnapshots(now)) {
+      answer.accept(new HoldResult.Busy());
     } else {
-      hold = new Hold(cut, core.term(), core.status().last(), Math.abs(proposals.stamp()));
+      hold = new Hold(cut, purpose, core.term(), core.status().last(), Math.abs(proposals.stamp()));
       sinceNanos = now;
       unanswered = Optional.of(answer);
       takeViewIfApplied();
@@ -91,7 +110,7 @@ public final class WriteHold {
         && leadsIn(current.term())
         && core.applied() >= current.lastIndex()) {
       answer(
-          ShardView.of(machine.engine())
+          ShardView.of(machine)
               .<HoldResult>map(
                   view -> new HoldResult.Held(view, current.term(), current.stampMillis()))
               .orElseGet(() -> new HoldResult.Refused("its replica has no state yet")));
@@ -151,6 +170,9 @@ public final class WriteHold {
   }
 
   private void end(long now) {
+    if (hold != null && hold.purpose() == Purpose.SNAPSHOT) {
+      restUntilNanos = OptionalLong.of(now + REST_FACTOR * Math.min(now - sinceNanos, NANOS_MAX));
+    }
     hold = null;
     answer(new HoldResult.Refused("its leader has changed, or didn't apply its log in time"));
     for (PendingWrite write = waiting.poll(); write != null; write = waiting.poll()) {

@@ -63,11 +63,13 @@ public interface KeyValueStore {
         read(keyspace, group.keys().getFirst(), Consistency.LINEARIZABLE, deadlineNanos));
   }
 
-  /**
-   * One page of a range. Each page is linearizable for each shard, but several pages are no
-   * snapshot.
-   */
+  /** One page of a range. Each page is linearizable for each key, and is no snapshot. */
   ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos);
+
+  /** The caller closes it. */
+  default Snapshot snapshot(String keyspace) {
+    return (_, _) -> new ScanResult.Refused(new Outcome.NeedsRaft(keyspace));
+  }
 
   /**
    * The next changes after some positions, from the shard of their first hash. Waits until there is

@@ -8,9 +8,13 @@ import dev.kvorum.kvnode.shard.machine.ShardRows;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +31,14 @@ final class LocalScan {
   private final List<LocalShard> shards;
   private final long deadlineNanos;
   private final ReadPermissions permissions;
+
+  /** A locked key in the page that was read last. */
+  private volatile Optional<LockedRow> locked = Optional.empty();
+
+  /** By shard, once the page has met a lock. */
+  private final Map<LocalShard, LockWait> waits = new HashMap<>();
+
+  private record LockedRow(LocalShard shard, byte[] key) {}
 
   /**
    * @param shards at least one
@@ -54,6 +66,7 @@ final class LocalScan {
 
   /** The page ends early if the memory is short. */
   ShardScan read(ScanRequest request, ScanMemory.Reservation memory) {
+    long usedBytes = memory.usedBytes();
     Supplier<Optional<ShardScan>> read =
         () ->
             permissions
@@ -71,11 +84,38 @@ final class LocalScan {
     } else {
       page = local.scanBatcher().read(permissions, deadlineNanos, read);
     }
-    // A lease or a bound has run out meanwhile; a read index doesn't.
-    return page.orElseGet(
-        () ->
-            new LocalScan(local, threads, shards, Consistency.LINEARIZABLE, deadlineNanos)
-                .read(request.with(Consistency.LINEARIZABLE), memory));
+    if (page.isPresent() && locked.isEmpty()) {
+      return page.get();
+    }
+    if (request.consistency() instanceof Consistency.Linearizable) {
+      return readWhenFree(request, memory, usedBytes);
+    }
+    // A lease or a bound has run out meanwhile, or would while it waits; a read index doesn't.
+    memory.dropTo(usedBytes);
+    return new LocalScan(local, threads, shards, Consistency.LINEARIZABLE, deadlineNanos)
+        .read(request.with(Consistency.LINEARIZABLE), memory);
+  }
+
+  /** Waits for one locked key of the page after the other, and reads the page again. */
+  private ShardScan readWhenFree(
+      ScanRequest request, ScanMemory.Reservation memory, long usedBytes) {
+    shards.forEach(shard -> waits.put(shard, new LockWait(shard, local.clock(), deadlineNanos)));
+    while (true) {
+      LockedRow row = locked.orElseThrow();
+      memory.dropTo(usedBytes);
+      Optional<Outcome.Refusal> refusal =
+          Objects.requireNonNull(waits.get(row.shard())).await(row.key());
+      if (refusal.isPresent()) {
+        return refusal.get() instanceof Outcome.NoLeader
+            ? new ShardScan.Unavailable(List.of(row.shard().replica().shard()))
+            : new ShardScan.Refused(refusal.get());
+      }
+      locked = Optional.empty();
+      ShardScan page = readAll(request, memory);
+      if (locked.isEmpty()) {
+        return page;
+      }
+    }
   }
 
   /** Empty unless it is known by now that a replica can't answer. */
@@ -138,12 +178,34 @@ final class LocalScan {
     return page;
   }
 
-  private static ShardScan mergeViews(
+  private ShardScan mergeViews(
       List<LocalShard> some, ScanRequest request, ScanMemory.Reservation memory) {
+    List<LocalShard> serving = new ArrayList<>(some.size());
     List<ShardRows> opened = new ArrayList<>(some.size());
     try {
-      some.forEach(shard -> shard.rows(request).ifPresent(opened::add));
-      return RowMerge.page(opened, request, memory::add);
+      for (LocalShard shard : some) {
+        shard
+            .reader()
+            .rows(request)
+            .ifPresent(
+                rows -> {
+                  serving.add(shard);
+                  opened.add(rows);
+                });
+      }
+      ShardScan merged = RowMerge.page(opened, request, memory::add);
+      for (int i = 0; i < opened.size(); i++) {
+        LocalShard shard = serving.get(i);
+        LockWait wait = waits.get(shard);
+        LongPredicate awaited =
+            wait == null ? LocalShard.locksToAwait(request.consistency()) : wait.awaited();
+        Optional<byte[]> key = opened.get(i).firstLocked((ShardScan.Page) merged, awaited);
+        if (key.isPresent()) {
+          locked = Optional.of(new LockedRow(shard, key.get()));
+          return new ShardScan.Refused(new Outcome.Locked());
+        }
+      }
+      return merged;
     } finally {
       opened.forEach(ShardRows::close);
     }

@@ -6,8 +6,6 @@ import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ShardRows;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -29,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** A shard with a replica on this node. */
@@ -59,6 +58,10 @@ public final class LocalShard implements Shard {
 
   RaftReplica replica() {
     return replica;
+  }
+
+  EngineReader reader() {
+    return reader;
   }
 
   /** False for a new replica that waits for its first state, and while a snapshot is installed. */
@@ -96,18 +99,11 @@ public final class LocalShard implements Shard {
             : requestPermission(consistency, deadlineNanos);
     return switch (asked) {
       case ReadPermission.Granted permission -> {
-        long began = trace.isPresent() ? clock.nanos() : 0;
-        ShardRead seen;
-        try {
-          seen =
-              inEngine(() -> reader.find(key, () -> age(permission)), deadlineNanos)
-                  .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
-        } catch (EngineException e) {
-          yield new ShardRead.Answered(outcomeOfFailedRead(e));
-        } finally {
-          if (trace.isPresent()) {
-            trace.get().add(Stage.Kind.ENGINE, began, "");
-          }
+        ShardRead seen = find(key, locksToAwait(consistency), permission, deadlineNanos);
+        if (seen instanceof ShardRead.Answered(Outcome.Locked _)) {
+          yield consistency instanceof Consistency.Linearizable
+              ? findWhenFree(key, deadlineNanos)
+              : read(key, Consistency.LINEARIZABLE, deadlineNanos);
         }
         yield stillHolds(permission) ? seen : read(key, stricter(consistency), deadlineNanos);
       }
@@ -115,10 +111,54 @@ public final class LocalShard implements Shard {
     };
   }
 
+  static LongPredicate locksToAwait(Consistency consistency) {
+    return Consistency.isOfOneReplica(consistency) ? EngineReader.NO_LOCKS : EngineReader.ALL_LOCKS;
+  }
+
+  private ShardRead find(
+      byte[] key, LongPredicate awaited, ReadPermission.Granted permission, long deadlineNanos) {
+    Optional<RequestTrace> trace = RequestTrace.current();
+    long began = trace.isPresent() ? clock.nanos() : 0;
+    try {
+      return inEngine(() -> reader.find(key, awaited, () -> age(permission)), deadlineNanos)
+          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
+    } catch (EngineException e) {
+      return new ShardRead.Answered(outcomeOfFailedRead(e));
+    } finally {
+      if (trace.isPresent()) {
+        trace.get().add(Stage.Kind.ENGINE, began, "");
+      }
+    }
+  }
+
+  /** For a linearizable read that has its permission, and has met a lock. */
+  private ShardRead findWhenFree(byte[] key, long deadlineNanos) {
+    var wait = new LockWait(this, clock, deadlineNanos);
+    while (true) {
+      Optional<Outcome.Refusal> refusal = wait.await(key);
+      if (refusal.isPresent()) {
+        return new ShardRead.Answered(refusal.get());
+      }
+      ShardRead seen = find(key, wait.awaited(), ReadPermission.Proven.UNLIMITED, deadlineNanos);
+      if (!(seen instanceof ShardRead.Answered(Outcome.Locked _))) {
+        return seen;
+      }
+    }
+  }
+
   @Override
   public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
     return switch (requestPermission(Consistency.LINEARIZABLE, deadlineNanos)) {
-      case ReadPermission.Granted _ -> inEngine(group, deadlineNanos);
+      case ReadPermission.Granted _ -> {
+        List<Outcome.OfRead> outcomes = inEngine(group, deadlineNanos);
+        if (outcomes.isEmpty() || !(outcomes.getFirst() instanceof Outcome.Locked)) {
+          yield outcomes;
+        }
+        yield findWhenFree(group.keys().getFirst(), deadlineNanos)
+                instanceof ShardRead.Answered(Outcome.OfRead first)
+            ? List.of(first)
+            : List.of();
+      }
       case ReadPermission.Refused(Outcome.Refusal why) -> List.of(why);
     };
   }
@@ -127,17 +167,15 @@ public final class LocalShard implements Shard {
     BooleanSupplier isOverdue = () -> clock.nanos() - deadlineNanos >= 0;
     try {
       return inEngine(
-              () -> group.read(key -> reader.find(key, OptionalLong::empty), isOverdue),
+              () ->
+                  group.read(
+                      key -> reader.find(key, EngineReader.ALL_LOCKS, OptionalLong::empty),
+                      isOverdue),
               deadlineNanos)
           .orElseGet(() -> List.of(new Outcome.Busy()));
     } catch (EngineException e) {
       return List.of(outcomeOfFailedRead(e));
     }
-  }
-
-  /** The caller must have a permission, and closes the rows. */
-  Optional<ShardRows> rows(ScanRequest request) {
-    return reader.rows(request);
   }
 
   @Override
@@ -224,9 +262,14 @@ public final class LocalShard implements Shard {
     }
   }
 
-  /** Waits until the replica has applied all that was committed when this was called. */
-  void catchUp(long deadlineNanos) {
-    awaitRound(deadlineNanos);
+  /**
+   * Waits until the replica has applied all that was committed when this was called. Returns why
+   * not if it fails.
+   */
+  Optional<Outcome.Refusal> catchUp(long deadlineNanos) {
+    return awaitRound(deadlineNanos) instanceof ReadPermission.Refused(Outcome.Refusal why)
+        ? Optional.of(why)
+        : Optional.empty();
   }
 
   /**

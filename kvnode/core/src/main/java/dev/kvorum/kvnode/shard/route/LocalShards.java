@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -26,6 +27,7 @@ public final class LocalShards {
 
   private final LocalSweeps sweeps;
   private final KnownHealth health = new KnownHealth();
+  private final TransactionStats transactions = new TransactionStats();
   private final ScanMemory scanMemory;
   private final ScanBatcher scanBatcher;
   private final SlowSeeks slowSeeks = new SlowSeeks();
@@ -72,6 +74,17 @@ public final class LocalShards {
     return leaderless.values();
   }
 
+  /** After the replicas have stopped, and before the engines are closed. */
+  public void saveJournals() {
+    for (RaftReplica replica : leaderless.values()) {
+      try {
+        replica.machine().journal().orElseThrow().save(replica.machine().engine());
+      } catch (EngineException e) {
+        e.throwUnlessDamage(); // the other replicas sweep instead
+      }
+    }
+  }
+
   public LocalSweeps sweeps() {
     return sweeps;
   }
@@ -90,6 +103,10 @@ public final class LocalShards {
 
   Clock clock() {
     return clock;
+  }
+
+  public TransactionStats transactions() {
+    return transactions;
   }
 
   public KnownHealth health() {

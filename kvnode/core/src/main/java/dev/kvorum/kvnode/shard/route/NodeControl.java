@@ -16,6 +16,8 @@ public interface NodeControl {
 
   boolean isOnKubernetes();
 
+  TransactionStats transactions();
+
   /**
    * Transfers leadership of a shard to its replica on a node, or to another voter that is caught
    * up. Returns when the transfer has begun.

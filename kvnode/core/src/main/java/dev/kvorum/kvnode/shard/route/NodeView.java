@@ -113,6 +113,11 @@ public final class NodeView implements NodeControl {
   }
 
   @Override
+  public TransactionStats transactions() {
+    return local.transactions();
+  }
+
+  @Override
   public Transfer transferLeadership(long shard, Optional<Long> toNode) {
     Optional<ShardDescriptor> found = map.shard(shard);
     if (found.isEmpty()) {

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
@@ -98,7 +97,7 @@ final class NodeWriters {
     if (command.requestId().isPresent() || !map.allows(FeatureLevel.WRITERS)) {
       return Optional.empty();
     }
-    return map.locate(keyspace, PartitionKey.hash(command.key()))
+    return map.locate(keyspace, command.hash())
         .filter(shard -> replicas.placedHere(shard).isEmpty() && fitsWriter(command))
         .flatMap(shard -> withWriter(shard.id(), send));
   }

@@ -68,7 +68,11 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
             shards.getFirst().keyspace(),
             deadlineNanos,
             memory -> new Round(memory, attempt, deadlineNanos).read(shards))
-        .<Attempt<ScanResult>>map(found -> new Attempt.Done<>(found, true))
+        .<Attempt<ScanResult>>map(
+            found ->
+                found instanceof ScanResult.Refused(Outcome.Locked _)
+                    ? new Attempt.Locked<>(found)
+                    : new Attempt.Done<>(found, true))
         .orElseGet(Attempt.NoLeader::new);
   }
 

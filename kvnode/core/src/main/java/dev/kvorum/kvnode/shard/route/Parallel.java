@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Calls that wait for other nodes or a disk, made at the same time. */
-final class Parallel {
+public final class Parallel {
 
   private Parallel() {}
 
@@ -15,7 +15,7 @@ final class Parallel {
    * Returns the results in order once all calls have ended, or throws what one of them has thrown.
    * The first call is made on this thread.
    */
-  static <T, R> List<R> map(List<T> items, Function<T, R> call, Executor threads) {
+  public static <T, R> List<R> map(List<T> items, Function<T, R> call, Executor threads) {
     List<CompletableFuture<R>> others =
         items.stream()
             .skip(1)

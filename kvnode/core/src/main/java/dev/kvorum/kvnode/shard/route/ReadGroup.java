@@ -28,19 +28,23 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
     return new ReadGroup(List.of(key), 0);
   }
 
-  /** Ends before a key of another shard, before a value that doesn't fit, and at the deadline. */
+  /**
+   * Ends before a key that is locked or of another shard, before a value that doesn't fit, and at
+   * the deadline. A first key that is locked gets its refusal.
+   */
   List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());
     long bytes = 0;
     for (byte[] key : keys) {
-      if (!(engine.apply(key) instanceof ShardRead.Answered(Outcome.OfRead outcome))) {
+      if (!(engine.apply(key) instanceof ShardRead.Answered(Outcome.OfRead outcome))
+          || outcome instanceof Outcome.Locked && !outcomes.isEmpty()) {
         break;
       }
       bytes += outcome instanceof Outcome.Found found ? found.value().length : 0;
       if (bytes <= bytesMax || outcomes.isEmpty()) {
         outcomes.add(outcome);
       }
-      if (bytes > bytesMax || isOverdue.getAsBoolean()) {
+      if (bytes > bytesMax || outcome instanceof Outcome.Locked || isOverdue.getAsBoolean()) {
         break;
       }
     }

@@ -26,6 +26,9 @@ record ReadGroupRequest(
     if (outcomes.isEmpty()) {
       return new Attempt.NotOwner<>();
     }
+    if (outcomes.getFirst() instanceof Outcome.Locked) {
+      return new Attempt.Locked<>(outcomes);
+    }
     return noLeader ? new Attempt.NoLeader<>() : new Attempt.Done<>(outcomes, true);
   }
 

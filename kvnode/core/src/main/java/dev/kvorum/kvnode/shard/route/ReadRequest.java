@@ -27,6 +27,7 @@ record ReadRequest(
     replicas.answered(shard, replica, !noLeader);
     return switch (end) {
       case ShardRead.KeyNotInShard _ -> new Attempt.NotOwner<>();
+      case ShardRead.Answered(Outcome.Locked locked) -> new Attempt.Locked<>(locked);
       case ShardRead.Answered(Outcome.OfRead outcome) ->
           noLeader ? new Attempt.NoLeader<>() : new Attempt.Done<>(outcome, true);
     };

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
@@ -10,20 +11,25 @@ import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan.Rest;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Encodes answers to forwarded requests: u8 version, u8 kind, then the fields of that kind. */
-final class ReplyCodec {
+public final class ReplyCodec {
 
   private static final byte VERSION = 1;
   private static final int COMMITTED = 18;
   private static final int NOT_COMMITTED = 19;
+  private static final int NOT_DONE = 21;
   private static final int GROUP_WRITTEN = 23;
+  private static final int PREPARED = 35;
+  private static final int DECIDED = 36;
   private static final int NOT_LEADER = 64;
   private static final int ROWS = 65;
   private static final int SAFE = 66;
@@ -93,7 +99,7 @@ final class ReplyCodec {
       case Outcome.NotCommitted(List<Outcome> operations) -> put(operations, out.u8(NOT_COMMITTED));
       case Outcome.GroupWritten(List<Outcome> writes) -> put(writes, out.u8(GROUP_WRITTEN));
       case Outcome.ConditionHeld(OptionalLong current) -> out.u8(20).optional(current);
-      case Outcome.NotDone _ -> out.u8(21);
+      case Outcome.NotDone _ -> out.u8(NOT_DONE);
       case Outcome.ValuesTooLarge _ -> out.u8(22);
       case Outcome.KeyspaceNotReady _ -> out.u8(24);
       case Outcome.QuotaExceeded _ -> out.u8(25);
@@ -109,6 +115,15 @@ final class ReplyCodec {
       case Outcome.OutOfRange(long current, _) -> out.u8(29).u64(current);
       case Outcome.Superseded _ -> out.u8(30);
       case Outcome.TooManyWrites _ -> out.u8(31);
+      case Outcome.Locked _ -> out.u8(34);
+      case Outcome.Prepared(long ticket, List<Outcome> operations) ->
+          put(operations, out.u8(PREPARED).u64(ticket));
+      case Outcome.Decided(Optional<Outcome.OfTransaction> judged, Tickets tickets) ->
+          StepCodec.tickets(
+              tickets, put(judged.isPresent() ? judged.get() : Outcome.NOT_DONE, out.u8(DECIDED)));
+      case Outcome.Forgotten(long fence) -> out.u8(37).u64(fence);
+      case Outcome.Finished(HashRange owned) -> out.u8(38).hashes(owned);
+      case Outcome.PartlyOwned(HashRange owned) -> out.u8(39).hashes(owned);
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
           throw new IllegalArgumentException("no replica with a leader answers " + outcome);
     };
@@ -120,7 +135,7 @@ final class ReplyCodec {
     return out;
   }
 
-  static byte[] encode(ShardScan scan) {
+  public static byte[] encode(ShardScan scan) {
     return switch (scan) {
       case ShardScan.Refused(Outcome.Refusal why) -> encode(why);
       case ShardScan.KeyNotInShard _ -> begin(MOVED).done();
@@ -182,8 +197,12 @@ final class ReplyCodec {
     WireBuffer out = begin(CHANGES).hashes(page.covered()).u64(page.version());
     out.u8(page.rest() == Rest.MORE ? 1 : 0).u32(page.changes().size());
     for (KeyChange change : page.changes()) {
-      out.u8(change.type().ordinal()).bytes(change.key()).bytes(change.value());
-      out.u64(change.version());
+      boolean isReserved = change.etag() != change.version();
+      out.u8(isReserved ? KeyChange.RESERVED_PUT : change.type().ordinal());
+      out.bytes(change.key()).bytes(change.value()).u64(change.version());
+      if (isReserved) {
+        out.u64(change.etag());
+      }
     }
     return out.done();
   }
@@ -233,7 +252,7 @@ final class ReplyCodec {
         });
   }
 
-  static ShardScan scan(byte[] reply) {
+  public static ShardScan scan(byte[] reply) {
     return read(
         reply,
         in -> {
@@ -273,8 +292,16 @@ final class ReplyCodec {
   }
 
   private static KeyChange keyChange(ByteBuffer in) {
+    byte type = in.get();
+    byte[] key = WireBuffer.bytes(in);
+    byte[] value = WireBuffer.bytes(in);
+    long version = in.getLong();
     return new KeyChange(
-        KeyChange.typeOf(in.get()), WireBuffer.bytes(in), WireBuffer.bytes(in), in.getLong());
+        KeyChange.typeOf(type),
+        key,
+        value,
+        version,
+        type == KeyChange.RESERVED_PUT ? in.getLong() : version);
   }
 
   static NodeControl.SafeToStop safeToStop(byte[] reply) {
@@ -329,7 +356,18 @@ final class ReplyCodec {
       case COMMITTED -> new Outcome.Committed(operations(in));
       case NOT_COMMITTED -> new Outcome.NotCommitted(operations(in));
       case GROUP_WRITTEN -> new Outcome.GroupWritten(operations(in));
+      case PREPARED -> new Outcome.Prepared(in.getLong(), operations(in));
+      case DECIDED -> new Outcome.Decided(judged(in), StepCodec.tickets(in));
       default -> single(kind, in);
+    };
+  }
+
+  private static Optional<Outcome.OfTransaction> judged(ByteBuffer in) {
+    byte kind = in.get();
+    return switch (kind) {
+      case COMMITTED, NOT_COMMITTED -> Optional.of(outcome(kind, in, Outcome.OfTransaction.class));
+      case NOT_DONE -> Optional.empty();
+      default -> throw new IllegalArgumentException("decision " + kind + ": from a newer version");
     };
   }
 
@@ -359,7 +397,7 @@ final class ReplyCodec {
           new Outcome.Found(
               WireBuffer.bytes(in), in.getLong(), WireBuffer.optional(in), WireBuffer.optional(in));
       case 20 -> new Outcome.ConditionHeld(WireBuffer.optional(in));
-      case 21 -> Outcome.NOT_DONE;
+      case NOT_DONE -> Outcome.NOT_DONE;
       case 22 -> new Outcome.ValuesTooLarge();
       case 24 -> new Outcome.KeyspaceNotReady();
       case 25 -> new Outcome.QuotaExceeded();
@@ -373,6 +411,10 @@ final class ReplyCodec {
           new Outcome.Added(
               in.getLong(), in.getLong(), WireBuffer.flag(in), WireBuffer.optional(in));
       case 33 -> new Outcome.OutOfRange(in.getLong(), WireBuffer.optional(in));
+      case 34 -> new Outcome.Locked();
+      case 37 -> new Outcome.Forgotten(in.getLong());
+      case 38 -> new Outcome.Finished(WireBuffer.hashes(in));
+      case 39 -> new Outcome.PartlyOwned(WireBuffer.hashes(in));
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

@@ -1,9 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
-import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -54,13 +52,7 @@ final class RequestCodec {
           out.u32(shards.size() - 1);
           shards.stream().skip(1).forEach(out::u64);
         }
-        out.range(scan.range()).u8(scan.direction() == Direction.FORWARD ? 0 : 1);
-        out.consistency(scan.consistency()).u32(scan.rowsMax()).u32(scan.bytesMax());
-        Projection projection = scan.projection();
-        if (!projection.isAll() || shards.size() > 1) {
-          out.u8(projection.content() == Projection.Content.VALUES ? 1 : 0);
-          out.u32(projection.prefixBytes()).bytes(projection.delimiter());
-        }
+        scan.encode(out, !scan.projection().isAll() || shards.size() > 1);
       }
       case Changes(long _, int _, ChangesRequest changes) -> {
         out.u32(changes.positions().size());
@@ -99,14 +91,14 @@ final class RequestCodec {
       case READS ->
           new Reads(
               shard, remaining, new ReadGroup(WireBuffer.list(in, WireBuffer::bytes), in.getInt()));
-      case 3 -> new Scan(shard, remaining, scan(in));
-      case PROJECTED_SCAN -> new Scan(shard, remaining, scan(in).with(leavingOut(projection(in))));
+      case 3 -> new Scan(shard, remaining, ScanRequest.decode(in, false));
+      case PROJECTED_SCAN -> new Scan(shard, remaining, leavingOut(ScanRequest.decode(in, true)));
       case SCAN_GROUP ->
           new Scan(
               Stream.concat(Stream.of(shard), WireBuffer.list(in, ByteBuffer::getLong).stream())
                   .toList(),
               remaining,
-              scan(in).with(projection(in)));
+              ScanRequest.decode(in, true));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
       case CHANGES ->
@@ -122,27 +114,11 @@ final class RequestCodec {
     };
   }
 
-  private static ScanRequest scan(ByteBuffer in) {
-    return new ScanRequest(
-        WireBuffer.range(in),
-        WireBuffer.direction(in),
-        WireBuffer.consistency(in),
-        in.getInt(),
-        in.getInt());
-  }
-
-  private static Projection projection(ByteBuffer in) {
-    return new Projection(
-        WireBuffer.flag(in) ? Projection.Content.VALUES : Projection.Content.SIZES,
-        in.getInt(),
-        WireBuffer.bytes(in));
-  }
-
-  private static Projection leavingOut(Projection projection) {
-    if (projection.isAll()) {
+  private static ScanRequest leavingOut(ScanRequest scan) {
+    if (scan.projection().isAll()) {
       throw new IllegalArgumentException("a projection that leaves nothing out");
     }
-    return projection;
+    return scan;
   }
 
   private static WatchPosition position(ByteBuffer in) {

@@ -37,6 +37,13 @@ public final class RequestRetry<T> {
     /** No replica could answer for the shard. */
     record NoLeader<O>() implements Attempt<O> {}
 
+    /**
+     * A key was locked for all the time of the attempt.
+     *
+     * @param outcome of the request if its deadline has passed
+     */
+    record Locked<O>(O outcome) implements Attempt<O> {}
+
     /** The replica named another node as the shard's leader. */
     record Redirected<O>() implements Attempt<O> {}
   }
@@ -79,7 +86,19 @@ public final class RequestRetry<T> {
         shared, () -> owners.owner(keyspace, hash), shard -> owners.successor(shard, hash));
   }
 
-  /** The same for replicas that can't refuse a request themselves once a keyspace is dropped. */
+  /** By the id of a keyspace, whose name may change hands meanwhile (safety rule T12). */
+  static RequestRetry<ShardDescriptor> ofKey(Shared shared, long keyspace, int hash) {
+    ShardOwners owners = shared.owners();
+    return new RequestRetry<>(
+        shared,
+        () -> owners.node().map().locate(keyspace, hash),
+        shard -> owners.successor(shard, hash));
+  }
+
+  /**
+   * The same as by name, for replicas that can't refuse a request themselves once a keyspace is
+   * dropped.
+   */
   public static RequestRetry<ShardDescriptor> ofOpenKey(Shared shared, String keyspace, int hash) {
     return of(
         shared,
@@ -115,7 +134,7 @@ public final class RequestRetry<T> {
       }
       if (shared.clock().nanos() - deadlineNanos >= 0) {
         countOutcome(false);
-        return request.timedOut();
+        return attempt instanceof Attempt.Locked<O>(O outcome) ? outcome : request.timedOut();
       }
       switch (state.after(attempt, target.get())) {
         case FOLLOW_REDIRECT -> {}
@@ -131,6 +150,7 @@ public final class RequestRetry<T> {
       case Attempt.Done<?> done when done.outcome() instanceof Outcome.Busy -> "busy";
       case Attempt.Done<?> done -> done.served() ? RouteTrace.SERVED : "no-leader";
       case Attempt.NotOwner<?> _ -> "key-moved";
+      case Attempt.Locked<?> _ -> "locked";
       case Attempt.NoLeader<?> _ -> "no-leader";
       case Attempt.Redirected<?> _ -> "not-leader";
     };

@@ -24,6 +24,9 @@ public final class RequestTrace {
   /** Of the last attempt. */
   private final List<Stage> stages = new ArrayList<>();
 
+  /** Of the shards before the last one, in a transaction. */
+  private final List<Stage> phases = new ArrayList<>();
+
   private Optional<RouteTrace> route = Optional.empty();
 
   public RequestTrace(Clock clock) {
@@ -46,7 +49,7 @@ public final class RequestTrace {
 
   /** The route with its earlier attempts, and then the stages of the last attempt. */
   public synchronized List<Stage> stages() {
-    List<Stage> all = new ArrayList<>();
+    List<Stage> all = new ArrayList<>(phases);
     route.ifPresent(known -> all.addAll(known.stages(clock.nanos())));
     all.addAll(stages);
     return all;
@@ -55,6 +58,15 @@ public final class RequestTrace {
   /** Adds a stage that ends now. */
   public void add(Stage.Kind kind, long startNanos, String detail) {
     add(List.of(new Stage(kind, startNanos, clock.nanos(), detail)));
+  }
+
+  /** Adds a stage that ends now, in place of all that was routed during it. */
+  public synchronized void addPhase(Stage.Kind kind, long startNanos, String detail) {
+    if (phases.size() < STAGES_MAX) {
+      phases.add(new Stage(kind, startNanos, clock.nanos(), detail));
+    }
+    route = Optional.empty();
+    stages.clear();
   }
 
   synchronized void add(List<Stage> more) {

@@ -13,7 +13,9 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -92,8 +94,7 @@ public final class Router implements KeyValueStore {
       return new Outcome.QuotaExceeded();
     }
     Outcome.OfWrite outcome =
-        RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(command.key()))
-            .run(request, deadlineNanos);
+        RequestRetry.ofKey(shared, keyspace, command.hash()).run(request, deadlineNanos);
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
   }
 
@@ -166,7 +167,7 @@ public final class Router implements KeyValueStore {
   }
 
   /** Whether nobody served a request because its keyspace is being dropped or restored. */
-  private boolean isClosed(String keyspace, Outcome outcome) {
+  public boolean isClosed(String keyspace, Outcome outcome) {
     return outcome instanceof Outcome.NoLeader
         && map.state().filter(state -> state.isClosed(keyspace)).isPresent();
   }
@@ -205,6 +206,30 @@ public final class Router implements KeyValueStore {
         .filter(layout -> !layout.shards().isEmpty());
   }
 
+  /**
+   * Sends a step of a transaction to the shard of its hash, and repeats it until it is answered.
+   */
+  public StepResult send(long keyspace, TransactionStep step, long deadlineNanos) {
+    if (!map.allows(step.featureLevel())) {
+      return new StepResult(notAllowed(step.featureLevel()), false);
+    }
+    var request =
+        new WriteRequest(
+            () -> StepCodec.encode(step),
+            PendingWrite.DiskSpace.of(step),
+            Repeat.IF_LOST_OR_SLOW,
+            replicas,
+            Outcome.KeyspaceNotReady::new);
+    if (step instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
+      request.failOnLocks();
+    }
+    Outcome.OfWrite outcome =
+        RequestRetry.ofKey(
+                step instanceof TransactionStep.Decide ? shared : uncounted, keyspace, step.hash())
+            .run(request, deadlineNanos);
+    return new StepResult(outcome, request.mayBeApplied());
+  }
+
   /** Changes the cluster's state, by the leader of meta. */
   public Outcome.OfWrite change(MetaCommand command, long deadlineNanos) {
     if (!map.allows(command.featureLevel())) {
@@ -239,6 +264,11 @@ public final class Router implements KeyValueStore {
 
   private Optional<List<ShardDescriptor>> shards(String keyspace) {
     return Optional.of(shared.owners().shards(keyspace)).filter(found -> !found.isEmpty());
+  }
+
+  /** Empty if this node may use a feature level. */
+  public Optional<Outcome.Refusal> refusalOfLevel(int featureLevel) {
+    return map.allows(featureLevel) ? Optional.empty() : Optional.of(notAllowed(featureLevel));
   }
 
   private Outcome.Refusal notAllowed(int featureLevel) {

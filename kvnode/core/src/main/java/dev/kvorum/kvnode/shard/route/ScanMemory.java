@@ -123,6 +123,18 @@ public final class ScanMemory {
       return !mustQueue && reserve(bytes, queue -> queue.tryReserve(bytes));
     }
 
+    synchronized long usedBytes() {
+      return usedBytes;
+    }
+
+    /** The rows after so many bytes are dropped. Without any rows, all memory is given back. */
+    synchronized void dropTo(long bytes) {
+      usedBytes = bytes;
+      if (bytes == 0 && !isLargest) {
+        release();
+      }
+    }
+
     synchronized boolean isShort() {
       return isShort;
     }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -9,8 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
-/** Asks each shard of a leaderless keyspace for a page, and merges them into one in key order. */
+/**
+ * Asks each shard of a leaderless keyspace or of a snapshot for a page, and merges them into one in
+ * key order.
+ */
 public final class Scanner {
 
   /**
@@ -33,8 +39,8 @@ public final class Scanner {
 
   /** Asks one shard for a page. */
   @FunctionalInterface
-  public interface ShardScanner {
-    ShardScan scan(ShardDescriptor shard, ScanRequest request);
+  public interface ShardScanner<T> {
+    ShardScan scan(T shard, ScanRequest request);
   }
 
   /**
@@ -43,9 +49,22 @@ public final class Scanner {
    * @param shards that own all hashes, by the map
    */
   public Optional<ScanResult> page(
-      List<ShardDescriptor> shards, ScanRequest request, ShardScanner shardScanner) {
+      List<ShardDescriptor> shards,
+      ScanRequest request,
+      ShardScanner<ShardDescriptor> shardScanner) {
+    return page(shards, ShardDescriptor::range, request, shardScanner);
+  }
+
+  /** The same for anything that has the keys of some hashes. */
+  public <T> Optional<ScanResult> page(
+      List<T> shards,
+      Function<T, HashRange> range,
+      ScanRequest request,
+      ShardScanner<T> shardScanner) {
     var draft = new PageBuilder(request);
-    List<ShardDescriptor> asked = draft.stillToAsk(shards);
+    HashRange wanted = PartitionKey.hashesOf(request.range());
+    List<T> asked =
+        shards.stream().filter(shard -> range.apply(shard).intersect(wanted).isPresent()).toList();
     return fill(draft, asked, request.shareOf(1, asked.size()), shardScanner).or(draft::page);
   }
 
@@ -53,11 +72,8 @@ public final class Scanner {
    * Asks some shards first, and then the others only for keys that still fit into the page; all at
    * once if the first had small rows. Returns a refusal if there is one.
    */
-  private Optional<ScanResult> fill(
-      PageBuilder draft,
-      List<ShardDescriptor> shards,
-      ScanRequest share,
-      ShardScanner shardScanner) {
+  private <T> Optional<ScanResult> fill(
+      PageBuilder draft, List<T> shards, ScanRequest share, ShardScanner<T> shardScanner) {
     int wave = WAVE_SHARDS;
     for (int from = 0; from < shards.size(); ) {
       int to = Math.min(shards.size(), from + wave);

@@ -112,4 +112,22 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   public Optional<KeyspaceLayout> layout(String keyspace) {
     return store.layout(keyspace);
   }
+
+  @Override
+  public Snapshot snapshot(String keyspace) {
+    Snapshot snapshot = store.snapshot(keyspace);
+    return new Snapshot() {
+      @Override
+      public ScanResult scan(ScanRequest request, long deadlineNanos) {
+        return unlessSuspended(
+            () -> snapshot.scan(request, deadlineNanos),
+            new ScanResult.Refused(new Outcome.NotAMember()));
+      }
+
+      @Override
+      public void close() {
+        snapshot.close();
+      }
+    };
+  }
 }

@@ -37,6 +37,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final ReplicaSelector replicas;
   private final Supplier<Outcome.Refusal> withoutShard;
   private boolean mayBeApplied;
+  private boolean waitsForLocks = true;
 
   /**
    * A write of the node itself.
@@ -128,6 +129,16 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     return mayBeApplied ? new Outcome.Unknown() : withoutShard.get();
   }
 
+  /** Whether the answer to a copy was lost, so that it may be applied at any time. */
+  boolean mayBeApplied() {
+    return mayBeApplied;
+  }
+
+  /** From now on {@link Outcome.Locked} ends the request. */
+  void failOnLocks() {
+    waitsForLocks = false;
+  }
+
   /** A refused repeat proves nothing about an earlier attempt, which may be applied. */
   boolean isRefusedRepeat(Outcome.OfWrite outcome) {
     return mayBeApplied && outcome instanceof Outcome.Refusal;
@@ -138,9 +149,17 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   }
 
   private Attempt<Outcome.OfWrite> ended(ShardDescriptor shard, Outcome.OfWrite outcome) {
+    if (outcome instanceof Outcome.Locked) {
+      return waitsForLocks
+          ? new Attempt.Locked<>(mayBeApplied ? new Outcome.Unknown() : outcome)
+          : new Attempt.Done<>(outcome, true);
+    }
     boolean lost = outcome instanceof Outcome.Unknown;
     boolean noLeader = outcome instanceof Outcome.NoLeader;
     mayBeApplied |= lost;
+    if (outcome instanceof Outcome.PartlyOwned && ofClient.isPresent() && mayBeApplied) {
+      return new Attempt.Done<>(new Outcome.Unknown(), false);
+    }
     if (isIdempotent() && (lost || noLeader || isRefusedRepeat(outcome))) {
       replicas.forget(shard);
       return new Attempt.NoLeader<>();

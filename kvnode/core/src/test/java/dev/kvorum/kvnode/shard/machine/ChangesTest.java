@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -268,10 +269,19 @@ class ChangesTest {
     index.reload(HISTORY);
     long many = ChangeIndex.ROWS_MAX + 3;
     var batch = new Batch(engine.appliedIndex());
-    index.add(bytes("first"), 2, KeyChange.Type.PUT, log.nowMillis(), batch);
-    index.add(bytes("second"), 4, KeyChange.Type.PUT, log.nowMillis(), batch);
+    index.add(
+        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("first")),
+        2,
+        batch);
+    index.add(
+        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("second")),
+        4,
+        batch);
     assertEquals(log.nowMillis() + HISTORY + HISTORY / 10, index.dueMillis());
-    index.add(bytes("x"), 2 * many, KeyChange.Type.PUT, log.nowMillis(), batch);
+    index.add(
+        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("x")),
+        2 * many,
+        batch);
     assertEquals(log.nowMillis(), index.dueMillis());
     engine.apply(batch);
     var trimmed = new Batch(engine.appliedIndex());

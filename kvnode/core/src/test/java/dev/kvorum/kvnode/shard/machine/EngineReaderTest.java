@@ -231,7 +231,7 @@ class EngineReaderTest {
   }
 
   private ShardRead find(String key) {
-    return reader.find(bytes(key), OptionalLong::empty);
+    return reader.find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty);
   }
 
   private ShardScan.Rows scan(int rows) {

@@ -196,7 +196,9 @@ class ExpiryTest {
 
   private Outcome.OfRead read(String key) {
     var reader = new EngineReader(machine, machine::stampMillis);
-    return ((ShardRead.Answered) reader.find(bytes(key), OptionalLong::empty)).outcome();
+    return ((ShardRead.Answered)
+            reader.find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
+        .outcome();
   }
 
   private Optional<Long> ttlOf(String key) {

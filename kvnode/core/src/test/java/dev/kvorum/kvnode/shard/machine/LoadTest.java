@@ -91,12 +91,13 @@ class LoadTest {
 
   private Outcome read(String key) {
     ShardRead read =
-        new EngineReader(machine, log::nowMillis).find(ScriptedLog.bytes(key), OptionalLong::empty);
+        new EngineReader(machine, log::nowMillis)
+            .find(ScriptedLog.bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty);
     return assertInstanceOf(ShardRead.Answered.class, read).outcome();
   }
 
   private List<String> rows(long wallAheadMillis) {
-    try (ShardView view = ShardView.of(engine).orElseThrow()) {
+    try (ShardView view = ShardView.of(machine).orElseThrow()) {
       return view
           .read(new ShardView.Selection(HashRange.ALL, wallAheadMillis), new byte[0], 1 << 20)
           .rows()

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -90,7 +91,13 @@ class RowMergeTest {
         engines.stream()
             .map(
                 engine ->
-                    new ShardRows(new CountingView(engine.view()), state, 0, () -> 0, request))
+                    new ShardRows(
+                        new CountingView(engine.view()),
+                        state,
+                        0,
+                        new TreeMap<>(),
+                        () -> 0,
+                        request))
             .toList();
     ShardScan page = RowMerge.page(shards, request, reserve);
     shards.forEach(ShardRows::close);

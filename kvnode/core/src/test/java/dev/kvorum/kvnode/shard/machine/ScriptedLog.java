@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -137,6 +138,14 @@ public final class ScriptedLog {
 
   Entry append(Command command) {
     return append(CommandCodec.encode(command));
+  }
+
+  Entry append(TransactionStep step) {
+    return append(StepCodec.encode(step));
+  }
+
+  Outcome.OfWrite apply(TransactionStep step) {
+    return apply(machine, List.of(append(step))).getFirst();
   }
 
   /** The removal of expired keys. */

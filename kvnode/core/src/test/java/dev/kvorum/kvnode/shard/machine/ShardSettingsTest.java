@@ -31,7 +31,8 @@ class ShardSettingsTest {
   private Outcome read(String key) {
     return assertInstanceOf(
             ShardRead.Answered.class,
-            new EngineReader(machine, log::nowMillis).find(bytes(key), OptionalLong::empty))
+            new EngineReader(machine, log::nowMillis)
+                .find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
         .outcome();
   }
 
@@ -63,7 +64,8 @@ class ShardSettingsTest {
       var opened = new KeyValueMachine(engine, new NoLineage(), Optional.empty());
       assertEquals(EXPIRING, opened.shardState().orElseThrow().settings());
       return ((ShardRead.Answered)
-              new EngineReader(opened, () -> 0).find(bytes(key), OptionalLong::empty))
+              new EngineReader(opened, () -> 0)
+                  .find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
           .outcome();
     }
   }
@@ -75,7 +77,8 @@ class ShardSettingsTest {
     assertEquals(new WriteResult.KeyNotInShard(), log.end(put("k", "w")));
     assertInstanceOf(
         ShardRead.KeyNotInShard.class,
-        new EngineReader(machine, log::nowMillis).find(bytes("k"), OptionalLong::empty));
+        new EngineReader(machine, log::nowMillis)
+            .find(bytes("k"), EngineReader.ALL_LOCKS, OptionalLong::empty));
     assertEquals(StoredValue.NEVER, machine.nextExpiryMillis());
     assertEquals(new WriteResult.KeyNotInShard(), log.passMillis(9_000).expire(500));
     configure(3, ShardSettings.INITIAL);

@@ -381,7 +381,8 @@ public class SplitAndMergeTest {
 
   /** The value that a read returns; empty if there is none, or if another shard owns the key. */
   public static Optional<String> read(StateMachine machine, String key) {
-    return new EngineReader(machine, machine::stampMillis).find(bytes(key), OptionalLong::empty)
+    return new EngineReader(machine, machine::stampMillis)
+                .find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty)
             instanceof ShardRead.Answered(Outcome.Found found)
         ? Optional.of(
             new String(found.value(), java.nio.charset.StandardCharsets.UTF_8)

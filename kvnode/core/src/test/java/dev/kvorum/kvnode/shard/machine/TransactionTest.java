@@ -211,18 +211,14 @@ class TransactionTest {
   }
 
   @Test
-  void keysOfTwoPartitionsAndTwoWritesOfAKeyAreNoTransaction() {
-    assertConflict(Transaction.Conflict.OTHER_PARTITION, put("{t}a", "x"), new Get(bytes("b")));
-    assertConflict(Transaction.Conflict.WRITTEN_TWICE, put("a", "x"), delete("a"));
+  void twoWritesOfAKeyAreNoTransaction() {
+    var refused =
+        assertThrows(
+            Transaction.WrittenTwiceException.class, () -> transaction(put("a", "x"), delete("a")));
+    assertEquals(1, refused.operation());
     assertThrows(IllegalArgumentException.class, () -> transaction());
     List<Op> many = Collections.nCopies(513, new Get(bytes("a")));
     assertThrows(IllegalArgumentException.class, () -> new Transaction(many, Optional.empty()));
-  }
-
-  private static void assertConflict(Transaction.Conflict conflict, Op... operations) {
-    var refused = assertThrows(Transaction.ConflictException.class, () -> transaction(operations));
-    assertEquals(conflict, refused.conflict());
-    assertEquals(1, refused.operation());
   }
 
   private List<Outcome> committed(Transaction transaction) {

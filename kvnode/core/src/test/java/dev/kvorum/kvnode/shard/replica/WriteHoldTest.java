@@ -47,7 +47,7 @@ class WriteHoldTest {
   @Test
   void theViewHasAllThatWasProposedAndLaterWritesWait() {
     group.offer(leader, ScriptedLog.put("proposed", "v"));
-    leader.replica.holdWrites(CUT, results::add);
+    leader.replica.holdWrites(CUT, WriteHold.Purpose.BACKUP, results::add);
     List<WriteResult> later = group.offer(leader, ScriptedLog.put("later", "v"));
     group.passMillis(100);
     assertEquals(2, held().view().counters().version());
@@ -98,20 +98,21 @@ class WriteHoldTest {
   @Test
   void aFollowerAndALeaderThatHoldsForAnotherCutRefuse() {
     hold();
-    leader.replica.holdWrites(CUT + 8, results::add);
+    leader.replica.holdWrites(CUT + 8, WriteHold.Purpose.BACKUP, results::add);
     group.members.stream()
         .filter(member -> member != leader)
         .findFirst()
         .orElseThrow()
         .replica
-        .holdWrites(CUT, results::add);
+        .holdWrites(CUT, WriteHold.Purpose.BACKUP, results::add);
     group.settle();
-    assertEquals(2, results.stream().filter(HoldResult.Refused.class::isInstance).count());
+    assertEquals(1, results.stream().filter(HoldResult.Refused.class::isInstance).count());
+    assertTrue(results.contains(new HoldResult.Busy()));
     assertTrue(confirm().isPresent(), "the first hold goes on");
   }
 
   private void hold() {
-    leader.replica.holdWrites(CUT, results::add);
+    leader.replica.holdWrites(CUT, WriteHold.Purpose.BACKUP, results::add);
     group.until(() -> !results.isEmpty());
   }
 

@@ -2,8 +2,11 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -40,7 +43,7 @@ public final class RouteTestAccess {
   /** Empty if the key belongs to another shard, by the entries that this replica has applied. */
   public static Optional<Outcome.OfRead> find(RaftReplica replica, byte[] key) {
     ShardRead read =
-        look(replica, reader -> reader.find(key, OptionalLong::empty))
+        look(replica, reader -> reader.find(key, EngineReader.NO_LOCKS, OptionalLong::empty))
             .orElseGet(ShardRead.KeyNotInShard::new);
     return switch (read) {
       case ShardRead.Answered(Outcome.OfRead outcome) -> Optional.of(outcome);
@@ -54,6 +57,16 @@ public final class RouteTestAccess {
     return plain[0] == 1 && plain[1] == 1
         ? OptionalLong.of(RequestCodec.decode(plain).remainingMillis())
         : OptionalLong.empty();
+  }
+
+  /** The step, if the request is a forwarded write with one. */
+  public static Optional<Proposal> stepOf(byte[] request) {
+    byte[] plain = TraceCodec.isTracedRequest(request) ? TraceCodec.unwrap(request) : request;
+    return millisOfWrite(plain).isPresent()
+            && RequestCodec.decode(plain) instanceof ForwardedRequest.Write write
+            && StepCodec.isStep(write.command())
+        ? Optional.of(CommandCodec.decodeKeys(write.command()))
+        : Optional.empty();
   }
 
   /** As the status of a node shows it for a leaderless replica. */

@@ -184,7 +184,7 @@ class ScannerTest {
 
   @Test
   void aShardThatShowsNothingLeavesAHole() {
-    Scanner.ShardScanner frozen =
+    Scanner.ShardScanner<ShardDescriptor> frozen =
         (shard, _) ->
             shard.id() == 2
                 ? new ShardScan.KeyNotInShard()
@@ -211,7 +211,7 @@ class ScannerTest {
   void aShardThatFailsEndsTheScan() {
     ScanRequest request =
         new ScanRequest(KeyRange.ALL, Direction.FORWARD, Consistency.LINEARIZABLE, 10, MUCH);
-    Scanner.ShardScanner failing =
+    Scanner.ShardScanner<ShardDescriptor> failing =
         (shard, _) -> {
           if (shard.id() == 2) {
             throw new IllegalStateException("its engine is closed");
@@ -337,7 +337,9 @@ class ScannerTest {
   }
 
   private ScanResult page(
-      List<ShardDescriptor> shards, ScanRequest request, Scanner.ShardScanner shardScanner) {
+      List<ShardDescriptor> shards,
+      ScanRequest request,
+      Scanner.ShardScanner<ShardDescriptor> shardScanner) {
     return scanner.page(shards, request, shardScanner).orElseThrow();
   }
 

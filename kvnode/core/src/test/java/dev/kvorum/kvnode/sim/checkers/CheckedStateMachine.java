@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.TransactionTables;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -189,6 +190,16 @@ public record CheckedStateMachine(
   @Override
   public Footprint footprint() {
     return machine.footprint();
+  }
+
+  @Override
+  public Optional<TransactionTables> transactions() {
+    return machine.transactions();
+  }
+
+  @Override
+  public long version() {
+    return machine.version();
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
@@ -158,6 +159,18 @@ public final class ConvergenceChecker {
         .filter(node -> !node.hasRoom())
         .findFirst()
         .map(node -> "node " + node.ordinal() + " has not noticed that there is room again");
+  }
+
+  /** A replica that serves and still has locks or decisions, long after the last transaction. */
+  public Optional<String> locked() {
+    return members()
+        .flatMap(node -> node.replicas().stream())
+        .filter(replica -> replica.machine().shardState().filter(ShardState::isServing).isPresent())
+        .filter(
+            replica ->
+                replica.machine().transactions().filter(tables -> !tables.isEmpty()).isPresent())
+        .findFirst()
+        .map(replica -> "replica " + replica.id() + " has locks or decisions");
   }
 
   /** A replica that still has keys with a TTL, or old changes, long after the last write. */

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.sim.RunTotals;
@@ -51,7 +52,11 @@ public final class GroupHistory {
     /** Values that a transaction has read; only a replica that is asked reads them. */
     private static WriteResult withoutReads(WriteResult end) {
       return changed(
-          end, outcome -> outcome instanceof Outcome.OfRead ? new Outcome.NotDone() : outcome);
+          end,
+          outcome ->
+              outcome instanceof Outcome.Found || outcome instanceof Outcome.Missing
+                  ? Outcome.NOT_DONE
+                  : outcome);
     }
 
     /** An end whose outcomes, those of all operations of a transaction, are replaced. */
@@ -59,6 +64,15 @@ public final class GroupHistory {
       return switch (end) {
         case WriteResult.Ended(Outcome.OfTransaction judged) ->
             new WriteResult.Ended(judged.with(judged.operations().stream().map(change).toList()));
+        case WriteResult.Ended(Outcome.Prepared(long ticket, List<Outcome> operations)) ->
+            new WriteResult.Ended(
+                new Outcome.Prepared(ticket, operations.stream().map(change).toList()));
+        case WriteResult.Ended(Outcome.Decided(var outcome, var tickets)) ->
+            new WriteResult.Ended(
+                new Outcome.Decided(
+                    outcome.map(
+                        judged -> judged.with(judged.operations().stream().map(change).toList())),
+                    tickets));
         case WriteResult.Ended(Outcome.GroupWritten(List<Outcome> writes)) ->
             new WriteResult.Ended(new Outcome.GroupWritten(writes.stream().map(change).toList()));
         case WriteResult.Ended(Outcome.OfWrite outcome) ->
@@ -190,7 +204,11 @@ public final class GroupHistory {
         && shard > 0
         && !CommandCodec.isExpire(entry.data())
         && !CommandCodec.isLoad(entry.data())) {
-      keys.changed(CommandCodec.decode(entry.data()), outcome);
+      if (StepCodec.isStep(entry.data())) {
+        keys.transactions().applied(shard, StepCodec.decode(entry.data()), outcome);
+      } else {
+        keys.changed(CommandCodec.decode(entry.data()), outcome);
+      }
     }
   }
 }

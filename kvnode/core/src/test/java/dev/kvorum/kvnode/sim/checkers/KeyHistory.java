@@ -26,6 +26,7 @@ public final class KeyHistory {
 
   private final RunTotals runTotals;
   private final WriterHistory writers;
+  private final TransactionHistory transactions;
   private final Map<String, Outcome.OfWrite> outcomeOfName = new HashMap<>();
   private final Map<Long, Long> lastHolds = new LinkedHashMap<>();
 
@@ -41,6 +42,11 @@ public final class KeyHistory {
   KeyHistory(RunTotals runTotals) {
     this.runTotals = runTotals;
     writers = new WriterHistory(runTotals);
+    transactions = new TransactionHistory(runTotals);
+  }
+
+  public TransactionHistory transactions() {
+    return transactions;
   }
 
   public WriterHistory writers() {
@@ -145,6 +151,11 @@ public final class KeyHistory {
 
   /** A command was applied for the first time, in the shard that owns its key. */
   void changed(Command command, Outcome.OfWrite outcome) {
+    if (outcome instanceof Outcome.Locked
+        || outcome instanceof Outcome.PartlyOwned
+        || TransactionHistory.isOwnKey(command.key())) {
+      return;
+    }
     if (WriterHistory.isOwnKey(command.key())) {
       writers.ended(command, outcome);
       return;
@@ -176,6 +187,7 @@ public final class KeyHistory {
           Outcome.TooManyWrites _,
           Outcome.IdempotencyKeyReused _,
           Outcome.Unknown _,
+          Outcome.OfStep _,
           Outcome.Refusal _ ->
           throw new SimFailure("no applied write ends like this: " + outcome);
     }

@@ -29,10 +29,13 @@ import dev.kvorum.kvnode.sim.world.EventQueue;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Checks a run at its end: all answers were right, and enough has happened to prove something. */
 public final class RunChecker {
@@ -55,6 +58,9 @@ public final class RunChecker {
     readAll(recorder);
     if (context.scenario().has(Feature.WRITERS)) {
       readCounters();
+    }
+    if (context.scenario().has(Feature.TRANSACTIONS)) {
+      checkTransactions();
     }
     History history = recorder.history();
     context
@@ -132,6 +138,32 @@ public final class RunChecker {
         recorder.invoke(0, key, Input.get()).complete(read(node, key));
       }
     }
+  }
+
+  private void checkTransactions() {
+    SimNode node = SimNode.thoseUp(nodes).getFirst();
+    TransactionHistory history = context.history().keys().transactions();
+    Map<String, TransactionHistory.Seen> all = new HashMap<>();
+    long began = context.now();
+    for (String key :
+        Stream.concat(TransactionHistory.REGISTERS.stream(), TransactionHistory.ACCOUNTS.stream())
+            .toList()) {
+      if (read(node, key) instanceof Output.Found found) {
+        all.put(key, new TransactionHistory.Seen(found.value(), found.version()));
+      }
+    }
+    history.readAll("the end", began, context.now(), all);
+    history.check();
+  }
+
+  /** The version of a key in the engine of its leader. */
+  public Optional<Long> storedVersion(String key) {
+    return RouteTestAccess.find(leader(key), SimClient.bytes(key))
+        .flatMap(
+            outcome ->
+                outcome instanceof Outcome.Found found
+                    ? Optional.of(found.version())
+                    : Optional.empty());
   }
 
   private void readCounters() {

@@ -55,7 +55,8 @@ public final class ScanChecker {
           || RangeKeys.has(row.key())
           || BatchClient.isCounter(row.key())
           || WriterHistory.isOwnKey(row.key())
-          || CutClient.isOwnKey(row.key())) {
+          || CutClient.isOwnKey(row.key())
+          || TransactionHistory.isOwnKey(row.key())) {
         continue;
       }
       String key = new String(row.key(), StandardCharsets.UTF_8);

@@ -288,6 +288,7 @@ final class ClientWrite {
           Outcome.Unknown _,
           Outcome.Refusal _,
           Outcome.OfTransaction _,
+          Outcome.OfStep _,
           Outcome.GroupWritten _ ->
           throw new SimFailure("a write ended as " + outcome);
     };

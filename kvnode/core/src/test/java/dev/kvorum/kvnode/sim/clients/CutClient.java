@@ -8,8 +8,10 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.checkers.TransactionHistory.Seen;
 import dev.kvorum.kvnode.sim.world.EventQueue;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;
@@ -113,6 +115,7 @@ public final class CutClient {
 
   private void cut(BackupControl node) {
     long askedAt = context.history().keys().moment();
+    long began = context.now();
     Cut cut;
     try {
       cut = node.cut(random.nextBoolean() ? List.of() : List.of(ClusterState.DEFAULT_KEYSPACE));
@@ -130,7 +133,11 @@ public final class CutClient {
         .shards()
         .forEach(view -> context.history().keys().cutHasView(CutRows.id(cut), view));
     CutRows.read(node, cut, random.nextInt(1, 400))
-        .ifPresent(found -> check(cut, askedAt, found.rows()));
+        .ifPresent(
+            found -> {
+              check(cut, askedAt, found.rows());
+              checkTransactions(began, found.rows());
+            });
     finished.add(CutRows.id(cut));
     if (finished.size() > RELEASED_AGAIN) {
       finished.remove();
@@ -146,6 +153,18 @@ public final class CutClient {
               context.history().keys().cuts().reversed().stream().limit(RELEASED_AGAIN))
           .toList()
           .forEach(node::release);
+    }
+  }
+
+  private void checkTransactions(long began, List<BackupRow> rows) {
+    if (context.scenario().has(Feature.TRANSACTIONS)) {
+      Map<String, Seen> all = new HashMap<>();
+      rows.forEach(
+          row ->
+              all.put(
+                  new String(row.key(), StandardCharsets.UTF_8),
+                  Seen.of(row.value(), row.version())));
+      context.history().keys().transactions().readAll("a cut", began, context.now(), all);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
@@ -66,6 +67,9 @@ public final class KeyspaceClient {
     watchLater();
     for (int i = 0; i < WRITERS; i++) {
       new Writer().goOn();
+    }
+    if (context.scenario().has(Feature.TRANSACTIONS)) {
+      new PairClient(context, sender, random.split()).goOn();
     }
   }
 

@@ -9,9 +9,12 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.KeyChanges;
+import dev.kvorum.kvnode.sim.checkers.RunChecker;
+import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import dev.kvorum.kvnode.watch.WatchClient;
@@ -194,15 +197,19 @@ public final class WatchingClient {
   private void changed(KeyChange change, Optional<WatchCursor> reached) {
     String key = new String(change.key(), StandardCharsets.UTF_8);
     note("is told " + change.type() + " " + key + " " + change.version());
-    SimFailure.check(
-        change.version() >= newest.getOrDefault(key, 0L),
-        "a watch never goes back",
-        key,
-        change.version(),
-        newest.get(key));
-    newest.put(key, change.version());
+    // A transaction may have reserved the ETag before the version at which its key was absent.
+    boolean isReserved = TransactionHistory.isOwnKey(change.key());
+    if (!isReserved || change.type() == KeyChange.Type.PUT) {
+      SimFailure.check(
+          change.etag() >= newest.getOrDefault(key, 0L),
+          "a watch never goes back",
+          key,
+          change.etag(),
+          newest.get(key));
+      newest.put(key, change.etag());
+    }
     if (change.type() == KeyChange.Type.PUT) {
-      copy.put(key, change.version());
+      copy.put(key, change.etag());
       listed.add(key);
     } else {
       copy.remove(key);
@@ -222,6 +229,17 @@ public final class WatchingClient {
               .latest(key)
               .filter(KeyChanges.Change::present)
               .map(KeyChanges.Change::version);
+      if (!stored.equals(Optional.ofNullable(copy.get(key)))) {
+        return Optional.of(
+            "a watching client has %s of %s, and the store %s"
+                .formatted(copy.get(key), key, stored));
+      }
+    }
+    for (String key :
+        context.scenario().has(Feature.TRANSACTIONS)
+            ? TransactionHistory.NOTES
+            : List.<String>of()) {
+      Optional<Long> stored = new RunChecker(context, nodes).storedVersion(key);
       if (!stored.equals(Optional.ofNullable(copy.get(key)))) {
         return Optional.of(
             "a watching client has %s of %s, and the store %s"

@@ -1,12 +1,9 @@
 package dev.kvorum.kvnode.sim.mutants;
 
-import static java.lang.constant.ConstantDescs.CD_long;
-import static java.lang.constant.ConstantDescs.CD_void;
 
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimFaults;
 import java.lang.classfile.CodeBuilder;
-import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /**
@@ -33,22 +30,7 @@ public enum Mutant {
   VOTES_INSIDE_THE_LEASE(Mutation.returns("raft.ReplicaState", "leaderMayHoldLease", false)),
 
   /** A lease begins when the answers arrive, not when the round was sent (safety rule 5). */
-  COUNTS_THE_LEASE_FROM_REPLIES(
-      Mutation.replaces(
-          "raft.Leader",
-          "confirmRounds",
-          "raft.LeadershipRounds.confirm",
-          (code, call) -> {
-            BrokenCalls.leaderNow(code);
-            code.invokestatic(
-                Mutation.type("raft.LeaseFromReplies"),
-                "confirm",
-                MethodTypeDesc.of(
-                    call.typeSymbol().returnType(),
-                    Mutation.type("raft.LeadershipRounds"),
-                    CD_long,
-                    CD_long));
-          })),
+  COUNTS_THE_LEASE_FROM_REPLIES(CoreMutations.countsTheLeaseFromReplies()),
 
   /** A leader has a lease even if no follower answers (safety rule 5). */
   LEASES_WITHOUT_CHECK_QUORUM(
@@ -59,15 +41,7 @@ public enum Mutant {
           BrokenCalls::leaderNow)),
 
   /** A replica accepts messages for another replica id (safety rule 2). */
-  ANSWERS_FOR_ANOTHER_REPLICA(
-      Mutation.skips(
-          "raft.RaftCore",
-          "receive",
-          "raft.Message$Route.to",
-          code -> {
-            BrokenCalls.replica(code, "RaftCore");
-            Mutation.field(code, "raft.ReplicaState", "id", CD_long);
-          })),
+  ANSWERS_FOR_ANOTHER_REPLICA(CoreMutations.answersForAnotherReplica()),
 
   /** Committed entries are applied before they are on the replica's own disk. */
   APPLIES_BEFORE_PERSISTED(
@@ -116,23 +90,7 @@ public enum Mutant {
   /**
    * The age of a stale read counts from the leader's answer, not from the request (safety rule 7).
    */
-  AGES_FROM_ANSWERS(
-      Mutation.replaces(
-          "shard.replica.ReplicaDriver",
-          "lambda$carryOut$0",
-          "shard.replica.PendingReads.ready",
-          (code, _) -> {
-            code.aload(0);
-            code.invokestatic(
-                Mutation.type("shard.replica.AgesFromAnswers"),
-                "ready",
-                MethodTypeDesc.of(
-                    CD_void,
-                    Mutation.type("shard.replica.PendingReads"),
-                    CD_long,
-                    CD_long,
-                    Mutation.type("shard.replica.ReplicaDriver")));
-          })),
+  AGES_FROM_ANSWERS(CoreMutations.agesFromAnswers()),
 
   /** A segment is reused though its entries and votes are still needed (safety rule 10). */
   RECLAIMS_LIVE_SEGMENTS(
@@ -347,17 +305,7 @@ public enum Mutant {
           (code, _) -> code.pop2().pop2().iconst_1())),
 
   /** Followers store no deadline for keys with a TTL. */
-  INDEXES_ONLY_WHERE_IT_ASKS(
-      Mutation.replaces(
-          "shard.machine.CommandProcessor",
-          "apply",
-          "shard.machine.VersionedValues.apply",
-          (code, call) ->
-              code.invokestatic(
-                  Mutation.type("shard.machine.ForgottenTtl"),
-                  "apply",
-                  call.typeSymbol()
-                      .insertParameterTypes(0, Mutation.type("shard.machine.VersionedValues"))))),
+  INDEXES_ONLY_WHERE_IT_ASKS(CoreMutations.indexesOnlyWhereItAsks()),
 
   /** A shard removes expired keys of another one, which still copies them from here. */
   EXPIRES_FOREIGN_HASHES(
@@ -411,16 +359,7 @@ public enum Mutant {
       Mutation.returns("shard.machine.ChangeReader$PageReader", "hasAll", true)),
 
   /** A watch skips the changes that a page had no room for (safety rule A14). */
-  MOVES_THE_CURSOR_PAST_ITS_VIEW(
-      Mutation.replaces(
-          "shard.machine.ChangeReader$PageReader",
-          "read",
-          "shard.machine.ChangeReader$PageReader.cutOff",
-          (code, call) -> {
-            code.pop2().dup();
-            Mutation.field(code, "shard.machine.ChangeReader$PageReader", "applied", CD_long);
-            code.with(call);
-          })),
+  MOVES_THE_CURSOR_PAST_ITS_VIEW(CoreMutations.movesTheCursorPastItsView()),
 
   /** A write to a leaderless shard has a version of the node's own clock (rule L1). */
   WRITES_WITHOUT_ASKING(Scenario.Kind.LEADERLESS, LeaderlessMutations.writesWithoutAsking()),
@@ -553,6 +492,53 @@ public enum Mutant {
   DELETES_THE_LAST_COPY(RepairMutations.deletesAtOnce()),
   /** A node with a damaged log gives up its data though a shard needs it (safety rule D3). */
   GIVES_UP_WITHOUT_A_MAJORITY(RepairMutations.givesUpUnasked()),
+  /** A home keeps no record of an attempt that it aborts (safety rule T1). */
+  RESOLVES_WITHOUT_A_RECORD(
+      Scenario.Kind.TRANSACTED, TransactionMutations.resolvesWithoutARecord()),
+  /** A home judges each copy of a decision anew (safety rule T1). */
+  DECIDES_AGAIN(Scenario.Kind.TRANSACTED, TransactionMutations.decidesAgain()),
+  /** A decision is dropped, and no fence takes its place (safety rule T1). */
+  FORGETS_WITHOUT_A_FENCE(Scenario.Kind.TRANSACTED, TransactionMutations.forgetsWithoutAFence()),
+  /** The child of a split begins without fences (safety rule T1). */
+  LEAVES_THE_FENCE_BEHIND(Scenario.Kind.TRANSACTED, TransactionMutations.leavesTheFenceBehind()),
+  /** A commit applies any lock of its attempt (safety rule T2). */
+  IGNORES_THE_TICKET(Scenario.Kind.TRANSACTED, TransactionMutations.ignoresTheTicket()),
+  /** A coordinator drops the locks when the home doesn't answer (safety rule T3). */
+  RELEASES_IN_DOUBT(Scenario.Kind.TRANSACTED, TransactionMutations.releasesInDoubt()),
+  /** An attempt that is forgotten after a lost answer is made again (safety rule T3). */
+  TAKES_FORGOTTEN_FOR_ABORTED(
+      Scenario.Kind.TRANSACTED, TransactionMutations.takesForgottenForAborted()),
+  /** A commit is forgotten though the child of a split has its locks (safety rule T4). */
+  TAKES_ONE_FINISH_FOR_A_SPLIT_PART(
+      Scenario.Kind.TRANSACTED, TransactionMutations.takesOneFinishForASplitPart()),
+  /** A condition that fails outside the home ends the transaction (safety rule T5). */
+  FAILS_WITHOUT_ASKING_THE_HOME(
+      Scenario.Kind.TRANSACTED, TransactionMutations.failsWithoutAskingTheHome()),
+  /** The repeat of a transaction applies its other parts again (safety rule T5). */
+  COMMITS_THE_LOCKS_OF_A_REPEAT(
+      Scenario.Kind.TRANSACTED, TransactionMutations.commitsTheLocksOfARepeat()),
+  /** Shared locks keep no write out (safety rule T6). */
+  LOCKS_ONLY_WRITES(Scenario.Kind.TRANSACTED, TransactionMutations.locksOnlyWrites()),
+  /** Plain writes ignore locks (safety rule T6). */
+  WRITES_PAST_A_LOCK(Scenario.Kind.TRANSACTED, TransactionMutations.writesPastALock()),
+  /** Gets and scans ignore locks (safety rule T7). */
+  READS_PAST_A_LOCK(Scenario.Kind.TRANSACTED, TransactionMutations.readsPastALock()),
+  /** A key expires while it is locked (safety rule T8). */
+  EXPIRES_A_LOCKED_KEY(Scenario.Kind.TRANSACTED, TransactionMutations.expiresALockedKey()),
+  /** Parts that are prepared at the same time wait for locks (safety rule T9). */
+  WAITS_OUT_OF_ORDER(Scenario.Kind.TRANSACTED, TransactionMutations.waitsOutOfOrder()),
+  /** A committed put is indexed under its reserved version (safety rule T10). */
+  INDEXES_UNDER_THE_RESERVED_VERSION(
+      Scenario.Kind.TRANSACTED, TransactionMutations.indexesUnderTheReservedVersion()),
+  /** A cut leaves out committed writes that are still locks (safety rule T11). */
+  CUTS_WITHOUT_DECIDED_LOCKS(
+      Scenario.Kind.TRANSACTED, TransactionMutations.cutsWithoutDecidedLocks()),
+  /** Steps go to the keyspace that has the name now (safety rule T12). */
+  ROUTES_BY_NAME(Scenario.Kind.TRANSACTED, TransactionMutations.routesByName()),
+  /** Writes that may meet a lock pass the hold of a cut (safety rule T13). */
+  RELEASES_PAST_A_HOLD(Scenario.Kind.TRANSACTED, TransactionMutations.releasesPastAHold()),
+  /** The parent of a split keeps the locks of its child (safety rule T14). */
+  TOUCHES_FOREIGN_LOCKS(Scenario.Kind.TRANSACTED, TransactionMutations.touchesForeignLocks()),
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

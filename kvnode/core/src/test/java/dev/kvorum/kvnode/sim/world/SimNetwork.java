@@ -90,6 +90,7 @@ public final class SimNetwork {
   private record Burst(Message.Route route, long atNanos) {}
 
   private final SimContext context;
+  private final DecisionFaults decisionFaults;
   private final SplittableRandom random;
   private final List<SimNode> nodes;
   private final int distantNode;
@@ -110,6 +111,7 @@ public final class SimNetwork {
    */
   public SimNetwork(SimContext context, SplittableRandom random, List<SimNode> nodes) {
     this.context = context;
+    decisionFaults = new DecisionFaults(context);
     this.random = random;
     this.nodes = nodes;
     distantNode = context.scenario().random("distant node").nextInt(3);
@@ -415,7 +417,8 @@ public final class SimNetwork {
     }
     var there = new Link(from.ordinal(), to.ordinal());
     var back = new Link(to.ordinal(), from.ordinal());
-    if (isLost(there, from, to) || isRestricted(there, ShardDescriptor.META)) {
+    DecisionFaults.Fate fate = decisionFaults.of(payload);
+    if (fate.isLost() || isLost(there, from, to) || isRestricted(there, ShardDescriptor.META)) {
       return;
     }
     context
@@ -423,9 +426,11 @@ public final class SimNetwork {
         .at(
             Math.max(arrival(there), requestsHeldUntil.getOrDefault(to.ordinal(), 0L))
                 + heldBack()
+                + fate.delayNanos()
                 + lateHold(payload),
             () -> {
-              if (CutRequest.decode(payload).orElse(null) instanceof CutRequest.Hold hold) {
+              if ((payload[0] & 0xff) == PeerRequestKind.CUT_HOLD.code()
+                  && CutRequest.decode(payload) instanceof CutRequest.Hold hold) {
                 context.history().keys().holdArrives(hold.cut());
               }
               Optional<byte[]> busy = RouteTestAccess.busyAnswerTo(payload);
@@ -437,7 +442,7 @@ public final class SimNetwork {
                   from,
                   payload,
                   answer -> {
-                    if (busy.isPresent() && disturbsWriters()) {
+                    if (fate.losesAnswer() || busy.isPresent() && disturbsWriters()) {
                       from.after(random.nextLong(BREAK_NANOS_MAX), request::cancel);
                     } else if (!isLost(back, to, from)) {
                       context.events().at(arrival(back), () -> request.replied(answer));

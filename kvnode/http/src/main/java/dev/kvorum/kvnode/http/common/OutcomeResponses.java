@@ -90,6 +90,11 @@ public final class OutcomeResponses {
           ProblemType.NO_LEADER,
           "Nothing was done. The key's shard has no leader, or none that a majority confirmed: send"
               + " the request again.");
+  private static final HttpResponse.Whole LOCKED =
+      problem(
+          ProblemType.IN_TRANSACTION,
+          "Nothing was done. A key stayed locked until the timeout: send the request again. If this"
+              + " lasts, 'kv status' names the shard that the lock waits for.");
   private static final HttpResponse.Whole NOT_A_MEMBER =
       problem(
           ProblemType.NOT_READY,
@@ -159,6 +164,9 @@ public final class OutcomeResponses {
       case Outcome.Missing(OptionalLong staleness) -> withAge(MISSING, staleness);
       case Outcome.Busy() -> BUSY;
       case Outcome.NoLeader() -> NO_LEADER;
+      case Outcome.Locked() -> LOCKED;
+      case Outcome.OfStep _ ->
+          throw new IllegalArgumentException("only coordinators get " + outcome);
       case Outcome.NotAMember() -> NOT_A_MEMBER;
       case Outcome.FeatureNotEnabled() -> FEATURE_NOT_ENABLED;
       case Outcome.NoSuchKeyspace() -> NO_SUCH_KEYSPACE;
@@ -167,7 +175,7 @@ public final class OutcomeResponses {
       case Outcome.NeedsRaft(String keyspace) ->
           problem(
               ProblemType.NEEDS_RAFT,
-              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, watches and locks need. Leave these out, or use a keyspace with mode raft."
+              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, snapshots, watches and locks need. Leave these out, or use a keyspace with mode raft."
                   .formatted(keyspace));
       case Outcome.NoQuorum(int answering, int replicas) ->
           problem(

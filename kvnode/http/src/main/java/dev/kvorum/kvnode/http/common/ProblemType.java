@@ -14,7 +14,9 @@ public enum ProblemType {
   BAD_HEADER(Status.BAD_REQUEST_400, "A header has a bad value"),
   BAD_CURSOR(Status.BAD_REQUEST_400, "This is no cursor of this keyspace"),
   BAD_BODY(Status.BAD_REQUEST_400, "The body cannot be read"),
-  SEVERAL_PARTITIONS(Status.BAD_REQUEST_400, "An atomic batch has keys of one partition only"),
+  SEVERAL_PARTITIONS(
+      Status.BAD_REQUEST_400,
+      "Until the upgrade is finished, an atomic batch has keys of one partition only"),
   NEEDS_RAFT(Status.BAD_REQUEST_400, "This needs a keyspace with mode raft"),
   UNAUTHENTICATED(Status.UNAUTHORIZED_401, "The request has no valid credential"),
   FORBIDDEN(Status.FORBIDDEN_403, "The user lacks a right"),
@@ -52,6 +54,7 @@ public enum ProblemType {
   BUSY(Status.SERVICE_UNAVAILABLE_503, "The node has too much to do"),
   KEYSPACE_NOT_READY(Status.SERVICE_UNAVAILABLE_503, "The keyspace does not serve yet"),
   NO_LEADER(Status.SERVICE_UNAVAILABLE_503, "No leader was found in time"),
+  IN_TRANSACTION(Status.SERVICE_UNAVAILABLE_503, "A transaction has locked a key"),
   NO_QUORUM(Status.SERVICE_UNAVAILABLE_503, "Too few replicas of the key answer"),
   IDEMPOTENCY_TABLE_FULL(
       Status.SERVICE_UNAVAILABLE_503, "No further idempotency key or writer can be remembered now"),

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Carries out all lines of a batch together, or none of them. Their keys are in one partition.
+ * Carries out all lines of a batch together, or none of them.
  *
  * <pre>{@code
  * printf '%s\n' '{"key":"{u7}/name","value":"Ada"}' '{"op":"check","key":"{u7}/lock","ifMatch":"*"}' |
@@ -82,13 +82,17 @@ final class AtomicBatches {
       Transaction transaction = transaction(lines, requestId, body);
       // As for a single request, the time starts when the body has arrived.
       long began = System.nanoTime();
-      HttpResponse response = write(keyspace, transaction, format, began + timeout.toNanos());
+      HttpResponse response = write(keyspace, transaction, body, format, began + timeout.toNanos());
       return slowRequests.check(request, keyspace, transaction.key(), began, response);
     }
   }
 
   private HttpResponse write(
-      String keyspace, Transaction transaction, LineFormat format, long deadlineNanos) {
+      String keyspace,
+      Transaction transaction,
+      BatchBody body,
+      LineFormat format,
+      long deadlineNanos) {
     int bytes = answerBytes(transaction);
     if (!answers.reserve(bytes, deadlineNanos)) {
       return Problems.answer(HeapProblems.REQUESTS);
@@ -104,6 +108,14 @@ final class AtomicBatches {
       return lines(transaction.operations(), judged, format, () -> answers.release(bytes));
     }
     answers.release(bytes);
+    if (outcome instanceof Outcome.FeatureNotEnabled && !transaction.isInOnePartition()) {
+      throw body.refusal(
+          ProblemType.SEVERAL_PARTITIONS,
+          transaction.firstInOtherPartition().orElseThrow(),
+          "Its key is in another partition than the first one, which needs the upgrade to be"
+              + " finished: 'kv upgrade' shows what is missing. Keys with the same text in braces"
+              + " share a partition, such as {u7}/name and {u7}/mail.");
+    }
     return OutcomeResponses.of(outcome);
   }
 
@@ -145,17 +157,8 @@ final class AtomicBatches {
     }
     try {
       return new Transaction(operations, requestId);
-    } catch (Transaction.ConflictException e) {
-      throw switch (e.conflict()) {
-        case OTHER_PARTITION ->
-            body.refusal(
-                ProblemType.SEVERAL_PARTITIONS,
-                e.operation(),
-                "Its key is in another partition than the first one. Keys with the same text in"
-                    + " braces share one, such as {u7}/name and {u7}/mail.");
-        case WRITTEN_TWICE ->
-            bad(body, e.operation(), "An earlier line writes the same key: write it once.");
-      };
+    } catch (Transaction.WrittenTwiceException e) {
+      throw bad(body, e.operation(), "An earlier line writes the same key: write it once.");
     }
   }
 

@@ -104,7 +104,7 @@ public final class EventWriter implements WatchClient {
       lines.member(json, "key", change.key());
       if (change.type() == KeyChange.Type.PUT) {
         lines.member(json, "value", change.value());
-        json.writeStringField("etag", Etag.text(change.version()));
+        json.writeStringField("etag", Etag.text(change.etag()));
       }
       json.writeEndObject();
     }

@@ -24,14 +24,18 @@ import java.util.stream.Stream;
  * @param rowsMax rows in the response; empty for a count
  */
 public record ScanParameters(
-    ScanCursor from, OptionalInt rowsMax, Consistency consistency, Projection projection) {
+    ScanCursor from,
+    OptionalInt rowsMax,
+    Consistency consistency,
+    Projection projection,
+    boolean isSnapshot) {
 
   /** The parameters that a cursor replaces. */
   private static final Set<String> RANGE = with(RangeParameters.NAMES, "reverse");
 
   /** Those that no operation on a single key takes. */
   private static final Set<String> OWN =
-      with(RANGE, "limit", "cursor", "values", "delimiter", "delimiter64", "count");
+      with(RANGE, "limit", "cursor", "values", "delimiter", "delimiter64", "count", "snapshot");
 
   public static final Set<String> KNOWN =
       with(
@@ -71,15 +75,36 @@ public record ScanParameters(
     caller.requireRead(keyspace, from.range());
     Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
     Projection projection = projection(queryParameters, range, limits);
+    boolean isSnapshot = isSnapshot(queryParameters);
     if (!queryParameters.flag("count")) {
       return new ScanParameters(
-          from, OptionalInt.of(rowsMax(queryParameters, limits)), consistency, projection);
+          from,
+          OptionalInt.of(rowsMax(queryParameters, limits, isSnapshot)),
+          consistency,
+          projection,
+          isSnapshot);
     }
     if (queryParameters.has("limit") || projection.hasFolders()) {
       throw QueryParameters.bad(
           "count", "counts all keys of the range: leave out limit and delimiter.");
     }
-    return new ScanParameters(from, OptionalInt.empty(), consistency, Projection.KEYS);
+    return new ScanParameters(from, OptionalInt.empty(), consistency, Projection.KEYS, isSnapshot);
+  }
+
+  private static boolean isSnapshot(QueryParameters queryParameters) {
+    if (!queryParameters.flag("snapshot")) {
+      return false;
+    }
+    if (queryParameters.has("cursor")) {
+      throw QueryParameters.bad(
+          "snapshot",
+          "is one response, which no cursor continues: ask for a smaller range, or use 'kv export --snapshot'.");
+    }
+    if (Stream.of("consistency", "max-staleness", "r").anyMatch(queryParameters::has)) {
+      throw QueryParameters.bad(
+          "snapshot", "is always linearizable: leave out consistency, max-staleness and r.");
+    }
+    return true;
   }
 
   boolean isCount() {
@@ -118,9 +143,10 @@ public record ScanParameters(
         RangeParameters.bytes(queryParameters, "delimiter", limits));
   }
 
-  private static int rowsMax(QueryParameters queryParameters, HttpLimits limits) {
+  private static int rowsMax(
+      QueryParameters queryParameters, HttpLimits limits, boolean isSnapshot) {
     if (!queryParameters.has("limit")) {
-      return Math.min(ROWS_DEFAULT, limits.scanRowsMax());
+      return isSnapshot ? limits.scanRowsMax() : Math.min(ROWS_DEFAULT, limits.scanRowsMax());
     }
     String text = queryParameters.text("limit").orElseThrow();
     if (!POSITIVE.matcher(text).matches()) {

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.Snapshot;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.BufferedOutputStream;
@@ -82,16 +83,29 @@ final class ScanService {
             keyspace,
             ScanParameters.of(keyspace, queryParameters, limits, store, caller),
             deadlineNanos);
-    return switch (pagedScan.read()) {
-      case ScanResult.Refused refused -> OutcomeResponses.of(refused.why());
-      case ScanResult.Page first when !pages.hasRoom(heapBytes(first)) ->
-          Problems.answer(HeapProblems.REQUESTS);
-      case ScanResult.Page _ ->
-          new HttpResponse.Streamed(
-              Status.OK_200,
-              List.of(format.contentType(), CacheControl.NO_CACHE),
-              out -> pagedScan.write(format, out));
-    };
+    boolean isStreamed = false;
+    try {
+      ScanResult first = pagedScan.read();
+      if (first instanceof ScanResult.Refused refused) {
+        return OutcomeResponses.of(refused.why());
+      }
+      if (!pages.hasRoom(heapBytes((ScanResult.Page) first))) {
+        return Problems.answer(HeapProblems.REQUESTS);
+      }
+      isStreamed = true;
+      return new HttpResponse.Streamed(
+          Status.OK_200,
+          List.of(format.contentType(), CacheControl.NO_CACHE),
+          out -> {
+            try (pagedScan) {
+              pagedScan.write(format, out);
+            }
+          });
+    } finally {
+      if (!isStreamed) {
+        pagedScan.close();
+      }
+    }
   }
 
   private static int heapBytes(ScanResult.Page page) {
@@ -106,10 +120,11 @@ final class ScanService {
   }
 
   /** One scan, page by page. */
-  private final class PagedScan {
+  private final class PagedScan implements AutoCloseable {
     private final String keyspace;
     private final ScanParameters parameters;
     private final long deadlineNanos;
+    private final Optional<Snapshot> snapshot;
     private KeyRange rest;
     private int pageRowsMax;
     private long rows;
@@ -123,6 +138,7 @@ final class ScanService {
       this.keyspace = keyspace;
       this.parameters = parameters;
       this.deadlineNanos = deadlineNanos;
+      snapshot = parameters.isSnapshot() ? Optional.of(store.snapshot(keyspace)) : Optional.empty();
       rest = parameters.from().range();
       pageRowsMax = parameters.isCount() ? COUNTED_ROWS_MAX : PAGE_ROWS_MAX;
     }
@@ -137,7 +153,10 @@ final class ScanService {
               Math.min(rowsLeft(), pageRowsMax),
               PAGE_BYTES_MAX,
               parameters.projection());
-      ScanResult result = store.scan(keyspace, request, deadlineNanos);
+      ScanResult result =
+          snapshot.isPresent()
+              ? snapshot.get().scan(request, deadlineNanos)
+              : store.scan(keyspace, request, deadlineNanos);
       due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
       return result;
     }
@@ -188,6 +207,11 @@ final class ScanService {
             Math.clamp((long) page.rows().size() * LISTING_GROWTH, LISTING_GROWTH, PAGE_ROWS_MAX);
       }
       return page.more();
+    }
+
+    @Override
+    public void close() {
+      snapshot.ifPresent(Snapshot::close);
     }
 
     private int rowsLeft() {

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
+import dev.kvorum.kvnode.shard.route.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -120,5 +121,10 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
   @Override
   public Optional<KeyspaceLayout> layout(String keyspace) {
     return store.layout(keyspace);
+  }
+
+  @Override
+  public Snapshot snapshot(String keyspace) {
+    return store.snapshot(keyspace);
   }
 }

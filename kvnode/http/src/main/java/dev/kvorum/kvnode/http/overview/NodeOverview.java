@@ -60,9 +60,18 @@ record NodeOverview(
    * @param leader its node, or {@link
    *     dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen#NO_LEADER}
    * @param lagByNode on the leader, the entries that each replica lacks that it hears
+   * @param lockMillis on the leader, the age of the oldest lock that stays; otherwise 0
+   * @param lockHome the shard that has to decide on that lock
    */
   record Replica(
-      long term, long leader, long commit, long applied, long bytes, Map<Long, Long> lagByNode) {}
+      long term,
+      long leader,
+      long commit,
+      long applied,
+      long bytes,
+      Map<Long, Long> lagByNode,
+      long lockMillis,
+      long lockHome) {}
 
   /** As {@link dev.kvorum.kvnode.shard.replica.RecentEvents.Event}, without this node's clock. */
   record Event(long number, long ageMillis, String kind, String fields) {}

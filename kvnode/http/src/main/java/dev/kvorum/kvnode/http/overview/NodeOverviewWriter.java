@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ShardStatus;
+import dev.kvorum.kvnode.shard.route.TransactionStats;
 import dev.kvorum.kvnode.tls.CertificateStatus;
 import java.util.HashMap;
 import java.util.List;
@@ -92,14 +93,20 @@ final class NodeOverviewWriter {
         sweepAges);
   }
 
-  private static NodeOverview.Replica replica(ShardStatus shard, ReplicaStatus local) {
+  private NodeOverview.Replica replica(ShardStatus shard, ReplicaStatus local) {
+    TransactionStats.OldestLock lock =
+        node.transactions()
+            .oldestLocks()
+            .getOrDefault(shard.id(), new TransactionStats.OldestLock(0, 0));
     return new NodeOverview.Replica(
         local.term(),
         shard.leaderNode().orElse(ShardSeen.NO_LEADER),
         local.commit(),
         local.applied(),
         local.engineBytes(),
-        shard.lagByNode());
+        shard.lagByNode(),
+        lock.ageMillis(),
+        lock.home());
   }
 
   private double used(HeapShare share) {

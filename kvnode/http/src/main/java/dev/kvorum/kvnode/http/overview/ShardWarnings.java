@@ -5,16 +5,24 @@ import dev.kvorum.kvnode.http.overview.OverviewShard.Health;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Replica;
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The {@link Warnings} about shards that lack replicas, or whose replicas differ. Pure. */
+/**
+ * The {@link Warnings} about shards that lack replicas, whose replicas differ, or whose keys stay
+ * locked. Pure.
+ */
 record ShardWarnings(Overview overview, Runbook runbook) {
 
+  private static final long LOCK_MILLIS_MAX = 10_000;
+
   Stream<Warning> all() {
-    return Stream.of(withoutLeader(), withoutMajority(), suspects(), atRisk())
+    return Stream.of(withoutLeader(), withoutMajority(), suspects(), atRisk(), stuckLocks())
         .flatMap(Optional::stream);
   }
 
@@ -75,6 +83,34 @@ record ShardWarnings(Overview overview, Runbook runbook) {
     return Optional.of(
         new Warning(
             name, severity, text, Warnings.shardIds(shards), Warnings.nodeIds(nodes), next));
+  }
+
+  private Optional<Warning> stuckLocks() {
+    Map<Long, NodeOverview.Replica> stuck = new TreeMap<>();
+    for (OverviewShard shard : overview.servingShards()) {
+      overview.nodes().stream()
+          .flatMap(node -> node.replica(shard.id()).stream())
+          .filter(replica -> replica.lockMillis() >= LOCK_MILLIS_MAX)
+          .forEach(replica -> stuck.put(shard.id(), replica));
+    }
+    return stuck.entrySet().stream()
+        .max(Comparator.comparingLong(entry -> entry.getValue().lockMillis()))
+        .map(
+            oldest ->
+                new Warning(
+                    "KvorumLockStays",
+                    Severity.WARNING,
+                    "Transactions keep keys of %s locked; the oldest lock, in shard %d, has waited %d s for shard %d."
+                        .formatted(
+                            Wording.count(stuck.size(), "shard"),
+                            oldest.getKey(),
+                            oldest.getValue().lockMillis() / 1000,
+                            oldest.getValue().lockHome()),
+                    List.copyOf(stuck.keySet()),
+                    List.of(),
+                    Step.of(
+                        "The locks end by themselves when shard %d takes writes again."
+                            .formatted(oldest.getValue().lockHome()))));
   }
 
   private Optional<Warning> suspects() {

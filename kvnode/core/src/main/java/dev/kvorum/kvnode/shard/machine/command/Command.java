@@ -1,19 +1,36 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A client's command to a shard. */
-public sealed interface Command permits Command.Write, Transaction, WriteGroup {
+public sealed interface Command extends Proposal permits Command.Write, Transaction, WriteGroup {
 
   /** The key that decides which shard applies it. */
   byte[] key();
 
+  @Override
+  default int hash() {
+    return PartitionKey.hash(key());
+  }
+
+  @Override
   Optional<RequestId> requestId();
 
-  /** The feature level from which on all nodes know it. */
+  /** A single touch passes shared locks, as it changes neither value nor version. */
+  @Override
+  default List<KeyAccess> accesses() {
+    return switch (this) {
+      case Write write -> List.of(new KeyAccess(write.key(), !(write instanceof Touch)));
+      case Transaction transaction -> KeyAccess.of(transaction.operations());
+      case WriteGroup group -> KeyAccess.of(group.writes());
+    };
+  }
+
+  @Override
   default int featureLevel() {
     int level =
         switch (this) {
@@ -21,6 +38,8 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
           case Delete _ -> FeatureLevel.FIRST;
           case Touch _ -> FeatureLevel.TTL;
           case Add add -> add.ttlIfNone() ? FeatureLevel.TTL_IF_NONE : FeatureLevel.ADD;
+          case Transaction transaction when !transaction.isInOnePartition() ->
+              FeatureLevel.CROSS_SHARD_TRANSACTIONS;
           case Transaction transaction ->
               Math.max(FeatureLevel.TRANSACTIONS, featureLevel(transaction.operations()));
           case WriteGroup group ->
@@ -48,6 +67,7 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
     return putCount() > 0;
   }
 
+  @Override
   default long putCount() {
     return switch (this) {
       case Put _, Add _ -> 1;
@@ -57,7 +77,7 @@ public sealed interface Command permits Command.Write, Transaction, WriteGroup {
     };
   }
 
-  private static long putCount(List<? extends Transaction.Op> operations) {
+  static long putCount(List<? extends Transaction.Op> operations) {
     return operations.stream()
         .filter(each -> each instanceof Write write && write.hasPut())
         .count();

@@ -5,17 +5,26 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * Reads and writes in one partition that take effect together or not at all. Reads and conditions
- * are about the keys as they were before the first write.
+ * Reads and writes that take effect together or not at all. Reads and conditions are about the keys
+ * as they were before the first write.
  *
  * @param operations each key is written at most once
  */
 public record Transaction(List<Op> operations, Optional<RequestId> requestId) implements Command {
 
   public static final int OPERATIONS_MAX = 512;
+
+  /**
+   * For the values that the keys in one shard have before the transaction, and for those of all its
+   * gets: one of the largest, with its version and deadline. Otherwise a small command makes all
+   * replicas rewrite more than their memory.
+   */
+  public static final int VALUE_BYTES_MAX = (1 << 20) + (16 << 10);
 
   /** A {@link Command.Write} without a request id, a read or a check. */
   public sealed interface Op permits Command.Write, Get, Check {
@@ -27,57 +36,69 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
   /** Judges a condition and changes nothing. */
   public record Check(byte[] key, Condition condition) implements Op {}
 
-  /** Why operations can't form a transaction. */
-  public enum Conflict {
-    OTHER_PARTITION,
-    WRITTEN_TWICE
-  }
-
-  /** Operations can't form a transaction. */
-  public static final class ConflictException extends IllegalArgumentException {
+  /** A transaction would write a key twice. */
+  public static final class WrittenTwiceException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
-
-    private final Conflict conflict;
     private final int operation;
 
-    private ConflictException(Conflict conflict, int operation) {
-      super("operation %d of a transaction: %s".formatted(operation, conflict));
-      this.conflict = conflict;
+    private WrittenTwiceException(int operation) {
+      super("operation %d of a transaction writes a key again".formatted(operation));
       this.operation = operation;
     }
 
-    public Conflict conflict() {
-      return conflict;
-    }
-
-    /** The index of the first operation that doesn't fit those before it. */
+    /** The index of the second write. */
     public int operation() {
       return operation;
     }
   }
 
-  /** Throws {@link ConflictException}. */
+  /** Throws {@link WrittenTwiceException}. */
   public Transaction {
     operations = List.copyOf(operations);
     if (operations.isEmpty() || operations.size() > OPERATIONS_MAX) {
       throw new IllegalArgumentException("a transaction of " + operations.size() + " operations");
     }
-    int partition = PartitionKey.hash(operations.getFirst().key());
+
     Set<ByteBuffer> written = new HashSet<>();
     for (int i = 0; i < operations.size(); i++) {
       Op operation = operations.get(i);
-      if (PartitionKey.hash(operation.key()) != partition) {
-        throw new ConflictException(Conflict.OTHER_PARTITION, i);
-      }
+
       if (operation instanceof Command.Write && !written.add(ByteBuffer.wrap(operation.key()))) {
-        throw new ConflictException(Conflict.WRITTEN_TWICE, i);
+        throw new WrittenTwiceException(i);
       }
     }
   }
 
+  /** The first key with the highest hash, so that each repeat reaches the same shard. */
   @Override
   public byte[] key() {
-    return operations.getFirst().key();
+    byte[] highest = operations.getFirst().key();
+    int highestHash = 0;
+    for (Op operation : operations) {
+      int hash = PartitionKey.hash(operation.key());
+      if (Integer.compareUnsigned(hash, highestHash) > 0) {
+        highest = operation.key();
+        highestHash = hash;
+      }
+    }
+    return highest;
+  }
+
+  @Override
+  public int operationCount() {
+    return operations.size();
+  }
+
+  public boolean isInOnePartition() {
+    return firstInOtherPartition().isEmpty();
+  }
+
+  /** The index of the first operation whose key is in another partition than the first key. */
+  public OptionalInt firstInOtherPartition() {
+    int first = PartitionKey.hash(operations.getFirst().key());
+    return IntStream.range(1, operations.size())
+        .filter(i -> PartitionKey.hash(operations.get(i).key()) != first)
+        .findFirst();
   }
 
   /** Not if it reads: a repeat after its own writes would find what they have left. */

@@ -1,9 +1,8 @@
 package dev.kvorum.kvnode.shard.machine.result;
 
-import dev.kvorum.kvnode.shard.machine.command.Command;
-import dev.kvorum.kvnode.shard.machine.command.Transaction;
-import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.meta.HashRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** How a request ended. All outcomes but {@link Unknown} are certain. */
@@ -13,8 +12,8 @@ public sealed interface Outcome {
   sealed interface OfWrite extends Outcome {}
 
   /**
-   * The outcome of a {@link Transaction} that was judged; it has an outcome for each operation, in
-   * their order.
+   * The outcome of a transaction that was judged; it has an outcome for each operation, in their
+   * order.
    */
   sealed interface OfTransaction extends OfWrite {
     List<Outcome> operations();
@@ -22,6 +21,9 @@ public sealed interface Outcome {
     /** The same end with other outcomes of the operations. */
     OfTransaction with(List<Outcome> changed);
   }
+
+  /** The answer of a shard to the coordinator of a transaction; no client gets it. */
+  sealed interface OfStep extends OfWrite {}
 
   /** The outcome of a point read. */
   sealed interface OfRead extends Outcome {}
@@ -41,7 +43,7 @@ public sealed interface Outcome {
   /**
    * @param value the number that the key has now
    * @param created whether the key didn't exist
-   * @param ttlMillis how long the key still lives, if the add has {@link Command.Add#ttlIfNone}
+   * @param ttlMillis how long the key still lives, if the add has {@code ttlIfNone}
    */
   record Added(long version, long value, boolean created, OptionalLong ttlMillis)
       implements OfWrite {
@@ -104,8 +106,8 @@ public sealed interface Outcome {
   }
 
   /**
-   * The outcomes of a {@link WriteGroup}, in the order of its writes; {@link NotDone} for those
-   * whose keys another shard owns.
+   * The outcomes of a group of writes, in the order of its writes; {@link NotDone} for those whose
+   * keys another shard owns.
    */
   record GroupWritten(List<Outcome> writes) implements OfWrite {}
 
@@ -140,6 +142,31 @@ public sealed interface Outcome {
 
   /** The key does not exist. */
   record Missing(OptionalLong staleness) implements OfRead {}
+
+  /** The keys are locked, and the operations will have these outcomes if all others hold. */
+  record Prepared(long ticket, List<Outcome> operations) implements OfStep {}
+
+  /**
+   * The decision on an attempt.
+   *
+   * @param outcome of the transaction; empty if the attempt was aborted before it was judged
+   * @param tickets none unless this attempt has committed it
+   */
+  record Decided(Optional<OfTransaction> outcome, Tickets tickets) implements OfStep {
+    public static final Decided ABORTED = new Decided(Optional.empty(), Tickets.NONE);
+  }
+
+  /** The attempt will never be decided, or its decision was carried out and dropped. */
+  record Forgotten(long fence) implements OfStep {}
+
+  /** The step is carried out for the hashes that the shard owns. */
+  record Finished(HashRange owned) implements OfStep {}
+
+  /** Nothing was done: the shard owns only some of the keys. */
+  record PartlyOwned(HashRange owned) implements OfStep {}
+
+  /** A transaction has locked a key. */
+  record Locked() implements Refusal {}
 
   /** Too many requests are waiting on the node. */
   record Busy() implements Refusal {}

@@ -1,0 +1,156 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The decisions of the attempts whose home is this shard, and its fences, as part of the replicated
+ * state. It is held in memory, and each change is also in the engine's batch.
+ *
+ * <p>A fence is one number for each coordinating node. An attempt up to it that has no decision
+ * never gets one, so a late copy does no harm after a decision was dropped (safety rule T1).
+ */
+public final class DecisionTable {
+  private static final byte FORMAT = 1;
+
+  /** The heap of a decision, without its outcomes and tickets. */
+  static final int BYTES = 256;
+
+  /** The heap of an outcome, and of a ticket. */
+  static final int ITEM_BYTES = 72;
+
+  private final Map<AttemptId, Outcome.Decided> decisions = new ConcurrentSkipListMap<>();
+  private final Map<Long, Long> fences = new TreeMap<>();
+  private long firstHash;
+  private long heapBytes;
+
+  /** Any thread. */
+  public Map<AttemptId, Outcome.Decided> decisions() {
+    return Collections.unmodifiableMap(decisions);
+  }
+
+  /** Empty if the attempt is still to be decided. */
+  Optional<Outcome.OfStep> find(AttemptId attempt) {
+    return Optional.<Outcome.OfStep>ofNullable(decisions.get(attempt))
+        .or(
+            () ->
+                Optional.ofNullable(fences.get(attempt.node()))
+                    .filter(fence -> attempt.number() <= fence)
+                    .map(Outcome.Forgotten::new));
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  void add(AttemptId attempt, Outcome.Decided decided, Batch batch) {
+    batch.put(EngineKeys.decision(attempt), encode(attempt, decided));
+    remember(attempt, decided);
+  }
+
+  void forget(List<AttemptId> attempts, Batch batch) {
+    Map<Long, Long> highest = new TreeMap<>();
+    for (AttemptId attempt : attempts) {
+      highest.merge(attempt.node(), attempt.number(), Math::max);
+      if (remove(attempt)) {
+        batch.delete(EngineKeys.decision(attempt));
+      }
+    }
+    raiseFences(highest, batch);
+  }
+
+  void reload(Engine engine, HashRange own) {
+    decisions.clear();
+    fences.clear();
+    heapBytes = 0;
+    firstHash = own.from();
+    EngineKeys.forEach(engine, EngineKeys.decisions(own), row -> load(row.value()));
+    EngineKeys.forEach(
+        engine,
+        EngineKeys.fences(firstHash),
+        row -> fences.put(EngineKeys.nodeOfFence(row.key()), WireBuffer.in(row.value()).getLong()));
+  }
+
+  /** A decision goes to the side of its home hash, a fence to both. */
+  void split(HashRange kept, HashRange child, Batch batch) {
+    decisions.keySet().stream()
+        .filter(attempt -> !kept.contains(attempt.homeHash()))
+        .toList()
+        .forEach(this::remove);
+    writeFences(child.from(), batch);
+  }
+
+  void absorb(DecisionTable donor, Batch batch) {
+    donor.decisions.forEach((attempt, decided) -> add(attempt, decided, batch));
+    if (donor.firstHash < firstHash) {
+      fences.keySet().forEach(node -> batch.delete(EngineKeys.fence(firstHash, node)));
+      firstHash = donor.firstHash;
+    }
+    raiseFences(donor.fences, batch);
+  }
+
+  private void raiseFences(Map<Long, Long> others, Batch batch) {
+    others.forEach((node, number) -> fences.merge(node, number, Math::max));
+    writeFences(firstHash, batch);
+  }
+
+  private void writeFences(long underHash, Batch batch) {
+    fences.forEach(
+        (node, number) ->
+            batch.put(
+                EngineKeys.fence(underHash, node), new WireBuffer(Long.BYTES).u64(number).done()));
+  }
+
+  private void remember(AttemptId attempt, Outcome.Decided decided) {
+    decisions.put(attempt, decided);
+    heapBytes += heapBytes(decided);
+  }
+
+  private boolean remove(AttemptId attempt) {
+    Outcome.Decided removed = decisions.remove(attempt);
+    heapBytes -= removed == null ? 0 : heapBytes(removed);
+    return removed != null;
+  }
+
+  private static long heapBytes(Outcome.Decided decided) {
+    long outcomes = decided.outcome().map(judged -> judged.operations().size()).orElse(0);
+    return BYTES + ITEM_BYTES * (outcomes + decided.tickets().byHash().size());
+  }
+
+  /** Little-endian: u8 format, the attempt, u8 1 and the outcome if it has one, the tickets. */
+  private static byte[] encode(AttemptId attempt, Outcome.Decided decided) {
+    WireBuffer out = StepCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
+    out.u8(decided.outcome().isPresent() ? 1 : 0);
+    decided.outcome().ifPresent(outcome -> KeptOutcomes.encode(outcome, out));
+    return StepCodec.tickets(decided.tickets(), out).done();
+  }
+
+  private void load(byte[] row) {
+    Map.Entry<AttemptId, Outcome.Decided> found =
+        WireBuffer.read(
+            row,
+            "a decision",
+            FORMAT,
+            in ->
+                Map.entry(
+                    StepCodec.attempt(in),
+                    new Outcome.Decided(outcome(in), StepCodec.tickets(in))));
+    remember(found.getKey(), found.getValue());
+  }
+
+  private static Optional<Outcome.OfTransaction> outcome(ByteBuffer in) {
+    return WireBuffer.flag(in)
+        ? Optional.of((Outcome.OfTransaction) KeptOutcomes.decode(in))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,191 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that transactions have locked in a shard, as part of the replicated state. It is held in
+ * memory, and each change is also in the engine's batch. Used on the replica thread, except where a
+ * method says otherwise.
+ */
+public final class LockTable {
+  /** One lock on a key. */
+  record Holder(AttemptId attempt, long ticket, boolean isExclusive) {}
+
+  private final Map<AttemptId, List<PartitionLocks>> byAttempt = new ConcurrentSkipListMap<>();
+  private final Map<byte[], List<Holder>> byKey = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** For readers: the locks as of the last batch that the engine has (safety rule T7). */
+  private final NavigableMap<byte[], List<Holder>> published =
+      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+  private final List<byte[]> unpublished = new ArrayList<>();
+  private long heapBytes;
+  private long releases;
+
+  public boolean isEmpty() {
+    return byKey.isEmpty();
+  }
+
+  /** Changes whenever a lock is dropped. */
+  public long releases() {
+    return releases;
+  }
+
+  /** The attempts that have locks. Any thread. */
+  public Set<AttemptId> attempts() {
+    return Collections.unmodifiableSet(byAttempt.keySet());
+  }
+
+  /** Whether a lock keeps a key from being used, of those attempts that count. */
+  public boolean blocks(KeyAccess access, Predicate<AttemptId> counts) {
+    for (Holder holder : byKey.getOrDefault(access.key(), List.of())) {
+      if ((access.isExclusive() || holder.isExclusive()) && counts.test(holder.attempt())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The hashes in which an attempt has locks. Any thread. */
+  public List<Integer> hashesOf(AttemptId attempt) {
+    return of(attempt).stream().map(PartitionLocks::hash).toList();
+  }
+
+  boolean isLocked(byte[] key) {
+    return byKey.containsKey(key);
+  }
+
+  /** The locks of a key for a reader. Any thread. */
+  List<Holder> holders(byte[] key) {
+    return published.getOrDefault(key, List.of());
+  }
+
+  /** A copy of the locks in a range for a reader. Any thread. */
+  NavigableMap<byte[], List<Holder>> holders(KeyRange range) {
+    NavigableMap<byte[], List<Holder>> copy = new TreeMap<>(Arrays::compareUnsigned);
+    if (!published.isEmpty()) {
+      within(published, range).forEach(copy::put);
+    }
+    return copy;
+  }
+
+  /** Whether one of the locks is exclusive, and has one of these tickets. */
+  static boolean isAwaited(List<Holder> holders, LongPredicate tickets) {
+    return !holders.isEmpty()
+        && holders.getFirst().isExclusive()
+        && tickets.test(holders.getFirst().ticket());
+  }
+
+  static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> byKey, KeyRange range) {
+    return range.openEnded()
+        ? byKey.tailMap(range.start(), true)
+        : byKey.subMap(range.start(), true, range.isEmpty() ? range.start() : range.end(), false);
+  }
+
+  List<PartitionLocks> of(AttemptId attempt) {
+    return byAttempt.getOrDefault(attempt, List.of());
+  }
+
+  List<PartitionLocks> all() {
+    return byAttempt.values().stream().flatMap(List::stream).toList();
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  void add(List<PartitionLocks> added, Batch batch) {
+    added.forEach(locks -> batch.put(locks.engineKey(), locks.encode()));
+    added.forEach(this::remember);
+  }
+
+  /** Returns the locks that the attempt had. */
+  List<PartitionLocks> remove(AttemptId attempt, Batch batch) {
+    List<PartitionLocks> removed = of(attempt);
+    removed.forEach(locks -> batch.delete(locks.engineKey()));
+    forget(attempt);
+    return removed;
+  }
+
+  /** Replaces the table by the engine's rows for the hashes that the shard owns. */
+  void reload(Engine engine, HashRange own) {
+    List<PartitionLocks> found = new ArrayList<>();
+    EngineKeys.forEach(
+        engine, EngineKeys.locks(own), row -> found.add(PartitionLocks.decode(row.value())));
+    replaceWith(found);
+  }
+
+  /** Leaves the rows of other hashes in the engine, where the child of a split reads them. */
+  void keepOnly(HashRange own) {
+    replaceWith(all().stream().filter(locks -> own.contains(locks.hash())).toList());
+  }
+
+  /** Called when the engine has the batch, and before the stamp is published. */
+  void publish() {
+    for (byte[] key : unpublished) {
+      List<Holder> holders = byKey.get(key);
+      if (holders == null) {
+        published.remove(key);
+      } else {
+        published.put(key, holders);
+      }
+    }
+    unpublished.clear();
+  }
+
+  private void replaceWith(List<PartitionLocks> all) {
+    List.copyOf(byAttempt.keySet()).forEach(this::forget);
+    all.forEach(this::remember);
+  }
+
+  private void remember(PartitionLocks locks) {
+    byAttempt.merge(locks.attempt(), List.of(locks), LockTable::joined);
+    heapBytes += locks.heapBytes();
+    for (LockedKey key : locks.keys()) {
+      var holder = new Holder(locks.attempt(), locks.ticket(), key.isExclusive());
+      byKey.merge(key.key(), List.of(holder), LockTable::joined);
+      unpublished.add(key.key());
+    }
+  }
+
+  private void forget(AttemptId attempt) {
+    for (PartitionLocks locks : of(attempt)) {
+      heapBytes -= locks.heapBytes();
+      releases++;
+      for (LockedKey key : locks.keys()) {
+        byKey.computeIfPresent(key.key(), (_, holders) -> without(holders, attempt));
+        unpublished.add(key.key());
+      }
+    }
+    byAttempt.remove(attempt);
+  }
+
+  private static <T> List<T> joined(List<T> some, List<T> others) {
+    List<T> all = new ArrayList<>(some);
+    all.addAll(others);
+    return all;
+  }
+
+  private static @Nullable List<Holder> without(List<Holder> holders, AttemptId attempt) {
+    return holders.size() == 1
+        ? null
+        : holders.stream().filter(holder -> !holder.attempt().equals(attempt)).toList();
+  }
+}

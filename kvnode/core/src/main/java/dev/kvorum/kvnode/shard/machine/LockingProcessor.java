@@ -1,0 +1,201 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
+import dev.kvorum.kvnode.shard.machine.command.Proposal;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Carries out one entry in a shard that serves its hash: the steps of transactions across shards,
+ * and commands unless their keys are locked (safety rule T6).
+ *
+ * @param own the hashes that the shard serves; it touches no row of another (safety rule T14)
+ */
+record LockingProcessor(
+    CommandProcessor commands, TransactionTables tables, ExpiryIndex expiry, HashRange own) {
+
+  Outcome.OfWrite apply(Proposal proposal, Entry entry) {
+    return switch (proposal) {
+      case Command.Write write ->
+          isBlocked(write) ? new Outcome.Locked() : commands.apply(write, entry);
+      case WriteGroup group -> apply(group);
+      case Transaction transaction ->
+          obstacle(transaction).orElseGet(() -> commands.apply(transaction, entry));
+      case TransactionStep.Prepare prepare -> prepare(prepare);
+      case TransactionStep.Decide decide -> decide(decide, entry);
+      case TransactionStep.Finish finish -> finish(finish);
+      case TransactionStep.Resolve(AttemptId attempt) -> resolve(attempt);
+      case TransactionStep.Forget(List<AttemptId> attempts) -> forget(attempts);
+    };
+  }
+
+  /** Leaves out the keys of other shards, and those that are locked. */
+  private Outcome.OfWrite apply(WriteGroup group) {
+    List<Command.Write> served =
+        group.writes().stream()
+            .filter(write -> own.contains(write.hash()) && !isBlocked(write))
+            .toList();
+    return served.isEmpty() ? new Outcome.Locked() : commands.apply(group, served);
+  }
+
+  private boolean isBlocked(Command.Write write) {
+    return !tables.locks().isEmpty() && isBlocked(write.accesses().getFirst());
+  }
+
+  private boolean isBlocked(KeyAccess access) {
+    return tables.locks().blocks(access, _ -> true);
+  }
+
+  /** Why operations can't be judged here and now. */
+  private Optional<Outcome.OfWrite> obstacle(Proposal proposal) {
+    List<KeyAccess> accesses = proposal.accesses();
+    if (!accesses.stream().allMatch(access -> own.contains(PartitionKey.hash(access.key())))) {
+      return Optional.of(new Outcome.PartlyOwned(own));
+    }
+    return accesses.stream().anyMatch(access -> isBlocked(access) || livesByLock(access.key()))
+        ? Optional.of(new Outcome.Locked())
+        : Optional.empty();
+  }
+
+  /** Such a key gets no further lock: otherwise shared locks could keep it alive for ever. */
+  private boolean livesByLock(byte[] key) {
+    return tables.locks().isLocked(key) && commands.values().isOverdue(key, commands.nowMillis());
+  }
+
+  private Optional<Outcome.OfWrite> obstacleToGrowth(Proposal proposal) {
+    return obstacle(proposal)
+        .or(() -> tables.isFull() ? Optional.of(new Outcome.Busy()) : Optional.empty());
+  }
+
+  /** A copy that finds its locks gets the same answer, as the keys can't have changed. */
+  private Outcome.OfWrite prepare(TransactionStep.Prepare prepare) {
+    Set<Integer> hashes =
+        prepare.operations().stream()
+            .map(each -> PartitionKey.hash(each.key()))
+            .collect(Collectors.toSet());
+    List<PartitionLocks> held =
+        tables.locks().of(prepare.attempt()).stream()
+            .filter(locks -> hashes.contains(locks.hash()))
+            .toList();
+    if (held.isEmpty()) {
+      return obstacleToGrowth(prepare).orElseGet(() -> lock(prepare));
+    }
+    if (held.size() == hashes.size()) {
+      return judge(prepare, held.getFirst().ticket(), _ -> {});
+    }
+    return obstacle(prepare).orElseGet(Outcome.Locked::new);
+  }
+
+  private Outcome.Prepared lock(TransactionStep.Prepare prepare) {
+    // A reader may have found such a key missing, and its lock would bring it back.
+    prepare
+        .operations()
+        .forEach(
+            each -> expiry.removeIfExpired(each.key(), commands.nowMillis(), commands.batch()));
+    long writes = prepare.operations().stream().filter(Command.Write.class::isInstance).count();
+    long ticket = commands.values().reserveVersions(1 + writes);
+    Map<byte[], LockedKey> keys = new TreeMap<>(Arrays::compareUnsigned);
+    prepare.operations().forEach(each -> keys.put(each.key(), LockedKey.read(each.key())));
+    Outcome.Prepared prepared = judge(prepare, ticket, written -> keys.put(written.key(), written));
+    Map<Integer, List<LockedKey>> byHash =
+        keys.values().stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> PartitionKey.hash(each.key()), TreeMap::new, Collectors.toList()));
+    List<PartitionLocks> locks = new ArrayList<>();
+    byHash.forEach(
+        (hash, some) -> locks.add(new PartitionLocks(prepare.attempt(), hash, ticket, some)));
+    tables.locks().add(locks, commands.batch());
+    return prepared;
+  }
+
+  /**
+   * @param writes gets the lock of each write, unless an operation fails
+   */
+  private Outcome.Prepared judge(
+      TransactionStep.Prepare prepare, long ticket, Consumer<LockedKey> writes) {
+    TransactionProcessor.Judged judged =
+        commands
+            .transactions(commands.wantsOutcome())
+            .judge(prepare.operations(), prepare.readBytesMax());
+    List<Outcome> outcomes = new ArrayList<>(judged.outcomes());
+    if (judged.holds()) {
+      long version = ticket;
+      for (int i = 0; i < outcomes.size(); i++) {
+        if (prepare.operations().get(i) instanceof Command.Write write) {
+          PreparedWrite prepared =
+              commands
+                  .values()
+                  .prepare(write, judged.stored().get(i), ++version, commands.nowMillis());
+          writes.accept(prepared.lock());
+          outcomes.set(i, prepared.outcome());
+        }
+      }
+    }
+    return new Outcome.Prepared(ticket, outcomes);
+  }
+
+  private Outcome.OfWrite decide(TransactionStep.Decide decide, Entry entry) {
+    Optional<Outcome.OfStep> known = tables.decisions().find(decide.attempt());
+    if (known.isPresent()) {
+      return known.get();
+    }
+    boolean isRepeat = commands.isRepeat(decide);
+    Outcome.OfWrite outcome =
+        obstacleToGrowth(decide).orElseGet(() -> commands.apply(decide, entry));
+    if (!(outcome instanceof Outcome.OfTransaction judged)) {
+      return outcome;
+    }
+    // The locks of a repeat are dropped: an earlier attempt has had its own (safety rule T5).
+    Tickets tickets =
+        judged instanceof Outcome.Committed && !isRepeat ? decide.tickets() : Tickets.NONE;
+    var kept = new Outcome.Decided(Optional.of(KeptOutcomes.withoutReads(judged)), tickets);
+    tables.decisions().add(decide.attempt(), kept, commands.batch());
+    return new Outcome.Decided(Optional.of(judged), tickets);
+  }
+
+  private Outcome.Finished finish(TransactionStep.Finish finish) {
+    for (PartitionLocks locks : tables.locks().remove(finish.attempt(), commands.batch())) {
+      if (finish.tickets().commits(locks.hash(), locks.ticket())) {
+        locks
+            .keys()
+            .forEach(key -> commands.values().commit(key, commands.nowMillis(), commands.batch()));
+      }
+    }
+    return new Outcome.Finished(own);
+  }
+
+  private Outcome.OfStep resolve(AttemptId attempt) {
+    Optional<Outcome.OfStep> known = tables.decisions().find(attempt);
+    if (known.isEmpty()) {
+      tables.decisions().add(attempt, Outcome.Decided.ABORTED, commands.batch());
+    }
+    return known.orElse(Outcome.Decided.ABORTED);
+  }
+
+  private Outcome.Finished forget(List<AttemptId> attempts) {
+    tables
+        .decisions()
+        .forget(
+            attempts.stream().filter(each -> own.contains(each.homeHash())).toList(),
+            commands.batch());
+    return new Outcome.Finished(own);
+  }
+}

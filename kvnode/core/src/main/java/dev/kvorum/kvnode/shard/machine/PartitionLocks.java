@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import java.util.List;
+
+/**
+ * The locks of one attempt in one partition: a row of the engine, which follows its hash through
+ * splits and merges. Little-endian: u8 format, the attempt, u32 hash, u64 ticket, the keys.
+ */
+record PartitionLocks(AttemptId attempt, int hash, long ticket, List<LockedKey> keys) {
+  private static final byte FORMAT = 1;
+
+  /** The heap of a lock, without its key and value. */
+  static final int KEY_BYTES = 400;
+
+  byte[] engineKey() {
+    return EngineKeys.locks(hash, attempt);
+  }
+
+  boolean hasWrites() {
+    return keys.stream().anyMatch(LockedKey::isExclusive);
+  }
+
+  long heapBytes() {
+    return keys.stream()
+        .mapToLong(each -> KEY_BYTES + each.key().length + each.value().length)
+        .sum();
+  }
+
+  byte[] encode() {
+    WireBuffer out = StepCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
+    out.u32(hash).u64(ticket).u32(keys.size());
+    keys.forEach(key -> key.encode(out));
+    return out.done();
+  }
+
+  static PartitionLocks decode(byte[] bytes) {
+    return WireBuffer.read(
+        bytes,
+        "a lock",
+        FORMAT,
+        in ->
+            new PartitionLocks(
+                StepCodec.attempt(in),
+                in.getInt(),
+                in.getLong(),
+                WireBuffer.list(in, LockedKey::decode)));
+  }
+}

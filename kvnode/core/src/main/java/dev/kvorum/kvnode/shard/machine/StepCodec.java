@@ -1,0 +1,129 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Encodes a {@link TransactionStep}, little-endian: u8 version, i64 stamp, u8 operation, then the
+ * fields of that step in the order of its record. A list has u32 count first.
+ */
+public final class StepCodec {
+  private static final byte PREPARE = 12;
+  private static final byte DECIDE = 13;
+  private static final byte FINISH = 14;
+  private static final byte RESOLVE = 15;
+  private static final byte FORGET = 16;
+
+  private StepCodec() {}
+
+  public static byte[] encode(TransactionStep step) {
+    WireBuffer out = new WireBuffer().u8(CommandCodec.VERSION).u64(0);
+    switch (step) {
+      case TransactionStep.Prepare prepare ->
+          attempt(prepare.attempt(), out.u8(PREPARE))
+              .raw(TransactionCodec.encode(prepare.operations()))
+              .u32(prepare.readBytesMax())
+              .u8(prepare.waits() ? 1 : 0);
+      case TransactionStep.Decide decide -> {
+        attempt(decide.attempt(), out.u8(DECIDE))
+            .raw(TransactionCodec.encode(decide.operations()))
+            .u32(decide.operations().size());
+        decide.part().positions().forEach(out::u32);
+        KeptOutcomes.encode(decide.others(), out.u32(decide.readBytesMax()));
+        tickets(decide.tickets(), out)
+            .raw(RequestIdCodec.encode(decide.requestId()))
+            .bytes(decide.digest());
+      }
+      case TransactionStep.Finish(AttemptId attempt, int hash, Tickets tickets) ->
+          tickets(tickets, attempt(attempt, out.u8(FINISH)).u32(hash));
+      case TransactionStep.Resolve(AttemptId attempt) -> attempt(attempt, out.u8(RESOLVE));
+      case TransactionStep.Forget(List<AttemptId> attempts) -> attempts(attempts, out.u8(FORGET));
+    }
+    return out.done();
+  }
+
+  /** Whether a command is a step. */
+  public static boolean isStep(byte[] encoded) {
+    byte operation = CommandCodec.operationOf(encoded);
+    return PREPARE <= operation && operation <= FORGET;
+  }
+
+  /** Throws {@link IllegalArgumentException} for bytes that are no step. */
+  public static TransactionStep decode(byte[] encoded) {
+    return decode(encoded, ValueBytes.COPIED);
+  }
+
+  static TransactionStep decode(byte[] encoded, ValueBytes values) {
+    return WireBuffer.read(encoded, "a command", CommandCodec.VERSION, in -> step(in, values));
+  }
+
+  private static TransactionStep step(ByteBuffer in, ValueBytes values) {
+    in.getLong();
+    return switch (in.get()) {
+      case PREPARE ->
+          new TransactionStep.Prepare(
+              attempt(in), TransactionCodec.decode(in, values), in.getInt(), WireBuffer.flag(in));
+      case DECIDE ->
+          new TransactionStep.Decide(
+              attempt(in),
+              new TransactionPart(
+                  TransactionCodec.decode(in, values), WireBuffer.list(in, ByteBuffer::getInt)),
+              in.getInt(),
+              KeptOutcomes.operations(in),
+              tickets(in),
+              RequestIdCodec.decode(in),
+              WireBuffer.bytes(in));
+      case FINISH -> new TransactionStep.Finish(attempt(in), in.getInt(), tickets(in));
+      case RESOLVE -> new TransactionStep.Resolve(attempt(in));
+      case FORGET -> new TransactionStep.Forget(attempts(in));
+      default -> throw new IllegalArgumentException("no step of a transaction");
+    };
+  }
+
+  /** The digest of a transaction that a {@link TransactionStep.Decide} has. */
+  public static byte[] digestOf(Transaction transaction) {
+    return transaction.requestId().isPresent()
+        ? new WriteDigest.Hasher().of(transaction).bytes()
+        : new byte[0];
+  }
+
+  public static WireBuffer attempt(AttemptId id, WireBuffer out) {
+    return out.u64(id.node()).u64(id.run()).u64(id.number()).u32(id.homeHash());
+  }
+
+  public static AttemptId attempt(ByteBuffer in) {
+    return new AttemptId(in.getLong(), in.getLong(), in.getLong(), in.getInt());
+  }
+
+  public static WireBuffer attempts(List<AttemptId> attempts, WireBuffer out) {
+    out.u32(attempts.size());
+    attempts.forEach(each -> attempt(each, out));
+    return out;
+  }
+
+  public static List<AttemptId> attempts(ByteBuffer in) {
+    return WireBuffer.list(in, StepCodec::attempt);
+  }
+
+  /** A list of u32 hash and u64 ticket. */
+  public static WireBuffer tickets(Tickets tickets, WireBuffer out) {
+    out.u32(tickets.byHash().size());
+    tickets.byHash().forEach((hash, ticket) -> out.u32(hash).u64(ticket));
+    return out;
+  }
+
+  public static Tickets tickets(ByteBuffer in) {
+    SortedMap<Integer, Long> byHash = new TreeMap<>();
+    for (int count = WireBuffer.count(in); count > 0; count--) {
+      byHash.put(in.getInt(), in.getLong());
+    }
+    return new Tickets(byHash);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+
+/** All that a shard keeps of transactions across shards. */
+public record TransactionTables(LockTable locks, DecisionTable decisions) {
+  /** Full tables refuse new transactions. After a merge they may be larger. */
+  private static final long BYTES_MAX = 8 << 20;
+
+  TransactionTables() {
+    this(new LockTable(), new DecisionTable());
+  }
+
+  /** About how much a command adds to the tables; 0 for those that must never be refused. */
+  static long addedBytes(byte[] command) {
+    if (!StepCodec.isStep(command)) {
+      return 0;
+    }
+    return switch (CommandCodec.decodeKeys(command)) {
+      case TransactionStep.Prepare prepare ->
+          command.length + (long) prepare.operations().size() * PartitionLocks.KEY_BYTES;
+      case TransactionStep.Decide decide ->
+          DecisionTable.BYTES + 2L * decide.others().size() * DecisionTable.ITEM_BYTES;
+      default -> 0;
+    };
+  }
+
+  /** Any thread. */
+  public boolean isEmpty() {
+    return locks.attempts().isEmpty() && decisions.decisions().isEmpty();
+  }
+
+  long heapBytes() {
+    return locks.heapBytes() + decisions.heapBytes();
+  }
+
+  boolean isFull() {
+    return heapBytes() >= BYTES_MAX;
+  }
+
+  void reload(Engine engine, HashRange own) {
+    locks.reload(engine, own);
+    decisions.reload(engine, own);
+  }
+
+  void split(HashRange kept, HashRange child, Batch batch) {
+    locks.keepOnly(kept);
+    decisions.split(kept, child, batch);
+  }
+
+  void absorb(TransactionTables donor, Batch batch) {
+    locks.add(donor.locks.all(), batch);
+    decisions.absorb(donor.decisions, batch);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.kvorum.kvnode.shard.machine.command;
+
+import java.util.List;
+
+/**
+ * The use of a key, as far as locks are concerned.
+ *
+ * @param isExclusive whether it conflicts with all locks, and not only with exclusive ones
+ */
+public record KeyAccess(byte[] key, boolean isExclusive) {
+  static List<KeyAccess> of(List<? extends Transaction.Op> operations) {
+    return operations.stream()
+        .map(each -> new KeyAccess(each.key(), each instanceof Command.Write))
+        .toList();
+  }
+}

@@ -1,0 +1,28 @@
+package dev.kvorum.kvnode.shard.machine.command;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The content of a log entry that reads, writes or locks keys. */
+public sealed interface Proposal permits Command, TransactionStep {
+  /** The hash that decides which shard applies it. */
+  int hash();
+
+  default Optional<RequestId> requestId() {
+    return Optional.empty();
+  }
+
+  /** The feature level from which on all nodes know it. */
+  int featureLevel();
+
+  /** How many values it may store. */
+  long putCount();
+
+  /** How many outcomes a shard keeps for it if it has a request id. */
+  default int operationCount() {
+    return 1;
+  }
+
+  /** The keys that it uses, which no transaction may have locked. */
+  List<KeyAccess> accesses();
+}

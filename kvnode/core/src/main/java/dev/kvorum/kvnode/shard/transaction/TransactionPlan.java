@@ -1,0 +1,72 @@
+package dev.kvorum.kvnode.shard.transaction;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** How the next attempt of a transaction goes, by what the attempts before have met. */
+final class TransactionPlan {
+  private final Transaction transaction;
+
+  /** The hashes at which shards have said that they begin or end, ahead of the map. */
+  private final Set<Long> boundaries = new HashSet<>();
+
+  private boolean isInOrder;
+
+  TransactionPlan(Transaction transaction) {
+    this.transaction = transaction;
+  }
+
+  Transaction transaction() {
+    return transaction;
+  }
+
+  /** Whether the parts are prepared one after the other, and may wait for locks. */
+  boolean isInOrder() {
+    return isInOrder;
+  }
+
+  void goInOrder() {
+    isInOrder = true;
+  }
+
+  /** The parts by ascending hash; the last one is the home's. */
+  List<TransactionPart> parts(List<ShardDescriptor> shards) {
+    NavigableSet<Long> starts = new TreeSet<>(boundaries);
+    shards.forEach(shard -> starts.add(shard.range().from()));
+    List<Transaction.Op> operations = transaction.operations();
+    Map<Long, List<Integer>> positions = new TreeMap<>();
+    for (int i = 0; i < operations.size(); i++) {
+      Long start = starts.floor(Integer.toUnsignedLong(PartitionKey.hash(operations.get(i).key())));
+      positions.computeIfAbsent(start == null ? 0 : start, _ -> new ArrayList<>()).add(i);
+    }
+    return positions.values().stream()
+        .map(some -> new TransactionPart(some.stream().map(operations::get).toList(), some))
+        .toList();
+  }
+
+  /** The outcome for the client after a shard's answer; empty if another attempt may get one. */
+  Optional<Outcome.OfWrite> after(Outcome.OfWrite answer) {
+    switch (answer) {
+      case Outcome.PartlyOwned(HashRange owned) ->
+          boundaries.addAll(List.of(owned.from(), owned.to()));
+      case Outcome.Locked _ -> goInOrder();
+      default -> {
+        return Optional.of(answer);
+      }
+    }
+    return Optional.empty();
+  }
+}

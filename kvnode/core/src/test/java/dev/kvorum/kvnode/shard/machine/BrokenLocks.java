@@ -1,0 +1,17 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
+
+/** Wrong code for the mutants of transactions. */
+final class BrokenLocks {
+  private BrokenLocks() {}
+
+  static boolean commitsAnyTicket(Tickets tickets, int hash, long ticket) {
+    return tickets.byHash().containsKey(hash);
+  }
+
+  static void addUnderReserved(ChangeIndex index, ChangedRow row, long version, Batch batch) {
+    index.add(row, row.reserved().orElse(version), batch);
+  }
+}

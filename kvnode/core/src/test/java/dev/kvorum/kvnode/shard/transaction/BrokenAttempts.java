@@ -1,0 +1,28 @@
+package dev.kvorum.kvnode.shard.transaction;
+
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/** Wrong code for a mutant: answers a failed condition without asking the home. */
+final class BrokenAttempts {
+  private BrokenAttempts() {}
+
+  static Optional<?> decideIfAllHolds(TransactionAttempt attempt)
+      throws ReflectiveOperationException {
+    List<Outcome> others = ((TransactionStep.Decide) call(attempt, "decision")).others();
+    if (others.stream().noneMatch(Outcome.PreconditionFailed.class::isInstance)) {
+      return (Optional<?>) call(attempt, "decide");
+    }
+    call(attempt, "release");
+    return Optional.of(new Outcome.NotCommitted(others));
+  }
+
+  private static Object call(TransactionAttempt attempt, String name)
+      throws ReflectiveOperationException {
+    var method = TransactionAttempt.class.getDeclaredMethod(name);
+    method.setAccessible(true);
+    return method.invoke(attempt);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.kvorum.kvnode.sim.mutants;
+
+import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_void;
+
+import java.lang.constant.MethodTypeDesc;
+
+/** The longer changes of the {@link Mutant}s that break Raft, the log and reads. */
+final class CoreMutations {
+  private CoreMutations() {}
+
+  static Mutation countsTheLeaseFromReplies() {
+    return Mutation.replaces(
+        "raft.Leader",
+        "confirmRounds",
+        "raft.LeadershipRounds.confirm",
+        (code, call) -> {
+          BrokenCalls.leaderNow(code);
+          code.invokestatic(
+              Mutation.type("raft.LeaseFromReplies"),
+              "confirm",
+              MethodTypeDesc.of(
+                  call.typeSymbol().returnType(),
+                  Mutation.type("raft.LeadershipRounds"),
+                  CD_long,
+                  CD_long));
+        });
+  }
+
+  static Mutation answersForAnotherReplica() {
+    return Mutation.skips(
+        "raft.RaftCore",
+        "receive",
+        "raft.Message$Route.to",
+        code -> {
+          BrokenCalls.replica(code, "RaftCore");
+          Mutation.field(code, "raft.ReplicaState", "id", CD_long);
+        });
+  }
+
+  static Mutation agesFromAnswers() {
+    return Mutation.replaces(
+        "shard.replica.ReplicaDriver",
+        "lambda$carryOut$0",
+        "shard.replica.PendingReads.ready",
+        (code, _) -> {
+          code.aload(0);
+          code.invokestatic(
+              Mutation.type("shard.replica.AgesFromAnswers"),
+              "ready",
+              MethodTypeDesc.of(
+                  CD_void,
+                  Mutation.type("shard.replica.PendingReads"),
+                  CD_long,
+                  CD_long,
+                  Mutation.type("shard.replica.ReplicaDriver")));
+        });
+  }
+
+  static Mutation indexesOnlyWhereItAsks() {
+    return Mutation.replaces(
+        "shard.machine.CommandProcessor",
+        "apply",
+        "shard.machine.VersionedValues.apply",
+        (code, call) ->
+            code.invokestatic(
+                Mutation.type("shard.machine.ForgottenTtl"),
+                "apply",
+                call.typeSymbol()
+                    .insertParameterTypes(0, Mutation.type("shard.machine.VersionedValues"))));
+  }
+
+  static Mutation movesTheCursorPastItsView() {
+    return Mutation.replaces(
+        "shard.machine.ChangeReader$PageReader",
+        "read",
+        "shard.machine.ChangeReader$PageReader.cutOff",
+        (code, call) -> {
+          code.pop2().dup();
+          Mutation.field(code, "shard.machine.ChangeReader$PageReader", "applied", CD_long);
+          code.with(call);
+        });
+  }
+}

@@ -1,0 +1,251 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static dev.kvorum.kvnode.sim.clients.SimClient.bytes;
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.TransactionTables;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.route.KeyValueStore;
+import dev.kvorum.kvnode.shard.route.Snapshot;
+import dev.kvorum.kvnode.shard.route.StepResult;
+import dev.kvorum.kvnode.sim.Scenario;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions across shards in a whole cluster. Each node has replicas of all shards. */
+class TransactionRulesTest {
+  private static final String DEFAULT = ClusterState.DEFAULT_KEYSPACE;
+  private static final List<String> KEYS = IntStream.range(0, 12).mapToObj(i -> "txn" + i).toList();
+
+  private final DirectedCluster cluster =
+      DirectedCluster.of(
+          new Scenario.Shape(3, 3, 3, EngineKind.MEMORY),
+          DirectedCluster.ROOMY,
+          DirectedCluster.WAL);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void belowItsLevelItIsRefusedAndLocksNothing() {
+    cluster.leader();
+    assertEquals(new Outcome.FeatureNotEnabled(), cluster.write(putAll("x")));
+    assertEquals(Set.of(), attempts());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 6, 2})
+  void ruleT3_aCoordinatorThatDiesAtAnyPointLeavesAllOrNothing(int shards) {
+    cluster.raiseLevel();
+    cluster.write(putAll("first"));
+    cluster.reshard(shards);
+    Set<Boolean> committed = new HashSet<>();
+    for (int steps = 0; !committed.contains(true) || steps < 60; steps += 1 + steps / 3) {
+      String value = "after " + steps;
+      SimNode coordinator = cluster.node(steps % 3);
+      List<Outcome.OfWrite> answer =
+          cluster.begin(
+              coordinator, (store, deadline) -> store.write(DEFAULT, putAll(value), deadline));
+      IntStream.range(0, steps).forEach(_ -> cluster.step());
+      boolean wasAcknowledged = answer.stream().anyMatch(Outcome.Committed.class::isInstance);
+      cluster.kill(coordinator);
+      long killed = cluster.now();
+      // The home has no locks, and may still get the decision after its keys were read.
+      KEYS.forEach(key -> get(cluster.others(coordinator).getFirst(), key));
+      Set<String> values = new HashSet<>();
+      KEYS.forEach(key -> values.add(text(get(cluster.others(coordinator).getFirst(), key))));
+      assertEquals(1, values.size(), values::toString);
+      assertTrue(!wasAcknowledged || values.contains(value));
+      assertTrue(shards != 3 || cluster.now() - killed < 1_500 * MILLI, "usable within 1.5 s");
+      committed.add(values.contains(value));
+      cluster.boot(coordinator);
+      cluster.pass(2_000);
+    }
+    assertEquals(Set.of(true, false), committed);
+    cluster.until("nothing is left", () -> tables().allMatch(TransactionTables::isEmpty));
+  }
+
+  @Test
+  void aLockInAQuietShardIsResolvedAndItsReadersAndWritersWait() {
+    cluster.raiseLevel();
+    lock(Commands.put("txn0", "never"));
+    long locked = cluster.now();
+    assertInstanceOf(
+        Outcome.Missing.class,
+        cluster.ask(
+            cluster.node(0),
+            (store, deadline) ->
+                store.read(
+                    DEFAULT, bytes("txn0"), new Consistency.Stale(Optional.empty()), deadline)));
+    assertEquals(
+        new Outcome.Locked(),
+        briefly(
+            (store, deadline) ->
+                store.read(DEFAULT, bytes("txn0"), Consistency.LINEARIZABLE, deadline)));
+    assertEquals(
+        new Outcome.Locked(),
+        briefly((store, deadline) -> store.write(DEFAULT, Commands.delete("txn0"), deadline)));
+    assertEquals(
+        new ScanResult.Refused(new Outcome.Locked()),
+        briefly((store, deadline) -> store.scan(DEFAULT, scanOf(KeyRange.ALL), deadline)));
+    assertInstanceOf(
+        ScanResult.Page.class,
+        briefly(
+            (store, deadline) ->
+                store.scan(DEFAULT, scanOf(KeyRange.prefix(bytes("txn1"))), deadline)));
+    assertInstanceOf(Outcome.Created.class, cluster.write(Commands.put("txn0", "later")));
+    assertTrue(cluster.now() - locked < 2_500 * MILLI);
+  }
+
+  @Test
+  void aCommitIsFinishedAboveTheQuotaWhichRefusesNewTransactions() {
+    cluster.raiseLevel();
+    cluster.write(putAll("first"));
+    cluster.until("it is finished", () -> attempts().isEmpty());
+    List<Outcome.OfWrite> answer =
+        cluster.begin(
+            cluster.node(0), (store, deadline) -> store.write(DEFAULT, putAll("second"), deadline));
+    cluster.until("it is decided", () -> !answer.isEmpty());
+    cluster.kill(cluster.node(0));
+    cluster.propose(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 1));
+    cluster.until(
+        "the keyspace is full",
+        () -> cluster.node(1).map().orElseThrow().keyspace(DEFAULT).orElseThrow().full());
+    assertEquals(new Outcome.QuotaExceeded(), cluster.write(cluster.node(1), putAll("third")));
+    KEYS.forEach(key -> assertEquals("second", text(get(cluster.node(1), key))));
+  }
+
+  @Test
+  void ruleB14_manySnapshotsLeaveTheWritesMostOfTheTime() {
+    cluster.raiseLevel();
+    cluster.write(putAll("x"));
+    List<ScanResult> snapshots = new ArrayList<>();
+    int alone = putsInASecond(_ -> {});
+    int beside =
+        putsInASecond(
+            node ->
+                node.serve(
+                    store -> {
+                      try (Snapshot snapshot = store.snapshot(DEFAULT)) {
+                        snapshots.add(
+                            snapshot.scan(
+                                scanOf(KeyRange.ALL), node.clock().nanos() + 100 * MILLI));
+                      }
+                    }));
+    assertTrue(beside > 0.9 * alone, beside + " puts, and " + alone + " without snapshots");
+    long pages = snapshots.stream().filter(ScanResult.Page.class::isInstance).count();
+    assertTrue(pages >= 2 && pages < beside / 10, pages + " snapshots");
+    assertTrue(snapshots.contains(new ScanResult.Refused(new Outcome.Busy())));
+  }
+
+  @Test
+  void aLeaderlessKeyspaceHasNeitherTransactionsNorSnapshots() {
+    cluster.raiseLevel();
+    cluster.createKeyspace("carts", 2, KeyspaceMode.LEADERLESS, _ -> true);
+    cluster.until(
+        "it serves",
+        () ->
+            cluster.node(1).map().orElseThrow().keyspace("carts").isPresent()
+                && cluster.isServing("carts"));
+    cluster.pass(500);
+    var refusal = new Outcome.NeedsRaft("carts");
+    assertEquals(
+        refusal, briefly((store, deadline) -> store.write("carts", putAll("x"), deadline)));
+    assertEquals(
+        new ScanResult.Refused(refusal),
+        briefly((store, deadline) -> store.snapshot("carts").scan(scanOf(KeyRange.ALL), deadline)));
+  }
+
+  private int putsInASecond(Consumer<SimNode> besideEach) {
+    int puts = 0;
+    for (long end = cluster.now() + SECOND; cluster.now() < end; puts++) {
+      besideEach.accept(cluster.node(puts % 3));
+      cluster.write(Commands.put("txn0", "y"));
+    }
+    return puts;
+  }
+
+  /** By a coordinator that never goes on. */
+  private void lock(Transaction.Op operation) {
+    var step =
+        new TransactionStep.Prepare(new AttemptId(42, 1, 1, -1), List.of(operation), 0, true);
+    List<StepResult> results = new ArrayList<>();
+    SimNode node = cluster.node(0);
+    node.serveAdmin(
+        core ->
+            results.add(core.router().send(Keyspace.FIRST, step, node.clock().nanos() + SECOND)));
+    cluster.until("the key is locked", () -> !results.isEmpty());
+    assertInstanceOf(Outcome.Prepared.class, results.getFirst().outcome());
+  }
+
+  private <T> T briefly(BiFunction<KeyValueStore, Long, T> request) {
+    return cluster.ask(
+        cluster.node(1),
+        (store, _) -> request.apply(store, cluster.node(1).clock().nanos() + 300 * MILLI));
+  }
+
+  private Outcome.OfRead get(SimNode at, String key) {
+    return cluster.ask(
+        at,
+        (store, deadline) -> store.read(DEFAULT, bytes(key), Consistency.LINEARIZABLE, deadline));
+  }
+
+  private static String text(Outcome.OfRead read) {
+    return new String(assertInstanceOf(Outcome.Found.class, read).value(), StandardCharsets.UTF_8);
+  }
+
+  private Stream<TransactionTables> tables() {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.replicas().stream())
+        .flatMap(replica -> replica.machine().transactions().stream());
+  }
+
+  private Set<AttemptId> attempts() {
+    return tables()
+        .flatMap(tables -> tables.locks().attempts().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static ScanRequest scanOf(KeyRange range) {
+    return new ScanRequest(range, Direction.FORWARD, Consistency.LINEARIZABLE, 100, 1 << 20);
+  }
+
+  private static Transaction putAll(String value) {
+    return new Transaction(
+        KEYS.stream().<Transaction.Op>map(key -> Commands.put(key, value)).toList(),
+        Optional.empty());
+  }
+}

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,14 +29,18 @@ final class PrecedenceGraph {
     predecessors.get(second).add(first);
   }
 
-  /** A short cycle in the order of its edges, if there is any. */
-  Optional<List<Integer>> cycle() {
+  /**
+   * A short cycle in the order of its edges, if there is any.
+   *
+   * @param isFree nodes that add nothing to its length
+   */
+  Optional<List<Integer>> cycle(IntPredicate isFree) {
     int[] open = unorderedPredecessors();
     return IntStream.range(0, open.length)
         .filter(node -> open[node] > 0)
         .boxed()
         .findFirst()
-        .map(node -> shortestCycleThrough(onCycleBefore(node, open)));
+        .map(node -> shortestCycleThrough(onCycleBefore(node, open), isFree));
   }
 
   /** Sorts topologically, and counts the predecessors of each node that are left. */
@@ -67,14 +72,19 @@ final class PrecedenceGraph {
     return node;
   }
 
-  private List<Integer> shortestCycleThrough(int start) {
+  private List<Integer> shortestCycleThrough(int start, IntPredicate isFree) {
     Map<Integer, Integer> cameFrom = new HashMap<>();
     Deque<Integer> reached = new ArrayDeque<>(List.of(start));
     while (!cameFrom.containsKey(start)) {
       int node = reached.remove();
       for (int next : successors.get(node)) {
-        if (cameFrom.putIfAbsent(next, node) == null) {
-          reached.add(next);
+        if (cameFrom.putIfAbsent(next, node) != null) {
+          continue;
+        }
+        if (isFree.test(next)) {
+          reached.addFirst(next);
+        } else {
+          reached.addLast(next);
         }
       }
     }

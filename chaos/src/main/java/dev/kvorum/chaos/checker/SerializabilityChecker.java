@@ -46,7 +46,11 @@ public final class SerializabilityChecker {
     }
   }
 
-  /** Empty if some order of the transactions explains all that they have read. */
+  /**
+   * Empty if some order of the transactions explains all that they have read.
+   *
+   * @throws IllegalArgumentException if a value is written twice to a key
+   */
   public static Optional<Violation> check(List<TransactionCall> calls) {
     return new SerializabilityChecker(calls).check();
   }
@@ -64,7 +68,7 @@ public final class SerializabilityChecker {
             () -> {
               linkByTime(committed, counted);
               return graph
-                  .cycle()
+                  .cycle(this::isMoment)
                   .map(
                       cycle ->
                           violation(
@@ -137,9 +141,13 @@ public final class SerializabilityChecker {
     }
   }
 
+  private boolean isMoment(int node) {
+    return node >= all.size();
+  }
+
   private Violation violation(String why, List<Integer> nodes) {
     return new Violation(
-        why, nodes.stream().filter(node -> node < all.size()).map(all::get).toList());
+        why, nodes.stream().filter(node -> !isMoment(node)).map(all::get).toList());
   }
 
   private static Value valueOf(Map.Entry<String, String> entry) {

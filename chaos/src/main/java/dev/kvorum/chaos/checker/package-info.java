@@ -52,6 +52,9 @@
  * That the omissions are right is argued beside each of them, and tested against a twin that tries
  * every order.
  *
+ * <p>{@link dev.kvorum.chaos.checker.SerializabilityChecker} judges transactions of several keys.
+ * It needs no search: each write names the value that it replaces.
+ *
  * <p>Sources: Herlihy and Wing, "Linearizability" (1990); Wing and Gong, "Testing and verifying
  * concurrent objects" (1993); Lowe, "Testing for linearizability" (2017); Horn and Kroening,
  * "Faster linearizability checking via P-compositionality" (2015).

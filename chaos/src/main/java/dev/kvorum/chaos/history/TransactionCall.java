@@ -35,5 +35,8 @@ public record TransactionCall(
     if (!read.keySet().containsAll(written.keySet())) {
       throw new IllegalArgumentException(name + " writes a key without a condition");
     }
+    if (written.containsValue(MISSING)) {
+      throw new IllegalArgumentException(name + " writes the value of a missing key");
+    }
   }
 }

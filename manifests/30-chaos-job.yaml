@@ -37,6 +37,9 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        # Or transactions: atomic batches of any keys.
+        - name: KVORUM_CHAOS_WORKLOAD
+          value: registers
         - name: KVORUM_CHAOS_DURATION
           value: 10m
         - name: KVORUM_CHAOS_INTERVAL

@@ -6,6 +6,7 @@ import dev.kvorum.chaos.run.Load;
 import dev.kvorum.chaos.run.Processes;
 import dev.kvorum.chaos.run.Settings;
 import dev.kvorum.chaos.run.Target;
+import dev.kvorum.chaos.run.Workload;
 import dev.kvorum.chaos.schedule.GracePeriod;
 import dev.kvorum.chaos.schedule.KillKind;
 import dev.kvorum.chaos.schedule.Plan;
@@ -54,6 +55,9 @@ final class ChaosOptions {
 
   private static final int SUCCESSES_SHARE = 10;
 
+  /** A transaction has several operations, and only some transactions write. */
+  private static final int COMMITS_SHARE = 100;
+
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
@@ -82,6 +86,15 @@ final class ChaosOptions {
       defaultValue = Load.DEFAULT_KEYSPACE,
       description = "of the clients' keys; ${DEFAULT-VALUE} unless given")
   private String keyspace;
+
+  @Option(
+      names = "--workload",
+      paramLabel = "KIND",
+      defaultValue = "registers",
+      description =
+          "registers (requests for single keys) or transactions (atomic batches of any keys, checked"
+              + " for strict serializability); ${DEFAULT-VALUE} unless given")
+  private Workload workload;
 
   @Option(
       names = "--seed",
@@ -184,7 +197,7 @@ final class ChaosOptions {
       names = "--min-successes",
       paramLabel = "N",
       description =
-          "fewer answered operations prove nothing; a tenth of duration times rate unless given")
+          "fewer answered operations prove nothing; a tenth of duration times rate unless given. For transactions: fewer commits; a hundredth")
   private Long minSuccesses;
 
   @Option(
@@ -277,11 +290,20 @@ final class ChaosOptions {
                 .map(word -> word.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet())),
         load(drawn),
+        workload,
         askPermit,
         overlap,
-        minSuccesses == null ? duration.toSeconds() * rate / SUCCESSES_SHARE : minSuccesses,
+        minSuccesses == null ? defaultSuccessesMin() : minSuccesses,
         comeback,
         report);
+  }
+
+  private long defaultSuccessesMin() {
+    long operations = duration.toSeconds() * rate;
+    return switch (workload) {
+      case REGISTERS -> operations / SUCCESSES_SHARE;
+      case TRANSACTIONS -> Math.max(1, operations / COMMITS_SHARE);
+    };
   }
 
   Target target() {

@@ -115,6 +115,65 @@ class ChaosMainTest {
     assertTrue(out().contains(report("violation.txt")), this::out);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "LOSES_ANSWERS"})
+  void soundTransactionsPassAndEndWithAReadOfEachKey(FakeStore.Fault fault) throws IOException {
+    try (var store = new FakeStore(fault, true)) {
+      assertEquals(0, run(store, "--workload=transactions", "--clients=4"), this::out);
+    }
+    assertTrue(lastLine().startsWith("linearizable: one order of all transactions"), this::out);
+    String unknown = fault == FakeStore.Fault.NONE ? "0" : "[1-9]\\d*";
+    assertTrue(
+        out()
+            .matches(
+                "(?s).*\ntransactions: \\d+ committed, [1-9]\\d* not done, "
+                    + unknown
+                    + " unknown\n.*"),
+        this::out);
+    List<String> newestFirst = report("transactions.txt").lines().toList().reversed();
+    for (int key = 0; key < 4; key++) {
+      String call = newestFirst.get(3 - key);
+      assertTrue(call.matches("c5-\\d+ \\S+ read \\S+/k00" + key + "=\\S+ -> committed"), call);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TEARS_BATCHES", "SKIPS_CHECKS", "DENIES_COMMITS", "READS_STALE"})
+  void brokenTransactionsEndInExitOneWithTheirCalls(FakeStore.Fault fault) throws IOException {
+    try (var store = new FakeStore(fault, true)) {
+      assertEquals(1, run(store, "--workload=transactions", "--clients=4"), this::out);
+    }
+    assertTrue(lastLine().startsWith("violated: no order explains the transactions c"), this::out);
+    String violation = report("violation.txt");
+    List<String> calls = violation.lines().filter(line -> line.contains(" -> ")).toList();
+    assertTrue(calls.size() >= 2, violation);
+    assertTrue(report("transactions.txt").lines().toList().containsAll(calls), violation);
+    assertTrue(out().contains(violation), this::out);
+    assertTrue(report("report.txt").contains(violation));
+    assertTrue(report("timeline.html").contains(calls.getFirst().split(" read ")[0]));
+  }
+
+  @Test
+  void readsAndPlainPutsProveNothingAboutTransactions() throws IOException {
+    try (var store = new FakeStore(FakeStore.Fault.STAYS_LOCKED, true)) {
+      assertEquals(3, run(store, "--workload=transactions"), this::out);
+    }
+    assertTrue(
+        lastLine().startsWith("proved nothing: only 0 transactions were committed"), this::out);
+    assertTrue(out().contains("503 in-transaction"), this::out);
+  }
+
+  @Test
+  void aKeyspaceWithoutTransactionsIsLeftAlone() throws IOException {
+    try (var store = new FakeStore(FakeStore.Fault.NEEDS_ONE_PARTITION, true)) {
+      assertEquals(5, run(store, "--workload=transactions"), this::out);
+      assertTrue(lastLine().contains("400 several-partitions, nothing was done"), this::out);
+      assertEquals(5, run(store, "--workload=transactions", "--keyspace=carts"), this::out);
+      assertTrue(lastLine().contains("carts is leaderless"), this::out);
+    }
+    assertFalse(out().contains("its clients begin"), this::out);
+  }
+
   @Test
   void aRunInWhichNobodyMayStopProvesNothing() {
     try (var store = new FakeStore(FakeStore.Fault.NONE, false)) {
@@ -190,6 +249,8 @@ class ChaosMainTest {
         "--cluster=demo --clients=0",
         "--cluster=demo --endpoint=demo:8080",
         "--cluster=demo --ask-permit",
+        "--cluster=demo --workload=bank",
+        "--cluster=demo --workload=transactions --keys=1",
         "--cluster=demo --nonsense"
       })
   void wrongSettingsEndBeforeAnythingIsDone(String line) {

@@ -1,5 +1,8 @@
 package dev.kvorum.chaos;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -8,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,12 +32,25 @@ final class FakeStore implements AutoCloseable {
     /** Says 503 to everything. */
     IS_DOWN,
     /** Says 401 to every request for a key. */
-    NEEDS_TOKEN
+    NEEDS_TOKEN,
+    /** Applies only the first put of an atomic batch now and then. */
+    TEARS_BATCHES,
+    /** Takes every check of an atomic batch for true. */
+    SKIPS_CHECKS,
+    /** Commits an atomic batch now and then, and says 504. No violation. */
+    LOSES_ANSWERS,
+    /** Commits an atomic batch now and then, and says that it did nothing. */
+    DENIES_COMMITS,
+    /** Says 503 to each atomic batch that writes. */
+    STAYS_LOCKED,
+    /** Has a feature level below 4. */
+    NEEDS_ONE_PARTITION
   }
 
   private record Cell(String value, long version) {}
 
   private static final int STRIKES_EVERY = 4;
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -95,6 +112,7 @@ final class FakeStore implements AutoCloseable {
     }
     switch (exchange.getRequestMethod()) {
       case "GET" -> read(exchange, key);
+      case "POST" -> batch(exchange, key + "/", body);
       case "PUT" -> write(exchange, key, body);
       default -> delete(exchange, key);
     }
@@ -131,6 +149,66 @@ final class FakeStore implements AutoCloseable {
       boolean tellsWhatWas = !key.startsWith("/kv/carts/");
       answer(exchange, old == null && tellsWhatWas ? 201 : 200, etag(put), "");
     }
+  }
+
+  private void batch(HttpExchange exchange, String keyspace, String body) throws IOException {
+    if (fault == Fault.NEEDS_ONE_PARTITION) {
+      problem(exchange, 400, "several-partitions", "");
+      return;
+    }
+    if (fault == Fault.STAYS_LOCKED && body.contains("\"value\"")) {
+      problem(exchange, 503, "in-transaction", "");
+      return;
+    }
+    List<JsonNode> lines = JSON.readerFor(JsonNode.class).<JsonNode>readValues(body).readAll();
+    var results = new StringBuilder();
+    boolean commits;
+    boolean strikes;
+    synchronized (this) {
+      strikes = strikes();
+      commits = lines.stream().allMatch(line -> holds(line, keyspace));
+      boolean drops = false;
+      for (JsonNode line : lines) {
+        String key = keyspace + line.get("key").asText();
+        Cell old = cells.get(key);
+        ObjectNode result = JSON.createObjectNode();
+        if (!commits) {
+          result.put("status", 424).put("type", "urn:kvorum:problem:not-done");
+        } else if (line.has("value")) {
+          var put = new Cell(line.get("value").asText(), ++version);
+          if (!drops) {
+            apply(key, old, put);
+          }
+          drops = strikes && fault == Fault.TEARS_BATCHES;
+          result.put("status", old == null ? 201 : 200).put("etag", etag(put));
+        } else if (line.get("op").asText().equals("check")) {
+          result.put("status", 200);
+        } else if (old == null) {
+          result.put("status", 404).put("type", "urn:kvorum:problem:key-not-found");
+        } else {
+          result.put("status", 200).put("etag", etag(old)).put("value", old.value);
+        }
+        results.append(result).append('\n');
+      }
+    }
+    if (strikes && fault == Fault.LOSES_ANSWERS) {
+      exchange.getResponseHeaders().set("Kvorum-Outcome", "unknown");
+      problem(exchange, 504, "timeout", "");
+    } else if (strikes && fault == Fault.DENIES_COMMITS) {
+      problem(exchange, 503, "in-transaction", "");
+    } else {
+      answer(exchange, commits ? 200 : 412, "", results + "{\"lines\":" + lines.size() + "}\n");
+    }
+  }
+
+  private boolean holds(JsonNode line, String keyspace) {
+    Cell cell = cells.get(keyspace + line.get("key").asText());
+    if (fault == Fault.SKIPS_CHECKS && !line.has("value")) {
+      return true;
+    }
+    return line.has("ifMatch")
+        ? cell != null && line.get("ifMatch").asText().equals(etag(cell))
+        : !line.has("ifNoneMatch") || cell == null;
   }
 
   private static boolean needsOrder(HttpExchange exchange) {

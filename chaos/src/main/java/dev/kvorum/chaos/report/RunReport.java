@@ -1,11 +1,13 @@
 package dev.kvorum.chaos.report;
 
+import dev.kvorum.chaos.checker.SerializabilityChecker.Violation;
 import dev.kvorum.chaos.outcome.Conclusion;
 import dev.kvorum.chaos.outcome.Counts;
 import dev.kvorum.chaos.outcome.Counts.Latency;
 import dev.kvorum.chaos.outcome.Exit;
 import dev.kvorum.chaos.outcome.RunRecord;
 import dev.kvorum.chaos.outcome.StrikeResult;
+import dev.kvorum.chaos.outcome.TransactionCounts;
 import dev.kvorum.chaos.outcome.WriteGaps;
 import dev.kvorum.chaos.outcome.WriteGaps.Gap;
 import java.time.Duration;
@@ -28,8 +30,15 @@ public final class RunReport {
   private final Duration judging;
   private final WriteGaps gaps;
   private final Counts counts;
+  private final Optional<Violation> violation;
 
   public RunReport(RunRecord run, Conclusion conclusion, Duration judging) {
+    this(run, conclusion, judging, Optional.empty());
+  }
+
+  public RunReport(
+      RunRecord run, Conclusion conclusion, Duration judging, Optional<Violation> violation) {
+    this.violation = violation;
     this.run = run;
     this.conclusion = conclusion;
     this.judging = judging;
@@ -80,6 +89,15 @@ public final class RunReport {
     line(text, "answered", counts.answered());
     line(text, "failed", counts.failed());
     line(text, "unknown", counts.unknown());
+    run.transactions()
+        .map(TransactionCounts::of)
+        .ifPresent(
+            ends ->
+                line(
+                    text,
+                    "transactions",
+                    "%d committed, %d not done, %d unknown"
+                        .formatted(ends.committed(), ends.notDone(), ends.unknown())));
     run.clientErrors().forEach((trouble, count) -> line(text, "trouble", count + " × " + trouble));
     line(text, "writes took", latency(Latency.ofWrites(run.history())));
     line(text, "reads took", latency(Latency.ofReads(run.history())));
@@ -99,6 +117,7 @@ public final class RunReport {
     for (int i = 0; i < run.strikes().size(); i++) {
       text.append(strikeLine(i));
     }
+    violation.ifPresent(found -> text.append('\n').append(TransactionText.of(found)));
     return text.toString();
   }
 

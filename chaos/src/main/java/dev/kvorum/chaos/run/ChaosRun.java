@@ -2,6 +2,8 @@ package dev.kvorum.chaos.run;
 
 import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.checker.LinearizabilityChecker;
+import dev.kvorum.chaos.checker.SerializabilityChecker;
+import dev.kvorum.chaos.checker.SerializabilityChecker.Violation;
 import dev.kvorum.chaos.checker.Verdict;
 import dev.kvorum.chaos.history.History;
 import dev.kvorum.chaos.history.Recorder;
@@ -57,7 +59,8 @@ public final class ChaosRun {
     out.print(schedule.print());
     folder.schedule(schedule);
     var recorder = new Recorder();
-    var traffic = new Traffic(settings.load(), settings.plan().seed(), recorder);
+    var traffic =
+        new Traffic(settings.load(), settings.plan().seed(), recorder, settings.workload());
     long until = System.nanoTime() + settings.comeback().toNanos();
     Optional<String> refusal = refusal(traffic, admin, until);
     if (refusal.isPresent()) {
@@ -65,6 +68,10 @@ public final class ChaosRun {
     }
     if (traffic.readAll(left(until)).isEmpty() || !traffic.learnMode(settings.comeback())) {
       return broken("the store does not answer, nothing was done: " + traffic.errorCounts());
+    }
+    refusal = traffic.workloadRefusal(settings.comeback());
+    if (refusal.isPresent()) {
+      return broken(refusal.get());
     }
     long begun = System.nanoTime();
     traffic.start();
@@ -80,6 +87,7 @@ public final class ChaosRun {
             named,
             schedule,
             recorder.history(),
+            traffic.transactions(),
             deeds,
             traffic.errorCounts(),
             begun,
@@ -136,15 +144,24 @@ public final class ChaosRun {
   private Exit conclude(RunRecord run) throws IOException {
     History history = run.history();
     folder.history(history);
+    if (run.transactions().isPresent()) {
+      folder.transactions(run.transactions().get());
+    }
     out.printf("judging %d operations%n", history.operations().size());
     long since = System.nanoTime();
+    Optional<Violation> violation = run.transactions().flatMap(SerializabilityChecker::check);
     Verdict verdict = new LinearizabilityChecker(stepsMax(settings.load().keys())).check(history);
     Duration judging = Duration.ofNanos(System.nanoTime() - since);
-    Conclusion conclusion = Conclusion.of(run, verdict, settings.successesMin());
-    var report = new RunReport(run, conclusion, judging);
+    Conclusion conclusion =
+        violation
+            .map(Conclusion::of)
+            .orElseGet(() -> Conclusion.of(run, verdict, settings.successesMin()));
+    var report = new RunReport(run, conclusion, judging, violation);
     folder.report(report);
     out.print(report.text());
-    if (verdict instanceof Verdict.Violated violated) {
+    if (violation.isPresent()) {
+      folder.violation(violation.get());
+    } else if (verdict instanceof Verdict.Violated violated) {
       out.print(folder.violation(violated));
     }
     out.println("the report is in " + settings.folder().toAbsolutePath());

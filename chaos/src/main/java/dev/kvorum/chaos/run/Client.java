@@ -9,11 +9,15 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Sends one request after the other at its pace, and records the requests and the answers. */
 public final class Client implements Runnable {
@@ -37,6 +41,7 @@ public final class Client implements Runnable {
   private Optional<Connection> connection = Optional.empty();
   private int requests;
   private long written;
+  private long idempotencyKeys;
   private boolean isLeaderless;
 
   public Client(
@@ -56,14 +61,25 @@ public final class Client implements Runnable {
 
   @Override
   public void run() {
+    repeat(
+        () -> {
+          String key = load.key(random.nextInt(load.keys()));
+          ask(key, input(key));
+          return 1;
+        });
+  }
+
+  /**
+   * @param request sends one, and returns the number of its operations
+   */
+  void repeat(IntSupplier request) {
     long pause = load.pause().toNanos();
     long due = System.nanoTime() + random.nextLong(pause + 1); // clients don't begin all at once
     try {
       while (!stop.await(due - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-        String key = load.key(random.nextInt(load.keys()));
-        ask(key, input(key));
+        int operations = request.getAsInt();
         // A client that had to wait goes on at its pace, and doesn't catch up.
-        due = Math.max(due + pause, System.nanoTime());
+        due = Math.max(due + operations * pause, System.nanoTime());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -102,6 +118,23 @@ public final class Client implements Runnable {
     }
   }
 
+  /** Sends an atomic batch of gets for keys that are never written, and doesn't record it. */
+  Connection.Answer probeAtomically() throws IOException {
+    List<BatchLine> lines =
+        IntStream.range(0, 8)
+            .<BatchLine>mapToObj(i -> new BatchLine.Get(load.prefix() + "mode" + i))
+            .toList();
+    try {
+      return post(lines, Map.of());
+    } finally {
+      disconnect();
+    }
+  }
+
+  int id() {
+    return id;
+  }
+
   Client leaderless(boolean is) {
     isLeaderless = is;
     return this;
@@ -134,6 +167,33 @@ public final class Client implements Runnable {
     return output;
   }
 
+  /** Sends an atomic batch once, and records each line as an operation on its key. */
+  BatchOutcome askAtomically(List<BatchLine> lines, Map<String, String> headers) {
+    List<Recorder.Call> calls =
+        lines.stream().map(line -> recorder.invoke(id, line.key(), line.input())).toList();
+    BatchOutcome outcome = exchange(lines, headers);
+    for (int i = 0; i < calls.size(); i++) {
+      calls.get(i).complete(outcome.outputs().get(i));
+    }
+    return outcome;
+  }
+
+  private BatchOutcome exchange(List<BatchLine> lines, Map<String, String> headers) {
+    try {
+      Connection.Answer answer = post(lines, headers);
+      if (answer.status() != 200 && answer.status() != 412) {
+        clientErrors.count(HttpOutcomes.errorKind(answer));
+      }
+      return BatchOutcome.of(lines, answer);
+    } catch (Connection.NotConnected e) {
+      clientErrors.count("not connected");
+      return BatchOutcome.notDone(lines);
+    } catch (IOException | NumberFormatException e) {
+      abandonConnection(e);
+      return BatchOutcome.unknown(lines);
+    }
+  }
+
   private Output exchange(String key, Input input) {
     try {
       Connection.Answer answer = send(connected(), key, input);
@@ -151,13 +211,16 @@ public final class Client implements Runnable {
     } catch (Connection.NotConnected e) {
       clientErrors.count("not connected");
       return Output.FAILED;
-    } catch (SocketTimeoutException e) {
-      clientErrors.count("no answer in time");
     } catch (IOException | NumberFormatException e) {
-      clientErrors.count("connection broken");
+      abandonConnection(e);
+      return input instanceof Input.Get ? Output.FAILED : Output.UNKNOWN;
     }
+  }
+
+  private void abandonConnection(Exception cause) {
+    clientErrors.count(
+        cause instanceof SocketTimeoutException ? "no answer in time" : "connection broken");
     disconnect();
-    return input instanceof Input.Get ? Output.FAILED : Output.UNKNOWN;
   }
 
   private Connection connected() throws Connection.NotConnected {
@@ -191,6 +254,14 @@ public final class Client implements Runnable {
     };
   }
 
+  private Connection.Answer post(List<BatchLine> lines, Map<String, String> headers)
+      throws IOException {
+    String path =
+        "/kv/" + load.keyspace() + "?atomic=true&timeout=" + load.timeout().toMillis() + "ms";
+    String body = lines.stream().map(line -> line.json() + "\n").collect(Collectors.joining());
+    return connected().send("POST", path, headers, body);
+  }
+
   private Map<String, String> headers(Condition condition) {
     var headers = new HashMap<String, String>();
     switch (condition) {
@@ -199,6 +270,12 @@ public final class Client implements Runnable {
       case Condition.IfVersion(long version) ->
           headers.put("If-Match", "\"" + Long.toUnsignedString(version) + "\"");
     }
+    headers.putAll(idempotencyKey());
+    return headers;
+  }
+
+  /** The header for the next write, if it is to have one. */
+  Map<String, String> idempotencyKey() {
     boolean named =
         !isLeaderless
             && switch (load.named()) {
@@ -206,13 +283,12 @@ public final class Client implements Runnable {
               case HALF -> random.nextBoolean();
               case ALWAYS -> true;
             };
-    if (named) {
-      // Unique for this run's keys: the prefix is, and this client counts its writes.
-      headers.put(
-          "Idempotency-Key",
-          Integer.toHexString(load.prefix().hashCode()) + "-" + id + "-" + written);
-    }
-    return headers;
+    // Unique for this run's keys: the prefix is, and this client counts its keys.
+    return named
+        ? Map.of(
+            "Idempotency-Key",
+            Integer.toHexString(load.prefix().hashCode()) + "-" + id + "-" + ++idempotencyKeys)
+        : Map.of();
   }
 
   void disconnect() {

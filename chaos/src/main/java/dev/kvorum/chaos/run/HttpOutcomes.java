@@ -64,7 +64,7 @@ final class HttpOutcomes {
    * Whether a node answered for certain: with a problem of its own that doesn't call the outcome
    * unknown.
    */
-  private static boolean isOfANode(Answer answer) {
+  static boolean isOfANode(Answer answer) {
     return problem(answer).isPresent() && answer.header("kvorum-outcome").isEmpty();
   }
 

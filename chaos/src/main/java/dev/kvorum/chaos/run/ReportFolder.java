@@ -1,15 +1,19 @@
 package dev.kvorum.chaos.run;
 
+import dev.kvorum.chaos.checker.SerializabilityChecker.Violation;
 import dev.kvorum.chaos.checker.Verdict;
 import dev.kvorum.chaos.history.History;
+import dev.kvorum.chaos.history.TransactionCall;
 import dev.kvorum.chaos.report.HtmlTimeline;
 import dev.kvorum.chaos.report.RunPage;
 import dev.kvorum.chaos.report.RunReport;
 import dev.kvorum.chaos.report.TextReport;
+import dev.kvorum.chaos.report.TransactionText;
 import dev.kvorum.chaos.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The files that a run leaves behind. */
 record ReportFolder(Path folder) {
@@ -21,6 +25,10 @@ record ReportFolder(Path folder) {
   /** All that was recorded, as a file that the checker reads. */
   void history(History history) throws IOException {
     write("run.history", history.print());
+  }
+
+  void transactions(List<TransactionCall> calls) throws IOException {
+    write("transactions.txt", TransactionText.of(calls));
   }
 
   void report(RunReport report) throws IOException {
@@ -35,6 +43,10 @@ record ReportFolder(Path folder) {
     write("violation.txt", text);
     write("violation.html", HtmlTimeline.of(violated));
     return text;
+  }
+
+  void violation(Violation violation) throws IOException {
+    write("violation.txt", TransactionText.of(violation));
   }
 
   private void write(String name, String text) throws IOException {

@@ -11,7 +11,8 @@ import java.time.Duration;
  *
  * @param asksPermit whether a node is asked first if it may stop
  * @param overlaps whether a kill may come before the nodes of the last one are back
- * @param successesMin a run with fewer answered operations proves nothing
+ * @param successesMin a run with fewer answered operations, or committed transactions, proves
+ *     nothing
  * @param comeback how long the cluster may take to serve every key, in the beginning and in the end
  * @param folder where the report goes
  */
@@ -19,6 +20,7 @@ public record Settings(
     Plan plan,
     Targeting targeting,
     Load load,
+    Workload workload,
     boolean asksPermit,
     boolean overlaps,
     long successesMin,
@@ -26,6 +28,9 @@ public record Settings(
     Path folder) {
 
   public Settings {
+    if (workload == Workload.TRANSACTIONS && load.keys() < 2) {
+      throw new IllegalArgumentException("transactions need at least two keys");
+    }
     if (plan.duration().toSeconds() * load.perSecond() > Load.OPERATIONS_MAX) {
       throw new IllegalArgumentException(
           "%d s of %d operations a second are more than the %d that can be judged: a shorter duration or a lower rate"

@@ -35,6 +35,7 @@ public final class Runs {
         "KVCluster default/<demo>, clients through [http://demo.default.svc:8080]",
         schedule,
         History.parse(history),
+        Optional.empty(),
         deeds,
         new TreeMap<>(Map.of("503 no-leader", 1L, "connection broken", 1L)),
         0,

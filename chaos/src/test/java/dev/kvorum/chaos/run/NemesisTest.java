@@ -105,6 +105,7 @@ class NemesisTest {
             plan,
             new Targeting(Set.of()),
             Loads.with(ClusterCredentials.NONE),
+            Workload.REGISTERS,
             false,
             overlaps,
             0,

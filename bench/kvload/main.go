@@ -5,7 +5,8 @@
 //	kvload -op txn -batch 128 etcd://127.0.0.1:2379,127.0.0.1:2380
 //
 // Every connection has one request in flight. Keys are drawn evenly. A txn writes -batch keys: with etcd as one transaction, with
-// Kvorum as one batch; -atomic makes that one transaction, too.
+// Kvorum as one batch; -atomic makes that one transaction, too. A transfer is an atomic batch of two adds, or a transaction of
+// etcd's concurrency.STM, and counts as one key.
 //
 // For a closed cluster, KVORUM_TOKEN_FILE names the file of a token, and SSL_CERT_FILE that of the CA.
 package main
@@ -40,6 +41,7 @@ type client interface {
 	put(key, value string) error
 	get(key string) error
 	txn(keys []string, value string) error
+	transfer(from, to string) error
 	scan(start, end string) (rows int, err error)
 }
 
@@ -93,14 +95,18 @@ func (c *kvorum) txn(keys []string, value string) error {
 	for _, key := range keys {
 		fmt.Fprintf(&lines, "{\"key\":%q,\"value\":%q%s}\n", key, value, c.members)
 	}
-	answer, err := c.send("POST", "", lines.Bytes())
+	return c.batch(lines.Bytes())
+}
+
+func (c *kvorum) batch(lines []byte) error {
+	answer, err := c.send("POST", "", lines)
 	if err == nil && !bytes.HasSuffix(answer, []byte("\"failed\":0}\n")) {
 		err = fmt.Errorf("some lines failed, the first with %s", failedLine.Find(answer))
 	}
 	return err
 }
 
-type etcd struct{ kv clientv3.KV }
+type etcd struct{ kv *clientv3.Client }
 
 func (c etcd) put(key, value string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -185,7 +191,7 @@ type tally struct {
 }
 
 func main() {
-	op := flag.String("op", "put", "put, get, txn or scan")
+	op := flag.String("op", "put", "put, get, txn, scan, or transfer among -keys accounts")
 	connections := flag.Int("connections", 64, "each has one request in flight")
 	duration := flag.Duration("duration", 10*time.Second, "how long to measure")
 	warmup := flag.Duration("warmup", 3*time.Second, "how long to run before")
@@ -194,7 +200,8 @@ func main() {
 	batch := flag.Int("batch", 128, "keys that a txn writes, or a request of -fill")
 	rows := flag.Int("rows", 10, "neighbouring keys that a scan reads")
 	tagged := flag.Bool("tagged", false, "with -fill and scans: each -rows neighbouring keys share a hash tag")
-	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition")
+	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition unless -any-keys is given")
+	independent := flag.Bool("any-keys", false, "draw each key of a txn by itself, not as neighbours")
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
@@ -219,12 +226,19 @@ func main() {
 		os.Exit(endure(servers, strings.Split(*volumes, ","), strings.Split(flag.Arg(0), ","), strings.Split(flag.Arg(1), ","), *duration))
 	}
 	keysOf := scattered
-	if *atomic {
+	if *atomic || *op == "transfer" {
 		*query = "?atomic=true"
 		keysOf = group
 	}
+	if *independent {
+		keysOf = anyKeys
+	}
+	if *independent && *batch > *keys || *op == "transfer" && *keys < 2 {
+		fmt.Fprintln(os.Stderr, "kvload: -keys is less than the keys of one request")
+		os.Exit(2)
+	}
 	clients, err := dial(flag.Arg(0), *query, *connections, *writers)
-	if err != nil || !slices.Contains([]string{"put", "get", "txn", "scan"}, *op) {
+	if err != nil || !slices.Contains([]string{"put", "get", "txn", "scan", "transfer"}, *op) {
 		fmt.Fprintln(os.Stderr, "kvload:", *op, err)
 		os.Exit(2)
 	}
@@ -246,10 +260,11 @@ func main() {
 	}
 	key := func() string { return name(rand.IntN(*keys)) }
 	send := map[string]func(client) error{
-		"put":  func(c client) error { return c.put(key(), value) },
-		"get":  func(c client) error { return c.get(key()) },
-		"scan": ranges.scan,
-		"txn":  func(c client) error { return c.txn(keysOf(*batch, *keys), value) },
+		"put":      func(c client) error { return c.put(key(), value) },
+		"get":      func(c client) error { return c.get(key()) },
+		"scan":     ranges.scan,
+		"transfer": transferAmong(*keys),
+		"txn":      func(c client) error { return c.txn(keysOf(*batch, *keys), value) },
 	}[*op]
 	begin := time.Now().Add(*warmup)
 	end := begin.Add(*duration)

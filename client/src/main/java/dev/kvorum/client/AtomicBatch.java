@@ -12,16 +12,16 @@ import java.util.List;
  *
  * <pre>{@code
  * shop.atomic()
- *     .check("{u7}/name", absent())
- *     .put("{u7}/name", "Ada")
- *     .add("{u7}/changes", 1)
+ *     .check("names/ada", absent())
+ *     .put("names/ada", "u7")
+ *     .add("users", 1)
  *     .commit();
  * }</pre>
  *
- * <p>All keys must be in one partition, as keys with the same text in braces are. Checks see the
- * keys as they were before the batch. It writes a key once at most, and has up to 512 steps and 1
- * MiB. It has no reads: read by {@link Keyspace#getAtomic(String...)}, and check here that the keys
- * are {@link Condition#unchanged unchanged}.
+ * <p>It takes any keys of its keyspace. Checks see the keys as they were before the batch. It
+ * writes a key once at most, and has up to 512 steps and 1 MiB. It has no reads: read by {@link
+ * Keyspace#getAtomic(String...)}, and check here that the keys are {@link Condition#unchanged
+ * unchanged}, or let {@link Keyspace#transact} do both.
  *
  * <p>Nothing is sent before the commit. It is not thread-safe.
  */
@@ -48,8 +48,7 @@ public final class AtomicBatch {
 
   /**
    * Adds the condition that the lock is still this holder's. So a holder that has lost it, even
-   * without knowing, changes nothing. The lock must be in the partition of the batch's keys, as
-   * {@code {job}/lock} is for {@code {job}/state}.
+   * without knowing, changes nothing.
    *
    * @throws IllegalArgumentException for a lock of another keyspace
    */

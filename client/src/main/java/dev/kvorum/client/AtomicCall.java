@@ -46,10 +46,14 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
 
   AtomicResult.Committed committed() {
     if (!isCommitted) {
-      int step = failedStep();
-      throw replies.get(step).notDone("the atomic batch, whose step " + step + " has failed,");
+      throw notDone("the atomic batch, whose step " + failedStep() + " has failed,");
     }
     return new AtomicResult.Committed(operations, replies);
+  }
+
+  /** With the problem of the step that has failed. */
+  NotDoneException notDone(String call) {
+    return replies.get(failedStep()).notDone(call);
   }
 
   AtomicResult result() {

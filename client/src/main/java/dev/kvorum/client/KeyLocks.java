@@ -2,6 +2,7 @@ package dev.kvorum.client;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,25 @@ final class KeyLocks {
     } finally {
       leave(name, entry);
     }
+  }
+
+  /**
+   * As {@link #withLock}, with the locks of all keys.
+   *
+   * @param keys in ascending order, so that two threads don't wait for each other
+   */
+  <T> Optional<T> withLocks(List<byte[]> keys, long deadlineNanos, Supplier<T> action) {
+    if (keys.isEmpty()) {
+      return Optional.of(action.get());
+    }
+    List<byte[]> rest = keys.subList(1, keys.size());
+    return withLock(keys.get(0), deadlineNanos, () -> withLocks(rest, deadlineNanos, action))
+        .flatMap(result -> result);
+  }
+
+  /** Waits for the threads that have the key's lock or wait for it, at most until the deadline. */
+  void awaitFree(byte[] key, long deadlineNanos) {
+    withLock(key, deadlineNanos, () -> true);
   }
 
   private synchronized KeyLock enter(ByteBuffer name) {

@@ -23,14 +23,15 @@ import java.util.stream.Stream;
  * <p>The calls of many threads for one shard travel together, and each keeps its own outcome.
  *
  * <p>A key has 1 to 1024 bytes, and a value up to 1 MiB. A {@code String} with half a surrogate
- * pair has no UTF-8, and is refused with {@link IllegalArgumentException}. Conditions, TTLs, adds
- * and atomic batches need a keyspace with Raft, as {@code default} is.
+ * pair has no UTF-8, and is refused with {@link IllegalArgumentException}. Conditions, TTLs, adds,
+ * atomic batches, transactions and snapshots need a keyspace with Raft, as {@code default} is.
  */
 public final class Keyspace {
   private final KeyspaceCalls calls;
   private final UpdateLoop updates;
   private final Dispatcher dispatcher;
   private final AsyncKeyspace async;
+  private final KeyLocks transactionTurns = new KeyLocks();
 
   Keyspace(KeyspaceCalls calls) {
     this.calls = calls;
@@ -243,13 +244,40 @@ public final class Keyspace {
     return dispatcher.run(add).entry(add.key());
   }
 
-  /** Begins a transaction on keys of one partition. */
+  /**
+   * Runs a function that reads and writes any keys, as if nobody else used them meanwhile. Its
+   * writes take effect together, and only if no key that it has read has changed. Otherwise it runs
+   * again, until the timeout. Threads of this client take turns at keys on which they conflict.
+   *
+   * <pre>{@code
+   * boolean isMoved = shop.transact(tx -> {
+   *   Optional<Entry> job = tx.get("jobs/17");
+   *   job.ifPresent(found -> tx.delete("jobs/17").put("done/17", found.text()));
+   *   return job.isPresent();
+   * });
+   * }</pre>
+   *
+   * @param function may run several times, so it should have no other effects. In a run that
+   *     doesn't count, its reads may disagree with each other. An exception of it writes nothing,
+   *     and ends the call only if its reads were of one moment.
+   * @param options {@link Option#timeout}, after which no new run begins. It also counts for each
+   *     request.
+   * @return the result of the run that has counted
+   * @throws NotDoneException also with the problem {@code precondition-failed} if others have kept
+   *     changing the keys
+   * @throws OutcomeUnknownException if the last run may have been committed
+   */
+  public <T> T transact(Function<Transaction, T> function, Option... options) {
+    return new TransactionLoop<>(calls, dispatcher, transactionTurns, function, options).run();
+  }
+
+  /** Begins a batch of checks and writes of any keys, which take effect together. */
   public AtomicBatch atomic() {
     return new AtomicBatch(calls);
   }
 
   /**
-   * Reads keys of one partition as they are at one moment. Their values have up to 1 MiB together.
+   * Reads keys as they are at one moment. Their values have up to 1 MiB together.
    *
    * @return an entry or nothing for each key, in the same order
    */
@@ -264,8 +292,8 @@ public final class Keyspace {
 
   /**
    * Reads a range. The stream fetches a page when it needs one, and throws {@link NotDoneException}
-   * if that fails. It holds no connection, so it need not be closed. It is no snapshot: a key that
-   * is written meanwhile may appear or not.
+   * if that fails. It holds no connection, so it need not be closed. Unless the range is a {@link
+   * Range#snapshot}, a key that is written meanwhile may appear or not.
    *
    * @param options those of a {@link #get(String, Option...) get}
    */
@@ -288,7 +316,8 @@ public final class Keyspace {
   }
 
   /**
-   * Counts a range. Nodes read each key for it, and it is no snapshot.
+   * Counts a range. Nodes read each key for it, at different moments unless it is a {@link
+   * Range#snapshot}.
    *
    * @param range without a limit
    * @param options those of a {@link #get(String, Option...) get}
@@ -326,6 +355,9 @@ public final class Keyspace {
    * @param progress gets the number of deleted keys every few seconds, and at the end
    */
   public long deleteAll(Range range, LongConsumer progress, Option... options) {
+    if (range.isSnapshot()) {
+      throw new IllegalArgumentException("deleteAll takes no snapshot");
+    }
     return RangeDeletion.run(calls, range.requireNoLimit("deleteAll"), progress, options);
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.QueryBuilder;
 import dev.kvorum.client.http.Request;
@@ -13,11 +14,13 @@ import java.util.function.BiFunction;
 
 /**
  * Reads a range one page at a time, for a caller that keeps the cursor: to show a page to a user,
- * or to go on after a restart. A page has up to 1000 rows, or fewer by {@link Range#limit}. The
- * options are those of a {@link Keyspace#get(String, Option...) get}. Thread-safe.
+ * or to go on after a restart. A page has up to 1000 rows, or fewer by {@link Range#limit}; a
+ * {@link Range#snapshot} is a single page. The options are those of a {@link Keyspace#get(String,
+ * Option...) get}. Thread-safe.
  */
 public final class Pages {
   private static final int ROWS_MAX = 1000;
+  private static final int SNAPSHOT_ROWS_MAX = 10_000;
 
   private final KeyspaceCalls calls;
 
@@ -64,7 +67,7 @@ public final class Pages {
   }
 
   private static String limit(Range range) {
-    return "limit=" + Math.min(range.limit, ROWS_MAX);
+    return "limit=" + Math.min(range.limit, range.isSnapshot() ? SNAPSHOT_ROWS_MAX : ROWS_MAX);
   }
 
   private static ListItem.Key key(JsonRow row) {
@@ -79,11 +82,25 @@ public final class Pages {
       Option... options) {
     CallOptions checked = CallOptions.of(call, CallOptions.OF_READ, options);
     var request = Request.get(QueryBuilder.append(range.target(calls.keyspace()), parameters));
-    return calls.fetch(
-        calls.begin(call, false, checked),
-        checked.addTo(request),
-        Repetition.ALWAYS,
-        response -> page(response, toRow));
+    Page<T> page =
+        calls.fetch(
+            calls.begin(call, false, checked),
+            checked.addTo(request),
+            Repetition.ALWAYS,
+            response -> page(response, toRow));
+    return range.isSnapshot() ? wholeSnapshot(call, range, page) : page;
+  }
+
+  /** A further page would be of another moment. */
+  private <T> Page<T> wholeSnapshot(String call, Range range, Page<T> page) {
+    if (page.cursor().isPresent() && page.rows().size() < range.limit) {
+      throw new NotDoneException(
+          call + " in keyspace " + calls.keyspace(),
+          new CallFailedException(
+              "the snapshot doesn't fit one response, which ends after 10,000 rows, 32 MiB or 3 s:"
+                  + " ask for a smaller range, or use 'kv export --snapshot'"));
+    }
+    return new Page<>(page.rows(), Optional.empty());
   }
 
   /** Reads all rows before the caller gets one: nodes cut off a slow reader. */

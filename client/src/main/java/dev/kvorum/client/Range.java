@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class Range {
   private static final Range ALL = new Range(Map.of(), Long.MAX_VALUE, Optional.empty());
 
-  /** The bounds and the direction, encoded. */
+  /** The bounds, the direction and whether it is a snapshot, encoded. */
   private final Map<String, String> parameters;
 
   final long limit;
@@ -73,6 +73,18 @@ public final class Range {
     return with("reverse", "true");
   }
 
+  /**
+   * Reads all keys as they are at one moment, with each transaction whole or not at all. That needs
+   * a keyspace with Raft, and pauses its writes for about as long as one put takes.
+   *
+   * <p>A snapshot is one response: up to 10,000 rows or 32 MiB, or what a node counts in 3 s. A
+   * larger one throws {@link NotDoneException} before its first row. It has no cursor, and takes no
+   * option but {@link Option#timeout}.
+   */
+  public Range snapshot() {
+    return with("snapshot", "true");
+  }
+
   /** Ends after this many rows. Unlike the limit of a stream, it spares the nodes the rest. */
   public Range limit(long rows) {
     if (rows < 1) {
@@ -105,6 +117,10 @@ public final class Range {
       throw new IllegalArgumentException(call + " takes no range with a limit");
     }
     return this;
+  }
+
+  boolean isSnapshot() {
+    return parameters.containsKey("snapshot");
   }
 
   /** False for an empty prefix, which may come from an unset variable. */

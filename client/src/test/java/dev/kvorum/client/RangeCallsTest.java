@@ -6,10 +6,12 @@ import static dev.kvorum.client.ScriptedNode.lines;
 import static dev.kvorum.client.ScriptedNode.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -81,6 +83,37 @@ class RangeCallsTest {
       assertThrows(OutcomeUnknownException.class, () -> shop.deleteAll(range, progress::add));
       assertEquals(List.of(2L, 4L), progress);
       assertEquals(List.of("", "", "", "c1", "c1"), node.parameters("cursor"));
+    }
+  }
+
+  @Test
+  void aSnapshotIsOneResponseOrFails() throws IOException {
+    try (var node =
+        new ScriptedNode(lines(200, row("a")), lines(200, row("a"), "{'cursor':'c'}"))) {
+      Keyspace shop = node.keyspace();
+      Range range = Range.prefix("a").snapshot();
+      assertEquals(1, shop.scan(range).toList().size());
+      assertEquals(
+          "GET /kv/shop?prefix64=YQ&snapshot=true&limit=10000", node.requests.get(0).line());
+      var failed =
+          assertThrows(NotDoneException.class, () -> shop.scan(range.limit(2)).findFirst());
+      assertTrue(failed.getMessage().contains("doesn't fit one response"), failed::getMessage);
+      assertEquals(Optional.empty(), shop.pages().scan(range.limit(1)).cursor());
+      assertThrows(IllegalArgumentException.class, () -> shop.deleteAll(range));
+      assertEquals(List.of("", "", ""), node.parameters("cursor"));
+    }
+  }
+
+  @Test
+  void aPartOfASnapshotIsNoCountAndNoListing() throws IOException {
+    try (var node =
+        new ScriptedNode(
+            lines(200, "{'count':7,'bytes':9}", "{'cursor':'c'}"),
+            lines(200, "{'folder':'a/'}", "{'cursor':'c'}"))) {
+      Range range = Range.all().snapshot();
+      assertThrows(NotDoneException.class, () -> node.keyspace().count(range));
+      assertThrows(NotDoneException.class, () -> node.keyspace().list(range, "/").findFirst());
+      assertEquals(List.of("true", "true"), node.parameters("snapshot"));
     }
   }
 }

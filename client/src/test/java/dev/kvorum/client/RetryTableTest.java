@@ -37,6 +37,7 @@ class RetryTableTest {
           409 superseded,              NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
           200 foreign,                 NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
           503 no-leader,               RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
+          503 in-transaction,          RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
           503 idempotency-table-full,  RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
           429 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
           401 unauthenticated,         NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1

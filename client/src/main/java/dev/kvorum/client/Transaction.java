@@ -1,0 +1,150 @@
+package dev.kvorum.client;
+
+import static dev.kvorum.client.Condition.always;
+import static dev.kvorum.client.Operation.utf8;
+
+import dev.kvorum.client.call.CallFailedException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The reads and writes of one run of a function of {@link Keyspace#transact}. Writes stay here
+ * until the function has returned.
+ *
+ * <p>It has up to 512 steps: one for each key that it reads from a node, and one for each key that
+ * it writes. A further step throws {@link IllegalStateException}, as does any use after the
+ * function has ended. It is not thread-safe.
+ */
+public final class Transaction {
+  private static final int STEPS_MAX = 512;
+
+  private final Function<byte[], Optional<Entry>> reader;
+  private final Map<byte[], Optional<Entry>> reads = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<byte[], Operation> writes = new TreeMap<>(Arrays::compareUnsigned);
+  private boolean isOver;
+
+  Transaction(Function<byte[], Optional<Entry>> reader) {
+    this.reader = reader;
+  }
+
+  /**
+   * Reads a key. A second read gives the same answer, unless this transaction has written the key:
+   * then it gives that value, with {@link Version#UNKNOWN} and without a TTL.
+   */
+  public Optional<Entry> get(String key) {
+    return get(utf8(key));
+  }
+
+  /** As {@link #get(String)}. */
+  public Optional<Entry> get(byte[] key) {
+    requireRunning();
+    Operation write = writes.get(key);
+    if (write == null) {
+      return reads.computeIfAbsent(key.clone(), this::read);
+    }
+    return write.type() == Operation.Type.PUT
+        ? Optional.of(Entry.of(key, write.value(), Version.UNKNOWN))
+        : Optional.empty();
+  }
+
+  /**
+   * Writes a key at the commit. The last write of a key counts.
+   *
+   * @param options {@link Option#ttl}, {@link Option#noTtl}
+   */
+  public Transaction put(String key, String value, Option... options) {
+    return put(utf8(key), utf8(value), options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public Transaction put(String key, byte[] value, Option... options) {
+    return put(utf8(key), value, options);
+  }
+
+  /** As {@link #put(String, String, Option...)}. */
+  public Transaction put(byte[] key, byte[] value, Option... options) {
+    CallOptions.of("a put in a transaction", List.of(Option.Kind.TTL), options);
+    return write(Operation.put(key, value, always(), options));
+  }
+
+  /** Deletes a key at the commit. The key need not exist. */
+  public Transaction delete(String key) {
+    return delete(utf8(key));
+  }
+
+  /** As {@link #delete(String)}. */
+  public Transaction delete(byte[] key) {
+    return write(Operation.delete(key, always()));
+  }
+
+  private Optional<Entry> read(byte[] key) {
+    requireRoom();
+    Optional<Entry> found = reader.apply(key);
+    if (found.isPresent() && !found.get().version().isKnown()) {
+      throw new NotDoneException("transact", new CallFailedException("a proxy removes the ETag"));
+    }
+    return found;
+  }
+
+  private Transaction write(Operation operation) {
+    requireRunning();
+    if (!writes.containsKey(operation.key())) {
+      requireRoom();
+    }
+    writes.put(operation.key(), operation);
+    return this;
+  }
+
+  private void requireRunning() {
+    if (isOver) {
+      throw new IllegalStateException("the function of this transaction has ended");
+    }
+  }
+
+  private void requireRoom() {
+    if (reads.size() + writes.size() >= STEPS_MAX) {
+      throw new IllegalStateException(
+          "a transaction has up to %d steps, and this one already reads %d keys and writes %d"
+              .formatted(STEPS_MAX, reads.size(), writes.size()));
+    }
+  }
+
+  <T> T run(Function<Transaction, T> function) {
+    try {
+      return function.apply(this);
+    } finally {
+      isOver = true;
+    }
+  }
+
+  /** In ascending order. */
+  List<byte[]> keysRead() {
+    return List.copyOf(reads.keySet());
+  }
+
+  /** The batch that commits it. */
+  List<Operation> commit() {
+    if (writes.isEmpty()) {
+      return validation();
+    }
+    List<Operation> steps = checks();
+    steps.addAll(writes.values());
+    return steps;
+  }
+
+  /** The batch that shows that its reads are of one moment, as a single read always is. */
+  List<Operation> validation() {
+    return reads.size() > 1 ? checks() : List.of();
+  }
+
+  private List<Operation> checks() {
+    List<Operation> checks = new ArrayList<>();
+    reads.forEach((key, found) -> checks.add(Operation.check(key, Condition.unchanged(found))));
+    return checks;
+  }
+}

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.cli.bulk.Export;
 import dev.kvorum.kvnode.cli.bulk.Import;
 import dev.kvorum.kvnode.cli.console.Console;
 import dev.kvorum.kvnode.cli.keys.Add;
+import dev.kvorum.kvnode.cli.keys.Atomic;
 import dev.kvorum.kvnode.cli.keys.Delete;
 import dev.kvorum.kvnode.cli.keys.Get;
 import dev.kvorum.kvnode.cli.keys.Put;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
       "  kv put greeting hello        write a key",
       "  kv get greeting              read it back",
       "  kv add visits                add 1 to a counter",
+      "  kv atomic transfer.ndjson    change several keys together",
       "  kv scan --prefix user/       keys in order",
       "  kv watch --prefix user/      changes as they happen",
       "  kv lock backup -- ./run.sh   run a command that nobody else runs at the same time",
@@ -122,6 +124,7 @@ public final class Kv implements Runnable {
     verbs.put("put", () -> new Put(commandEnvironment));
     verbs.put("add", () -> new Add(commandEnvironment));
     verbs.put("delete", () -> new Delete(commandEnvironment));
+    verbs.put("atomic", () -> new Atomic(commandEnvironment));
     verbs.put("scan", () -> new Scan(commandEnvironment));
     verbs.put("watch", () -> new Watch(commandEnvironment));
     verbs.put("lock", () -> new Lock(commandEnvironment));

@@ -41,9 +41,13 @@ final class BackupClient implements AutoCloseable {
   private volatile boolean wasAnswered;
 
   BackupClient(AdminTarget target, CommandEnvironment commandEnvironment) {
+    this(new Endpoints(target.endpoints(commandEnvironment), target.timeout()), commandEnvironment);
+  }
+
+  BackupClient(Endpoints ports, CommandEnvironment commandEnvironment) {
     err = commandEnvironment.err();
-    Duration timeout = target.timeout().compareTo(TIMEOUT_MIN) > 0 ? target.timeout() : TIMEOUT_MIN;
-    nodes = PlainTransport.sticky(new Endpoints(target.endpoints(commandEnvironment), timeout));
+    Duration timeout = ports.timeout().compareTo(TIMEOUT_MIN) > 0 ? ports.timeout() : TIMEOUT_MIN;
+    nodes = PlainTransport.sticky(new Endpoints(ports.all(), timeout));
     connectWait = connectWait(commandEnvironment.environment().getOrDefault(CONNECT_WAIT, ""));
   }
 

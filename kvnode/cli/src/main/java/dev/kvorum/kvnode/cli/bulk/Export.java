@@ -3,6 +3,9 @@ package dev.kvorum.kvnode.cli.bulk;
 import dev.kvorum.client.Entry;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.kvnode.cli.admin.AdminTarget;
+import dev.kvorum.kvnode.cli.backup.SnapshotRows;
 import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.format.RowWriter;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -14,6 +17,7 @@ import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import dev.kvorum.kvnode.cli.shell.RangeReader;
+import dev.kvorum.kvnode.engine.KeyRange;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,11 +39,15 @@ import picocli.CommandLine.Option;
       "  kv export -o all.ndjson",
       "  kv export --prefix users/ -o users.csv",
       "  kv export --format csv | gzip >all.csv.gz",
+      "  kv export --snapshot -o all.ndjson",
       "",
       "CSV and TSV have the columns key, value, key64 and value64. A key or value that isn't text",
       "is base64 in its second column, and so is one with control characters. The file gets its",
       "name when it is complete. Each page is read as --consistency says; all pages together are no",
-      "snapshot of one moment. Only NDJSON has the TTLs of keys."
+      "snapshot of one moment. Only NDJSON has the TTLs of keys.",
+      "",
+      "With --snapshot all rows are of one moment, however many there are. They are read from admin",
+      "ports as a backup is, which needs the admin level all."
     })
 public final class Export implements Callable<Integer> {
 
@@ -68,6 +76,14 @@ public final class Export implements Callable<Integer> {
   @Option(names = "--force", description = "Replace a file that exists, and keep its rights.")
   private boolean force;
 
+  @Option(
+      names = "--admin",
+      paramLabel = "URLS",
+      description =
+          "With --snapshot: admin ports, separated by commas. Else KVORUM_ADMIN, else the three of"
+              + " kv local.")
+  private Optional<String> admin = Optional.empty();
+
   @Mixin private RangeOptions rangeOptions;
   @Mixin private ConsistencyOption consistencyOption;
   @Mixin private EndpointOptions endpointOptions;
@@ -79,15 +95,11 @@ public final class Export implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    endpointOptions.reachableEndpoints(commandEnvironment);
-    var options = consistencyOption.options();
-    try (Kvorum client = endpointOptions.patientClient(commandEnvironment, PAGE_TIMEOUT_MIN)) {
-      Keyspace keyspace = client.keyspace(endpointOptions.keyspace());
-      var pages = new RangeReader<>(rangeOptions, range -> keyspace.pages().scan(range, options));
-      if (file.equals(STANDARD_OUTPUT)) {
-        write(pages, commandEnvironment.out());
+    try {
+      if (rangeOptions.isSnapshot()) {
+        exportSnapshot();
       } else {
-        writeFile(pages);
+        exportPages();
       }
       return ExitCode.OK.number();
     } catch (FileAlreadyExistsException there) {
@@ -98,18 +110,69 @@ public final class Export implements Callable<Integer> {
     }
   }
 
-  private void writeFile(RangeReader<Entry> pages) throws IOException {
+  private void exportPages() throws IOException {
+    if (admin.isPresent()) {
+      throw CommandFailedException.usage(
+          "--admin goes with --snapshot", "Otherwise --endpoints names the nodes.");
+    }
+    endpointOptions.reachableEndpoints(commandEnvironment);
+    var options = consistencyOption.options();
+    try (Kvorum client = endpointOptions.patientClient(commandEnvironment, PAGE_TIMEOUT_MIN)) {
+      Keyspace keyspace = client.keyspace(endpointOptions.keyspace());
+      var pages = new RangeReader<>(rangeOptions, range -> keyspace.pages().scan(range, options));
+      export(out -> write(pages, out));
+    }
+  }
+
+  private void exportSnapshot() throws IOException {
+    // The default admin ports may be those of another cluster than the one that the user names.
+    if (endpointOptions.hasEndpoints()) {
+      throw CommandFailedException.usage(
+          "--snapshot reads from admin ports", "Name them with --admin, in place of --endpoints.");
+    }
+    if (rangeOptions.isReversed()) {
+      throw CommandFailedException.usage("an export with --snapshot takes no --reverse", "");
+    }
+    consistencyOption.checkFits(rangeOptions);
+    KeyRange bounds = rangeOptions.bounds();
+    long limit = rangeOptions.limit();
+    var ports =
+        new Endpoints(
+            AdminTarget.endpoints(admin, commandEnvironment), endpointOptions.callTimeout());
+    export(
+        out ->
+            SnapshotRows.read(
+                ports,
+                endpointOptions.keyspace(),
+                bounds,
+                commandEnvironment,
+                rows -> write(rows, limit, out)));
+  }
+
+  private interface Content {
+    /** Returns the number of rows. */
+    long writeTo(OutputStream out) throws IOException;
+  }
+
+  private void export(Content content) throws IOException {
+    if (file.equals(STANDARD_OUTPUT)) {
+      content.writeTo(commandEnvironment.out());
+    } else {
+      writeFile(content);
+    }
+  }
+
+  private void writeFile(Content content) throws IOException {
     try (NewFile target =
             NewFile.create(FileArguments.path(file, commandEnvironment.environment()), force);
         OutputStream out = new BufferedOutputStream(target.out())) {
-      long rows = write(pages, out);
+      long rows = content.writeTo(out);
       out.flush();
       target.complete().forEach(warning -> commandEnvironment.err().println(file + ": " + warning));
       commandEnvironment.err().println(rows + " rows are in " + file);
     }
   }
 
-  /** Returns the number of rows. */
   private long write(RangeReader<Entry> pages, OutputStream out) throws IOException {
     try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
       while (pages.hasNext() && !commandEnvironment.out().checkError()) {
@@ -123,6 +186,26 @@ public final class Export implements Callable<Integer> {
         .cursor()
         .ifPresent(more -> commandEnvironment.err().println("There is more: --cursor " + more));
     return pages.rows();
+  }
+
+  private long write(SnapshotRows snapshot, long limit, OutputStream out) throws IOException {
+    long rows = 0;
+    try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
+      for (; rows < limit && !isOutputClosed(rows); rows++) {
+        Optional<SnapshotRows.Row> row = snapshot.next();
+        if (row.isEmpty()) {
+          break;
+        }
+        writer.write(row.get().entry(), row.get().ttl());
+      }
+      warnOfTtls(writer.ttlsLeftOut());
+    }
+    return rows;
+  }
+
+  /** Asks only now and then, as that flushes the output. */
+  private boolean isOutputClosed(long rows) {
+    return rows % 1000 == 0 && commandEnvironment.out().checkError();
   }
 
   private void warnOfTtls(long leftOut) {

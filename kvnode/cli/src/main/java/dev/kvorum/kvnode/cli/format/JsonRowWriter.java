@@ -23,9 +23,9 @@ public final class JsonRowWriter implements RowWriter {
   }
 
   @Override
-  public void write(Entry entry) throws IOException {
+  public void write(Entry entry, Optional<Duration> ttl) throws IOException {
     json.writeStartObject();
-    members(entry);
+    members(entry, ttl);
     end();
   }
 
@@ -46,17 +46,17 @@ public final class JsonRowWriter implements RowWriter {
     json.writeStartObject();
     json.writeStringField("type", change.type().name().toLowerCase(Locale.ROOT));
     if (change.entry().isPresent()) {
-      members(change.entry().get());
+      members(change.entry().get(), change.entry().get().ttl());
     } else {
       lines.member(json, "key", change.keyBytes());
     }
     end();
   }
 
-  private void members(Entry entry) throws IOException {
+  private void members(Entry entry, Optional<Duration> ttl) throws IOException {
     lines.member(json, "key", entry.keyBytes());
     lines.member(json, "value", entry.value());
-    members(entry.version(), entry.ttl());
+    members(entry.version(), ttl);
   }
 
   private void members(Version version, Optional<Duration> ttl) throws IOException {

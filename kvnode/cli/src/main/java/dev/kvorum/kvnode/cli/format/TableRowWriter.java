@@ -8,6 +8,7 @@ import dev.kvorum.client.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -38,8 +39,8 @@ final class TableRowWriter implements RowWriter {
   }
 
   @Override
-  public void write(Entry entry) throws IOException {
-    ttlsLeftOut += entry.ttl().isPresent() ? 1 : 0;
+  public void write(Entry entry, Optional<Duration> ttl) throws IOException {
+    ttlsLeftOut += ttl.isPresent() ? 1 : 0;
     byte[] key = entry.keyBytes();
     byte[] value = entry.value();
     Optional<String> keyText = plainText(key);

@@ -41,9 +41,11 @@ import picocli.CommandLine.Option;
       "  kv scan --prefix users/ --keys-only",
       "  kv scan --prefix users/ --delimiter /       its keys and folders, as ls shows them",
       "  kv scan --prefix users/ --count",
+      "  kv scan --prefix accounts/ --snapshot       as they are at one moment",
       "",
       "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
-      "Each page is read as --consistency says; all pages together are no snapshot."
+      "Each page is read as --consistency says; all pages together are no snapshot. With --snapshot",
+      "the range has up to 10,000 rows or 32 MiB; 'kv export --snapshot' has no such limit."
     })
 public final class Scan implements Callable<Integer> {
 
@@ -86,6 +88,7 @@ public final class Scan implements Callable<Integer> {
         .isPresent()) {
       throw CommandFailedException.usage("--delimiter is empty", "For example: --delimiter /");
     }
+    consistencyOption.checkFits(rangeOptions);
     var options = consistencyOption.options();
     RowPrinter rows = new RowPrinter(commandEnvironment.out(), output);
     try (Kvorum client = endpointOptions.client(commandEnvironment)) {

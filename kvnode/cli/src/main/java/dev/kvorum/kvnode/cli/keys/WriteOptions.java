@@ -71,12 +71,17 @@ final class WriteOptions {
   }
 
   CommandFailedException failure(KvorumException failed) {
-    return CallFailures.ofWrite(
-        failed,
-        "It may have been applied, may still be applied later, or never will be.\n"
-            + (idempotencyKey.isPresent()
-                ? "Repeat the same command: with its --idempotency-key it is applied once."
-                : "Read the key to see. With --idempotency-key NAME a write can be repeated safely."));
+    return CallFailures.ofWrite(failed, ifUnknown(idempotencyKey, "the key"));
+  }
+
+  /** The advice after an unknown outcome. */
+  static String ifUnknown(Optional<String> idempotencyKey, String keys) {
+    return "It may have been applied, may still be applied later, or never will be.\n"
+        + (idempotencyKey.isPresent()
+            ? "Repeat the same command: with its --idempotency-key it is applied once."
+            : "Read "
+                + keys
+                + " to see. With --idempotency-key NAME a write can be repeated safely.");
   }
 
   static CommandFailedException failure(WriteResult.ConditionFailed failed) {
@@ -91,7 +96,7 @@ final class WriteOptions {
     return new CommandFailedException(ExitCode.NOT_FOUND, why, "Nothing was changed.");
   }
 
-  private static String printable(String option, String text) {
+  static String printable(String option, String text) {
     if (text.chars().anyMatch(c -> c < ' ' || c > '~')) {
       throw CommandFailedException.usage(option + " may only have printable ASCII characters", "");
     }

@@ -29,7 +29,11 @@ public final class CallFailures {
 
   /** For a call that has changed nothing. */
   public static CommandFailedException notDone(KvorumException failed) {
-    return switch (last(failed).orElse(null)) {
+    return notDone(cause(failed));
+  }
+
+  private static CommandFailedException notDone(CallFailedException failed) {
+    return switch (failed.failure().orElse(null)) {
       case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
       case Failure.Answered answered when isOfOldNode(answered.detail()) -> tooOld();
       case Failure.Answered answered when cannotExplain(answered.detail()) ->
@@ -43,7 +47,8 @@ public final class CallFailures {
               ExitCode.FAILED,
               lost.reason(),
               "Reading changes nothing: try again, or another --endpoints.");
-      case null -> new CommandFailedException(ExitCode.FAILED, reason(failed), "Nothing was sent.");
+      case null ->
+          new CommandFailedException(ExitCode.FAILED, failed.getMessage(), "Nothing was done.");
     };
   }
 
@@ -68,11 +73,19 @@ public final class CallFailures {
    * @param ifUnknown the advice if the write may have been applied
    */
   public static CommandFailedException ofWrite(KvorumException failed, String ifUnknown) {
-    if (!(failed instanceof OutcomeUnknownException)) {
-      return notDone(failed);
-    }
-    if (!(last(failed).orElse(null) instanceof Failure.Answered answered)) {
-      String what = reason(failed) + "; it is not known whether the write was applied";
+    return failed instanceof OutcomeUnknownException
+        ? unknown(cause(failed), ifUnknown)
+        : notDone(failed);
+  }
+
+  /** As {@link #ofWrite(KvorumException, String)}, for a request that a verb has sent itself. */
+  public static CommandFailedException ofWrite(CallFailedException failed, String ifUnknown) {
+    return failed.isOutcomeUnknown() ? unknown(failed, ifUnknown) : notDone(failed);
+  }
+
+  private static CommandFailedException unknown(CallFailedException failed, String ifUnknown) {
+    if (!(failed.failure().orElse(null) instanceof Failure.Answered answered)) {
+      String what = failed.getMessage() + "; it is not known whether the write was applied";
       return new CommandFailedException(ExitCode.UNKNOWN, what, ifUnknown);
     }
     // The advice of a node's 504 names headers, and that of a refusal says that nothing was done.

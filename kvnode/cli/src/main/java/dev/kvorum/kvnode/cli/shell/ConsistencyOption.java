@@ -57,6 +57,13 @@ public final class ConsistencyOption {
     return options.toArray(new dev.kvorum.client.Option[0]);
   }
 
+  public void checkFits(RangeOptions range) {
+    if (range.isSnapshot() && options().length > 0) {
+      throw CommandFailedException.usage(
+          "--snapshot takes no --consistency or --r", "A snapshot is always linearizable.");
+    }
+  }
+
   private void check() {
     boolean stale = level.equals(Optional.of(Level.STALE));
     if (maxStaleness.isPresent() && !stale) {

@@ -4,6 +4,8 @@ import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.KvorumBuilder;
 import dev.kvorum.client.call.CredentialException;
 import dev.kvorum.client.call.PlainTransport;
+import dev.kvorum.client.call.Transport;
+import dev.kvorum.client.call.TransportSettings;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import java.time.Duration;
@@ -65,7 +67,7 @@ public final class EndpointOptions {
       return builder
           .environment(commandEnvironment.environment())
           .endpoints(NODES.urls(endpoints, commandEnvironment))
-          .timeout(time.isZero() || time.compareTo(CALL_TIMEOUT_MAX) > 0 ? CALL_TIMEOUT_MAX : time)
+          .timeout(ofCall(time))
           .warnings(warning -> commandEnvironment.err().println("kv: " + warning))
           .build();
     } catch (CredentialException unusable) {
@@ -73,6 +75,30 @@ public final class EndpointOptions {
     } catch (IllegalArgumentException wrong) {
       throw NODES.usage(wrong);
     }
+  }
+
+  /** As {@link #client}, for a request that the Java client has no call for. */
+  public Transport transport(CommandEnvironment commandEnvironment) {
+    return new Transport(
+        new TransportSettings(
+            NODES.endpoints(endpoints, commandEnvironment),
+            Optional.empty(),
+            1,
+            TransportSettings.ATTEMPT_TIME,
+            true));
+  }
+
+  /** For a call with all its attempts. */
+  public Duration callTimeout() {
+    return ofCall(timeout);
+  }
+
+  private static Duration ofCall(Duration time) {
+    return time.isZero() || time.compareTo(CALL_TIMEOUT_MAX) > 0 ? CALL_TIMEOUT_MAX : time;
+  }
+
+  public boolean hasEndpoints() {
+    return endpoints.isPresent();
   }
 
   public Endpoints endpoints(CommandEnvironment commandEnvironment) {

@@ -1,0 +1,96 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.client.Entry;
+import dev.kvorum.client.Version;
+import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** The rows of a range at one moment, in key order, from a cut as a backup makes it. */
+public final class SnapshotRows {
+
+  /** The default of a backup. */
+  private static final long BYTES_PER_SECOND = 50L << 20;
+
+  private final MergedRows rows;
+  private final KeyRange range;
+  private final long atMillis;
+
+  /**
+   * A key with its value.
+   *
+   * @param ttl what was left of it at the moment of the cut
+   */
+  public record Row(Entry entry, Optional<Duration> ttl) {}
+
+  /** Uses the rows while the nodes keep the cut. */
+  public interface Reader<T> {
+    T read(SnapshotRows rows) throws IOException;
+  }
+
+  SnapshotRows(CutSource source, String keyspace, KeyRange range) {
+    CutKeyspace ofOneMoment =
+        source.cut().keyspaces().stream()
+            .filter(each -> !each.isLeaderless())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    CommandFailedException.usage(
+                        "keyspace %s is leaderless, and has no snapshots".formatted(keyspace),
+                        "Leave out --snapshot, or use a keyspace with mode raft."));
+    rows = new MergedRows(source, ofOneMoment);
+    this.range = range;
+    atMillis = source.cut().atMillis();
+  }
+
+  /** Makes a cut, and releases it when the reader has ended. */
+  public static <T> T read(
+      Endpoints adminPorts,
+      String keyspace,
+      KeyRange range,
+      CommandEnvironment commandEnvironment,
+      Reader<T> reader)
+      throws IOException {
+    if (!Keyspace.isName(keyspace)) {
+      throw CommandFailedException.usage(
+          "--keyspace takes a name", "A keyspace's name " + Keyspace.NAME_FORM);
+    }
+    try (var admin = new BackupClient(adminPorts, commandEnvironment);
+        var cut =
+            ClusterCut.make(admin, List.of(keyspace), BYTES_PER_SECOND, commandEnvironment.err())) {
+      return reader.read(new SnapshotRows(cut, keyspace, range));
+    }
+  }
+
+  /** Returns nothing at the end of the range. */
+  public Optional<Row> next() {
+    while (rows.hasNext()) {
+      BackupRow row = rows.next();
+      if (range.contains(row.key())) {
+        return Optional.of(
+            new Row(Entry.of(row.key(), row.value(), new Version(row.version())), ttl(row)));
+      }
+      if (Arrays.compareUnsigned(row.key(), range.start()) >= 0) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Duration> ttl(BackupRow row) {
+    return row.expiresAtMillis() == StoredValue.NEVER
+        ? Optional.empty()
+        : Optional.of(Duration.ofMillis(Math.max(1, row.expiresAtMillis() - atMillis)));
+  }
+}

@@ -245,6 +245,18 @@ groups:
       description: Nodes of {{ $labels.job }} go on with their former certificate. A node that restarts doesn't start.
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumLockStays
+    # Recovery ends a lock within seconds, unless the shard that decides on it takes no writes.
+    expr: |
+      max by (cluster, namespace, job) (kvorum_oldest_lock_seconds) >= 10
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: Keys of {{ $labels.job }} stay locked
+      description: A transaction keeps keys of {{ $labels.job }} locked, and requests for them fail.
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumReplicasDiffer
     # Each node reports the number for the whole cluster.
     expr: |

@@ -574,3 +574,19 @@ tests:
     exp_samples:
     - labels: ALERTS{alertname="KvorumBackupNotScheduled", alertstate="firing", namespace="shop", cronjob="orders-backup", severity="warning"}
       value: 1
+
+- name: a lock that stays, and locks that recovery ends
+  interval: 30s
+  input_series:
+  - series: kvorum_oldest_lock_seconds{namespace="shop", job="shop/orders", pod="orders-0"}
+    values: 0+30x10
+  - series: kvorum_oldest_lock_seconds{namespace="shop", job="shop/carts", pod="carts-0"}
+    values: 3x4 15 3x5
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 1m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 3m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumLockStays", alertstate="firing", namespace="shop", job="shop/orders", severity="warning"}
+      value: 1

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -20,6 +21,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AtomicBatchesTest {
 
   private static final TestServers SERVERS = new TestServers();
+  private static final String TWO_PARTITIONS =
+      """
+      {"key":"a","value":"x"}
+
+      {"key":"b","value":"y"}
+      """;
 
   @AfterAll
   static void close() {
@@ -72,8 +79,6 @@ class AtomicBatchesTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "{'key':'b','value':'x'}                       | several-partitions | another partition",
-        "{'op':'get','key':'b'}                        | several-partitions | another partition",
         "{'op':'delete','key':'a'}                     | bad-body | writes the same key",
         "{'op':'get','key':'a','ifMatch':'*'}          | bad-body | write a check beside it",
         "{'op':'check','key':'a','ifMatch':'~1~, ~2~'} | bad-body | takes one ETag or *",
@@ -89,6 +94,32 @@ class AtomicBatchesTest {
     assertTrue(refused.text().contains("Line 4: "), refused::text);
     assertTrue(refused.text().contains(why), refused::text);
     assertEquals(1, SERVERS.store.rows.size());
+  }
+
+  @Test
+  void keysOfSeveralPartitionsReachTheStoreAsOneTransaction() throws IOException {
+    assertEquals(200, batch("", TWO_PARTITIONS).status());
+    var sent = (Transaction) SERVERS.store.lastCommand;
+    assertEquals(2, sent.operations().size());
+    assertFalse(sent.isInOnePartition());
+  }
+
+  @Test
+  void beforeTheUpgradeIsFinishedTheLineInAnotherPartitionIsNamed() throws IOException {
+    SERVERS.store.writes = Optional.of(Outcome.FeatureNotEnabled::new);
+    Response refused = batch("", TWO_PARTITIONS);
+    assertEquals(400, refused.status(), refused::text);
+    assertTrue(refused.text().contains(":several-partitions\""), refused::text);
+    assertTrue(refused.text().contains("Line 3: "), refused::text);
+  }
+
+  @Test
+  void aKeyThatStaysLockedIsARefusal() throws IOException {
+    SERVERS.store.writes = Optional.of(Outcome.Locked::new);
+    Response refused = batch("", TWO_PARTITIONS);
+    assertEquals(503, refused.status(), refused::text);
+    assertTrue(refused.text().contains(":in-transaction\""), refused::text);
+    assertEquals("1", refused.header("retry-after"));
   }
 
   @Test

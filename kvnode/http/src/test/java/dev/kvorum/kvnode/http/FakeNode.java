@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.shard.route.NodeControl;
+import dev.kvorum.kvnode.shard.route.TransactionStats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ public final class FakeNode implements NodeControl {
   volatile Transfer transfer = new Transfer.Begun(BIG_ID);
   volatile Optional<Long> askedToNode = Optional.empty();
   public volatile int shards = 2;
+  private final TransactionStats transactions = new TransactionStats();
 
   @Override
   public NodeStatus status() {
@@ -41,6 +43,11 @@ public final class FakeNode implements NodeControl {
             new ShardRoute(1, 0, 1L << 31, Optional.of(BIG_ID), Optional.of(5L)),
             new ShardRoute(2, 1L << 31, 1L << 32, Optional.empty(), Optional.empty()));
     return new Routes("demo", 7, phase, false, keyspace.equals("default") ? known : List.of());
+  }
+
+  @Override
+  public TransactionStats transactions() {
+    return transactions;
   }
 
   @Override

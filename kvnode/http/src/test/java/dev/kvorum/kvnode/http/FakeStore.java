@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
+import dev.kvorum.kvnode.shard.route.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,9 +24,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -74,6 +78,11 @@ public final class FakeStore implements KeyValueStore {
 
   /** Whether the last write asked for one replica only. */
   volatile boolean writtenToOne;
+
+  final AtomicInteger snapshotsOpened = new AtomicInteger();
+
+  /** Gets a permit whenever a snapshot is closed. */
+  final Semaphore snapshotsClosed = new Semaphore(0);
 
   private int pageCount;
 
@@ -265,7 +274,32 @@ public final class FakeStore implements KeyValueStore {
   }
 
   @Override
-  public synchronized ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+  public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
+    return scan(rows, keyspace, request, deadlineNanos);
+  }
+
+  @Override
+  public Snapshot snapshot(String keyspace) {
+    if (isLeaderless) {
+      return KeyValueStore.super.snapshot(keyspace);
+    }
+    snapshotsOpened.incrementAndGet();
+    var copy = new TreeMap<>(rows);
+    return new Snapshot() {
+      @Override
+      public ScanResult scan(ScanRequest request, long deadlineNanos) {
+        return FakeStore.this.scan(copy, keyspace, request, deadlineNanos);
+      }
+
+      @Override
+      public void close() {
+        snapshotsClosed.release();
+      }
+    };
+  }
+
+  private synchronized ScanResult scan(
+      NavigableMap<byte[], Row> source, String keyspace, ScanRequest request, long deadlineNanos) {
     lastScan = request;
     lastDeadlineNanos = deadlineNanos;
     Optional<ScanResult> instead = pages.before(pageCount++);
@@ -273,7 +307,7 @@ public final class FakeStore implements KeyValueStore {
       return instead.get();
     }
     return keyspace.equals("default")
-        ? page(request)
+        ? page(source, request)
         : new ScanResult.Refused(new Outcome.NoSuchKeyspace());
   }
 
@@ -291,11 +325,11 @@ public final class FakeStore implements KeyValueStore {
         : Optional.empty();
   }
 
-  private ScanResult page(ScanRequest request) {
+  private static ScanResult page(NavigableMap<byte[], Row> source, ScanRequest request) {
     boolean forward = request.direction() == Direction.FORWARD;
     List<ScanResult.Row> page = new ArrayList<>();
     long bytes = 0;
-    for (var row : (forward ? rows : rows.descendingMap()).entrySet()) {
+    for (var row : (forward ? source : source.descendingMap()).entrySet()) {
       if (!request.range().contains(row.getKey())
           || !page.isEmpty()
               && request.projection().areInOneFolder(page.getLast().key(), row.getKey())) {

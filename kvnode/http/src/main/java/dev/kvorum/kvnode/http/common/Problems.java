@@ -32,6 +32,7 @@ public final class Problems {
           ProblemType.BUSY,
           ProblemType.KEYSPACE_NOT_READY,
           ProblemType.NO_LEADER,
+          ProblemType.IN_TRANSACTION,
           ProblemType.NO_QUORUM,
           ProblemType.IDEMPOTENCY_TABLE_FULL,
           ProblemType.NOT_READY);

@@ -92,7 +92,8 @@ final class ScanService {
       if (!pages.hasRoom(heapBytes((ScanResult.Page) first))) {
         return Problems.answer(HeapProblems.REQUESTS);
       }
-      isStreamed = true;
+      // The body of an answer to HEAD is never written, so it would not close the scan.
+      isStreamed = !request.prologue().method().text().equals("HEAD");
       return new HttpResponse.Streamed(
           Status.OK_200,
           List.of(format.contentType(), CacheControl.NO_CACHE),

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection;
 import dev.kvorum.kvnode.http.TestServers;
+import dev.kvorum.kvnode.shard.route.TransactionStats;
+import dev.kvorum.kvnode.shard.route.TransactionStats.OldestLock;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +82,22 @@ class MetricsOverHttpTest {
     assertSample("kvorum_feature_level 1.0");
     assertSample("kvorum_detours_failed_total 3.0");
     assertSample("kvorum_moved_bytes_total 4096.0");
+  }
+
+  @Test
+  void transactionsAreCountedAndTheOldestLockOfAllShardsIsShown() throws IOException {
+    assertSample("kvorum_oldest_lock_seconds 0.0");
+    TransactionStats stats = servers.node.transactions();
+    stats.count(TransactionStats.End.COMMITTED);
+    stats.count(TransactionStats.End.COMMITTED);
+    stats.count(TransactionStats.End.PRECONDITION_FAILED);
+    stats.countRestart();
+    stats.setOldestLocks(Map.of(1L, new OldestLock(2_500, 2), 2L, new OldestLock(12_500, 3)));
+    assertSample("kvorum_transactions_total{outcome=\"committed\",} 2.0");
+    assertSample("kvorum_transactions_total{outcome=\"precondition_failed\",} 1.0");
+    assertSample("kvorum_transactions_total{outcome=\"unknown\",} 0.0");
+    assertSample("kvorum_transaction_restarts_total 1.0");
+    assertSample("kvorum_oldest_lock_seconds 12.5");
   }
 
   @Test

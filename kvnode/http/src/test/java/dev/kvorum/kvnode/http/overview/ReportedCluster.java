@@ -60,8 +60,8 @@ final class ReportedCluster {
 
     /** For both shards. */
     void knows(long term, long leader, Map<Long, Long> lags) {
-      replicas.put(0L, new NodeOverview.Replica(term, leader, 0, 0, 100, lags));
-      replicas.put(1L, new NodeOverview.Replica(term, leader, 0, 0, 100, lags));
+      replicas.put(0L, new NodeOverview.Replica(term, leader, 0, 0, 100, lags, 0, 0));
+      replicas.put(1L, new NodeOverview.Replica(term, leader, 0, 0, 100, lags, 0, 0));
     }
 
     NodeOverview.Status status() {

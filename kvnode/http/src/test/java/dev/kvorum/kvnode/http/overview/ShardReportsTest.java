@@ -63,7 +63,10 @@ class ShardReportsTest {
 
   @Test
   void aReplicaThatHasItsEntriesButDoesNotApplyThemLags() {
-    cluster.node(3).replicas.put(1L, new NodeOverview.Replica(1, 1, 20_000, 0, 100, Map.of()));
+    cluster
+        .node(3)
+        .replicas
+        .put(1L, new NodeOverview.Replica(1, 1, 20_000, 0, 100, Map.of(), 0, 0));
     assertEquals(
         List.of(3L),
         shard().replicas().stream()

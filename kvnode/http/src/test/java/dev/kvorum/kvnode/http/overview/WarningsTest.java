@@ -55,6 +55,20 @@ class WarningsTest {
   }
 
   @Test
+  void aLockThatStaysIsNamedWithTheShardThatItWaitsFor() throws IOException {
+    Map<Long, Long> lags = Map.of(1L, 0L, 2L, 0L, 3L, 0L);
+    cluster.node(1).replicas.put(1L, new NodeOverview.Replica(1, 1, 0, 0, 100, lags, 9_999, 7));
+    assertEquals(List.of(), lines());
+    cluster.node(1).replicas.put(1L, new NodeOverview.Replica(1, 1, 0, 0, 100, lags, 12_000, 7));
+    assertEquals(
+        List.of(
+            "WARNING KvorumLockStays [1] [] Transactions keep keys of 1 shard locked; the oldest"
+                + " lock, in shard 1, has waited 12 s for shard 7."),
+        lines());
+    assertAllAreAlerts();
+  }
+
+  @Test
   void theCommandFitsWhereTheClusterRuns() {
     cluster.node(3).state = State.SILENT;
     assertEquals("kubectl -n shop describe pod node3", command());

@@ -51,7 +51,7 @@ final class TransactionLoop<T> {
     if (last instanceof Conflict<T> conflict) {
       throw conflict
           .call()
-          .notDone("the transaction, whose keys others have changed in all its " + runs + " runs,");
+          .notDone("the transaction, whose keys others have changed up to its run " + runs + ",");
     }
     return ((Committed<T>) last).result();
   }

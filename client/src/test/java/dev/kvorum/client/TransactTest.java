@@ -92,7 +92,7 @@ class TransactTest {
               () ->
                   node.keyspace().transact(this::increment, Option.timeout(Duration.ofSeconds(3))));
       assertTrue(failed.is("precondition-failed"), failed::getMessage);
-      assertTrue(failed.getMessage().contains("all its " + runs + " runs"), failed::getMessage);
+      assertTrue(failed.getMessage().contains("its run " + runs + ","), failed::getMessage);
       assertTrue(runs.get() < 20, "it pauses between runs");
     }
   }

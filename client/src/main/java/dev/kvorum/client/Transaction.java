@@ -16,16 +16,16 @@ import java.util.function.Function;
  * The reads and writes of one run of a function of {@link Keyspace#transact}. Writes stay here
  * until the function has returned.
  *
- * <p>It has up to 512 steps: one for each key that it reads from a node, and one for each key that
- * it writes. A further step throws {@link IllegalStateException}, as does any use after the
- * function has ended. It is not thread-safe.
+ * <p>It reads and writes up to 512 keys. A further one throws {@link IllegalStateException}, as
+ * does any use after the function has ended. It is not thread-safe.
  */
 public final class Transaction {
-  private static final int STEPS_MAX = 512;
+  private static final int KEYS_MAX = 512;
 
   private final Function<byte[], Optional<Entry>> reader;
   private final Map<byte[], Optional<Entry>> reads = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<byte[], Operation> writes = new TreeMap<>(Arrays::compareUnsigned);
+  private int keys;
   private boolean isOver;
 
   Transaction(Function<byte[], Optional<Entry>> reader) {
@@ -83,7 +83,7 @@ public final class Transaction {
   }
 
   private Optional<Entry> read(byte[] key) {
-    requireRoom();
+    countKey();
     Optional<Entry> found = reader.apply(key);
     if (found.isPresent() && !found.get().version().isKnown()) {
       throw new NotDoneException("transact", new CallFailedException("a proxy removes the ETag"));
@@ -93,8 +93,8 @@ public final class Transaction {
 
   private Transaction write(Operation operation) {
     requireRunning();
-    if (!writes.containsKey(operation.key())) {
-      requireRoom();
+    if (!writes.containsKey(operation.key()) && !reads.containsKey(operation.key())) {
+      countKey();
     }
     writes.put(operation.key(), operation);
     return this;
@@ -106,11 +106,9 @@ public final class Transaction {
     }
   }
 
-  private void requireRoom() {
-    if (reads.size() + writes.size() >= STEPS_MAX) {
-      throw new IllegalStateException(
-          "a transaction has up to %d steps, and this one already reads %d keys and writes %d"
-              .formatted(STEPS_MAX, reads.size(), writes.size()));
+  private void countKey() {
+    if (++keys > KEYS_MAX) {
+      throw new IllegalStateException("a transaction reads and writes up to " + KEYS_MAX + " keys");
     }
   }
 
@@ -133,8 +131,23 @@ public final class Transaction {
       return validation();
     }
     List<Operation> steps = checks();
-    steps.addAll(writes.values());
+    steps.removeIf(check -> writes.containsKey(check.key()));
+    writes.values().forEach(write -> steps.add(ifUnchanged(write)));
     return steps;
+  }
+
+  /** A check beside it would count the key's value twice towards the limit of a batch. */
+  private Operation ifUnchanged(Operation write) {
+    Optional<Entry> found = reads.get(write.key());
+    return found == null
+        ? write
+        : new Operation(
+            write.type(),
+            write.key(),
+            write.value(),
+            write.by(),
+            Condition.unchanged(found),
+            write.options());
   }
 
   /** The batch that shows that its reads are of one moment, as a single read always is. */

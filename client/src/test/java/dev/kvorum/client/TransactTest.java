@@ -46,8 +46,7 @@ class TransactTest {
   @Test
   void oneBatchChecksEachKeyThatWasReadAndHasTheLastWriteOfEachKey() throws IOException {
     try (var node =
-        new ScriptedNode(
-            ok(3, "x"), problem(404, "key-not-found"), lines(200, HELD, HELD, HELD, HELD))) {
+        new ScriptedNode(ok(3, "x"), problem(404, "key-not-found"), lines(200, HELD, HELD, HELD))) {
       node.keyspace()
           .transact(
               tx -> {
@@ -63,9 +62,8 @@ class TransactTest {
       assertEquals("POST /kv/shop?atomic=true", node.requests.get(2).line());
       assertEquals(
           """
-          {"op":"check","key":"a","ifMatch":"\\"3\\""}
           {"op":"check","key":"b","ifNoneMatch":"*"}
-          {"op":"delete","key":"a"}
+          {"op":"delete","key":"a","ifMatch":"\\"3\\""}
           {"op":"put","key":"c","value":"2","ttl":"5000ms"}
           """,
           node.requests.get(2).body());
@@ -165,7 +163,7 @@ class TransactTest {
             return tx.delete("more");
           };
       assertEquals(
-          "a transaction has up to 512 steps, and this one already reads 0 keys and writes 512",
+          "a transaction reads and writes up to 512 keys",
           assertThrows(IllegalStateException.class, () -> shop.transact(large)).getMessage());
       assertThrows(
           IllegalArgumentException.class,

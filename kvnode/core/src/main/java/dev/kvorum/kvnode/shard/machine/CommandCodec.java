@@ -231,6 +231,13 @@ public final class CommandCodec {
     return decode(encoded, ValueBytes.COPIED);
   }
 
+  /**
+   * Whether {@link #decodeKeys} takes a command. Loads and removals of expired keys name no keys.
+   */
+  public static boolean isProposal(byte[] encoded) {
+    return !isLoad(encoded) && !isExpire(encoded);
+  }
+
   /** As {@link #decode}, also for the step of a transaction. Its puts have empty values. */
   public static Proposal decodeKeys(byte[] encoded) {
     return decodeProposal(encoded, ValueBytes.SKIPPED);

@@ -69,17 +69,19 @@ record LockingProcessor(
     if (!accesses.stream().allMatch(access -> own.contains(PartitionKey.hash(access.key())))) {
       return Optional.of(new Outcome.PartlyOwned(own));
     }
-    return accesses.stream().anyMatch(access -> isBlocked(access) || livesByLock(access.key()))
+    return !tables.locks().isEmpty()
+            && accesses.stream()
+                .anyMatch(access -> isBlocked(access) || isOverdueAndLocked(access.key()))
         ? Optional.of(new Outcome.Locked())
         : Optional.empty();
   }
 
   /** Such a key gets no further lock: otherwise shared locks could keep it alive for ever. */
-  private boolean livesByLock(byte[] key) {
+  private boolean isOverdueAndLocked(byte[] key) {
     return tables.locks().isLocked(key) && commands.values().isOverdue(key, commands.nowMillis());
   }
 
-  private Optional<Outcome.OfWrite> obstacleToGrowth(Proposal proposal) {
+  private Optional<Outcome.OfWrite> obstacleOrFull(Proposal proposal) {
     return obstacle(proposal)
         .or(() -> tables.isFull() ? Optional.of(new Outcome.Busy()) : Optional.empty());
   }
@@ -95,7 +97,7 @@ record LockingProcessor(
             .filter(locks -> hashes.contains(locks.hash()))
             .toList();
     if (held.isEmpty()) {
-      return obstacleToGrowth(prepare).orElseGet(() -> lock(prepare));
+      return obstacleOrFull(prepare).orElseGet(() -> lock(prepare));
     }
     if (held.size() == hashes.size()) {
       return judge(prepare, held.getFirst().ticket(), _ -> {});
@@ -158,8 +160,7 @@ record LockingProcessor(
       return known.get();
     }
     boolean isRepeat = commands.isRepeat(decide);
-    Outcome.OfWrite outcome =
-        obstacleToGrowth(decide).orElseGet(() -> commands.apply(decide, entry));
+    Outcome.OfWrite outcome = obstacleOrFull(decide).orElseGet(() -> commands.apply(decide, entry));
     if (!(outcome instanceof Outcome.OfTransaction judged)) {
       return outcome;
     }

@@ -1,7 +1,10 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.LockTable;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
@@ -13,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,12 +29,28 @@ import java.util.Set;
  * their arrival. It only saves log entries: the state machine decides. Used on the replica thread.
  */
 final class LockQueue {
-  private record Waiting(PendingWrite write, Proposal proposal, List<KeyAccess> accesses) {}
+  /** After this time a write no longer keeps others from its free keys: its lock may be stuck. */
+  private static final long CLAIM_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The heap of a write that waits, besides its command and its keys. */
+  private static final int WAITING_BYTES = 512;
+
+  private record Waiting(
+      PendingWrite write, Proposal proposal, List<KeyAccess> accesses, long sinceNanos) {
+    long heapBytes() {
+      return WAITING_BYTES + write.command().length + (long) accesses.size() * Footprint.ROW_BYTES;
+    }
+
+    boolean hasWaitedLong(long now) {
+      return now - sinceNanos >= CLAIM_NANOS;
+    }
+  }
 
   private final Optional<LockTable> locks;
   private final RaftCore core;
   private final WriteHold hold;
   private final int queuedMax;
+  private final HeapAccount heap;
   private final List<Waiting> waiting = new ArrayList<>();
 
   /** The keys of the prepares that were passed on and have not ended. */
@@ -45,11 +65,12 @@ final class LockQueue {
   private long releasesSeen;
   private boolean mayRelease;
 
-  LockQueue(StateMachine machine, RaftCore core, WriteHold hold, int queuedMax) {
+  LockQueue(StateMachine machine, RaftCore core, WriteHold hold, ReplicaContext context) {
     locks = machine.transactions().map(TransactionTables::locks);
     this.core = core;
     this.hold = hold;
-    this.queuedMax = queuedMax;
+    queuedMax = context.limits().queuedMax();
+    heap = context.pressure().heap().account(HeapShare.REQUESTS);
   }
 
   int size() {
@@ -62,13 +83,13 @@ final class LockQueue {
       return;
     }
     Proposal proposal = CommandCodec.decodeKeys(write.command());
-    var next = new Waiting(write, proposal, proposal.accesses());
+    var next = new Waiting(write, proposal, proposal.accesses(), now);
     if (!isBlocked(next)) {
       pass(next, now);
     } else if (proposal instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
       write.end(new Outcome.Locked());
-    } else if (waiting.size() < queuedMax) {
-      keep(next);
+    } else if (waiting.size() < queuedMax && heap.tryReserve(next.heapBytes())) {
+      keep(next, now);
     } else {
       write.end(new Outcome.Busy());
     }
@@ -79,7 +100,8 @@ final class LockQueue {
       return false;
     }
     return StepCodec.isStep(write.command())
-        || !(locks.get().isEmpty() && preparing.isEmpty()) && !CommandCodec.isLoad(write.command());
+        || !(locks.get().isEmpty() && preparing.isEmpty())
+            && CommandCodec.isProposal(write.command());
   }
 
   /** Whether {@link #release} may pass a write on. */
@@ -102,9 +124,10 @@ final class LockQueue {
     wanted.clear();
     for (Waiting next : all) {
       if (!core.acceptsProposals() || !isBlocked(next)) {
+        heap.release(next.heapBytes());
         pass(next, now);
       } else {
-        keep(next);
+        keep(next, now);
       }
     }
   }
@@ -116,22 +139,32 @@ final class LockQueue {
             each -> {
               boolean isOver = each.write().isOver(now);
               if (isOver) {
-                wanted.remove(each.accesses());
+                heap.release(each.heapBytes());
                 each.write().end(new Outcome.Locked());
               }
               return isOver;
             });
+    mayRelease |= !waiting.isEmpty() && waiting.getFirst().hasWaitedLong(now);
+    if (waiting.isEmpty()) {
+      wanted.clear();
+    }
   }
 
   /** The replica ends; no waiting write was proposed. */
   void endAll() {
-    waiting.forEach(each -> each.write().end(new WriteResult.NotLeader(OptionalLong.empty())));
+    for (Waiting each : waiting) {
+      heap.release(each.heapBytes());
+      each.write().end(new WriteResult.NotLeader(OptionalLong.empty()));
+    }
     waiting.clear();
   }
 
-  private void keep(Waiting next) {
+  private void keep(Waiting next, long now) {
     waiting.add(next);
-    wanted.add(next.accesses());
+    wanted.add(
+        next.hasWaitedLong(now)
+            ? next.accesses().stream().filter(this::isLocked).toList()
+            : next.accesses());
   }
 
   private boolean isBlocked(Waiting next) {

@@ -86,7 +86,7 @@ final class ReplicaDriver {
     proposals = new Proposals(options, context, machine, core, traced);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
     hold = new WriteHold(core, machine, proposals, reads, context.limits().queuedMax());
-    lockQueue = new LockQueue(machine, core, hold, context.limits().queuedMax());
+    lockQueue = new LockQueue(machine, core, hold, context);
     lastTick = now;
     nextRoundTrips = now;
     published = new PublishedState(core.status());

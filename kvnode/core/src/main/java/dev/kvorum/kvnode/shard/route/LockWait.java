@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
 
 /**
  * Lets one read wait for exclusive locks at a replica here. It waits for the locks that the replica
- * has at its read index, and for no later ones. For the thread of the read.
+ * has when the read first meets one, and for no later ones. For the thread of the read.
  */
 final class LockWait {
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(1).toNanos() / 4;

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
@@ -118,16 +119,17 @@ public final class Router implements KeyValueStore {
     if (!(outcome instanceof Outcome.GroupWritten(List<Outcome> writes))) {
       return Collections.nCopies(group.writes().size(), outcome);
     }
-    List<Command.Write> moved = new ArrayList<>();
+    List<Command.Write> leftOut = new ArrayList<>();
     for (int i = 0; i < writes.size(); i++) {
       if (writes.get(i) instanceof Outcome.NotDone) {
-        moved.add(group.writes().get(i));
+        leftOut.add(group.writes().get(i));
       }
     }
     Iterator<Outcome.OfWrite> others =
-        moved.isEmpty()
+        leftOut.isEmpty()
             ? Collections.emptyIterator()
-            : sendGroup(keyspace, new WriteGroup(moved, group.writer()), deadlineNanos).iterator();
+            : sendGroup(keyspace, new WriteGroup(leftOut, group.writer()), deadlineNanos)
+                .iterator();
     return writes.stream()
         .map(each -> each instanceof Outcome.OfWrite written ? written : others.next())
         .map(each -> inDoubt(request, each))
@@ -213,11 +215,15 @@ public final class Router implements KeyValueStore {
     if (!map.allows(step.featureLevel())) {
       return new StepResult(notAllowed(step.featureLevel()), false);
     }
+    // Only the first copy of a decision returns what it has read.
+    boolean losesValues =
+        step instanceof TransactionStep.Decide
+            && step.operations().stream().anyMatch(Transaction.Get.class::isInstance);
     var request =
         new WriteRequest(
             () -> StepCodec.encode(step),
             PendingWrite.DiskSpace.of(step),
-            Repeat.IF_LOST_OR_SLOW,
+            losesValues ? Repeat.IF_LOST : Repeat.IF_LOST_OR_SLOW,
             replicas,
             Outcome.KeyspaceNotReady::new);
     if (step instanceof TransactionStep.Prepare prepare && !prepare.waits()) {

@@ -6,13 +6,15 @@ import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,9 +26,9 @@ import java.util.stream.Gatherers;
  */
 final class Attempts {
   private static final long FORGET_NANOS = Duration.ofMillis(200).toNanos();
-  private static final int FORGOTTEN_MAX = 2048;
+  private static final int IDS_PER_ENTRY_MAX = 2048;
 
-  private record Finished(long keyspace, AttemptId id) {}
+  private record Attempt(long keyspace, AttemptId id) {}
 
   private record Home(long keyspace, long shard) {}
 
@@ -36,10 +38,10 @@ final class Attempts {
   private final long runId;
   private final AtomicLong lastNumber;
 
-  /** By number, when each open attempt has begun. */
-  private final Map<Long, Long> open = new ConcurrentSkipListMap<>();
+  /** When each open attempt has begun. */
+  private final Map<Attempt, Long> open = new ConcurrentHashMap<>();
 
-  private final Queue<Finished> finished = new ConcurrentLinkedQueue<>();
+  private final Queue<Attempt> finished = new ConcurrentLinkedQueue<>();
   private long nextForgetNanos;
 
   Attempts(NodeContext node, Router router, Executor threads, long runId) {
@@ -52,14 +54,14 @@ final class Attempts {
     nextForgetNanos = node.clock().nanos();
   }
 
-  AttemptId begin(int homeHash) {
+  AttemptId begin(long keyspace, int homeHash) {
     var id = new AttemptId(node.self(), runId, lastNumber.incrementAndGet(), homeHash);
-    open.put(id.number(), node.clock().nanos());
+    open.put(new Attempt(keyspace, id), node.clock().nanos());
     return id;
   }
 
-  void end(AttemptId id) {
-    open.remove(id.number());
+  void end(long keyspace, AttemptId id) {
+    open.remove(new Attempt(keyspace, id));
   }
 
   void goOnAbove(long fence) {
@@ -68,7 +70,7 @@ final class Attempts {
 
   /** No shard has a committed lock of this attempt any more. */
   void forgetSoon(long keyspace, AttemptId id) {
-    finished.add(new Finished(keyspace, id));
+    finished.add(new Attempt(keyspace, id));
   }
 
   /** What fails here, recovery does later. On one thread. */
@@ -77,34 +79,42 @@ final class Attempts {
       return;
     }
     nextForgetNanos = now + FORGET_NANOS;
-    long firstOpen = firstOpen(now);
+    Map<Home, Long> firstOpen = firstOpen(now);
     Map<Home, List<AttemptId>> byHome = new LinkedHashMap<>();
-    for (Iterator<Finished> each = finished.iterator(); each.hasNext(); ) {
-      Finished next = each.next();
-      if (next.id().number() < firstOpen) {
+    for (Iterator<Attempt> each = finished.iterator(); each.hasNext(); ) {
+      Attempt next = each.next();
+      Optional<Home> home = homeOf(next);
+      if (home.isEmpty()
+          || next.id().number() < firstOpen.getOrDefault(home.get(), Long.MAX_VALUE)) {
         each.remove();
-        node.map()
-            .locate(next.keyspace(), next.id().homeHash())
-            .map(shard -> new Home(next.keyspace(), shard.id()))
-            .ifPresent(home -> byHome.computeIfAbsent(home, _ -> new ArrayList<>()).add(next.id()));
+        home.ifPresent(
+            found -> byHome.computeIfAbsent(found, _ -> new ArrayList<>()).add(next.id()));
       }
     }
     byHome.forEach((home, ids) -> threads.execute(() -> forget(home, ids)));
   }
 
   /** A fence above an open attempt would abort it. Recovery aborts the old ones anyway. */
-  private long firstOpen(long now) {
-    return open.entrySet().stream()
-        .filter(attempt -> now - attempt.getValue() < TransactionRecovery.LOCK_NANOS)
-        .mapToLong(Map.Entry::getKey)
-        .findFirst()
-        .orElse(Long.MAX_VALUE);
+  private Map<Home, Long> firstOpen(long now) {
+    Map<Home, Long> numbers = new HashMap<>();
+    open.forEach(
+        (attempt, began) ->
+            homeOf(attempt)
+                .filter(_ -> now - began < TransactionRecovery.LOCK_NANOS)
+                .ifPresent(home -> numbers.merge(home, attempt.id().number(), Math::min)));
+    return numbers;
+  }
+
+  private Optional<Home> homeOf(Attempt attempt) {
+    return node.map()
+        .locate(attempt.keyspace(), attempt.id().homeHash())
+        .map(shard -> new Home(attempt.keyspace(), shard.id()));
   }
 
   private void forget(Home home, List<AttemptId> ids) {
     var steps = new Steps(router, home.keyspace(), threads, node.clock());
     ids.stream()
-        .gather(Gatherers.windowFixed(FORGOTTEN_MAX))
+        .gather(Gatherers.windowFixed(IDS_PER_ENTRY_MAX))
         .forEach(some -> steps.send(new TransactionStep.Forget(some)));
   }
 }

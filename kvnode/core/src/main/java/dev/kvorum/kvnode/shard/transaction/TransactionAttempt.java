@@ -50,25 +50,30 @@ final class TransactionAttempt {
     transaction = plan.transaction();
     others = parts.subList(0, parts.size() - 1);
     home = parts.getLast();
-    id = attempts.begin(transaction.hash());
+    id = attempts.begin(steps.keyspace(), transaction.hash());
   }
 
   /** Empty if it has certainly not committed, and another attempt may. */
   Optional<Outcome.OfWrite> run() {
     try {
-      boolean isInOrder = plan.isInOrder() || others.size() == 1;
+      boolean isSerial = plan.isInOrder() || others.size() == 1;
       long began = steps.clock().nanos();
-      prepared = isInOrder ? prepareInOrder() : prepareAtOnce();
-      Optional<Outcome.OfWrite> obstacle = obstacle(isInOrder);
-      String detail = "shards=" + others.size() + " order=" + (isInOrder ? "serial" : "parallel");
+      prepared = isSerial ? prepareInOrder() : prepareAtOnce();
+      Optional<Outcome.OfWrite> obstacle = obstacle();
+      String detail = "shards=" + others.size() + " order=" + (isSerial ? "serial" : "parallel");
       RequestTrace.current().ifPresent(trace -> trace.addPhase(Stage.Kind.PREPARE, began, detail));
       if (obstacle.isPresent()) {
         release();
         return plan.after(obstacle.get());
       }
+      if (!isSerial && hasTooLargeValues()) { // maybe only for its share; in order it gets the rest
+        release();
+        plan.goInOrder();
+        return Optional.empty();
+      }
       return decide();
     } finally {
-      attempts.end(id);
+      attempts.end(steps.keyspace(), id);
     }
   }
 
@@ -109,27 +114,23 @@ final class TransactionAttempt {
    * Why the home isn't asked. A condition that has failed is no reason: the transaction may be the
    * repeat of one that has committed (safety rule T5).
    */
-  private Optional<Outcome.OfWrite> obstacle(boolean wasInOrder) {
-    for (StepResult result : prepared) {
-      switch (result.outcome()) {
-        case Outcome.Prepared(long _, List<Outcome> outcomes) -> {
-          // It may only have needed more than its share; the next attempt gives it the rest.
-          if (!wasInOrder && outcomes.contains(new Outcome.ValuesTooLarge())) {
-            return Optional.of(new Outcome.Locked());
-          }
-        }
-        case Outcome.Unknown _ -> {
-          return Optional.of(new Outcome.NoLeader());
-        }
-        case Outcome.IdempotencyTableFull _ -> {
-          return Optional.of(new Outcome.Busy());
-        }
-        case Outcome.OfWrite other -> {
-          return Optional.of(other);
-        }
-      }
-    }
-    return Optional.empty();
+  private Optional<Outcome.OfWrite> obstacle() {
+    return prepared.stream()
+        .map(StepResult::outcome)
+        .filter(outcome -> !(outcome instanceof Outcome.Prepared))
+        .findFirst()
+        .map(
+            outcome ->
+                switch (outcome) {
+                  case Outcome.Unknown _ -> new Outcome.NoLeader();
+                  case Outcome.IdempotencyTableFull _ -> new Outcome.Busy();
+                  default -> outcome;
+                });
+  }
+
+  private boolean hasTooLargeValues() {
+    return prepared.stream()
+        .anyMatch(result -> outcomesOf(result).contains(new Outcome.ValuesTooLarge()));
   }
 
   /** Once a copy may have arrived, only the home's word releases the locks (safety rule T3). */
@@ -147,7 +148,7 @@ final class TransactionAttempt {
       case Outcome.Forgotten(long fence) -> {
         attempts.goOnAbove(fence);
         release();
-        yield mayBeCommitted(sent) ? Optional.of(new Outcome.Unknown()) : Optional.empty();
+        yield mayBeCommitted(sent) ? plan.afterDoubt() : Optional.empty();
       }
       default -> {
         release();
@@ -191,27 +192,34 @@ final class TransactionAttempt {
         StepCodec.digestOf(transaction));
   }
 
-  /** If the home doesn't answer in time, recovery takes over. */
+  /** The client waits for the home only while it has time. If that fails, recovery takes over. */
   private Optional<Outcome.OfWrite> resolve(Outcome.OfWrite lastAnswer) {
+    var resolve = new TransactionStep.Resolve(id);
     if (!(lastAnswer instanceof Outcome.Unknown)
-        && steps.send(new TransactionStep.Resolve(id), deadlineNanos).outcome()
-            instanceof Outcome.Decided decided) {
+        && steps.send(resolve, deadlineNanos).outcome() instanceof Outcome.Decided decided) {
       return finish(decided).or(() -> plan.after(lastAnswer));
     }
+    steps
+        .threads()
+        .execute(
+            () -> {
+              if (steps.send(resolve) instanceof Outcome.Decided decided) {
+                carryOut(decided);
+              }
+            });
     return Optional.of(new Outcome.Unknown());
   }
 
   /** The client gets its answer while the other shards still apply their writes. */
   private Optional<Outcome.OfWrite> finish(Outcome.Decided decided) {
-    steps
-        .threads()
-        .execute(
-            () -> {
-              if (finishParts(decided.tickets())) {
-                attempts.forgetSoon(steps.keyspace(), id);
-              }
-            });
+    steps.threads().execute(() -> carryOut(decided));
     return decided.outcome().flatMap(this::withReads);
+  }
+
+  private void carryOut(Outcome.Decided decided) {
+    if (finishParts(decided.tickets())) {
+      attempts.forgetSoon(steps.keyspace(), id);
+    }
   }
 
   private void release() {

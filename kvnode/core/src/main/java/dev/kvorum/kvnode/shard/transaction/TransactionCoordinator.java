@@ -56,7 +56,7 @@ public final class TransactionCoordinator {
         outcome = new TransactionAttempt(steps, attempts, plan, parts, deadlineNanos).run();
       }
     } while (outcome.isEmpty() && node.clock().nanos() - deadlineNanos < 0);
-    Outcome.OfWrite result = outcome.orElseGet(Outcome.Locked::new);
+    Outcome.OfWrite result = plan.result(outcome);
     if (hasCrossed) {
       stats.count(endOf(result));
     }

@@ -24,6 +24,8 @@ final class TransactionPlan {
   private final Set<Long> boundaries = new HashSet<>();
 
   private boolean isInOrder;
+  private boolean hasMetLock;
+  private boolean mayBeCommitted;
 
   TransactionPlan(Transaction transaction) {
     this.transaction = transaction;
@@ -62,11 +64,29 @@ final class TransactionPlan {
     switch (answer) {
       case Outcome.PartlyOwned(HashRange owned) ->
           boundaries.addAll(List.of(owned.from(), owned.to()));
-      case Outcome.Locked _ -> goInOrder();
+      case Outcome.Locked _ -> {
+        hasMetLock = true;
+        goInOrder();
+      }
       default -> {
         return Optional.of(answer);
       }
     }
     return Optional.empty();
+  }
+
+  /** The same when an attempt may have committed. With a request id the next one finds out. */
+  Optional<Outcome.OfWrite> afterDoubt() {
+    mayBeCommitted = true;
+    return transaction.isRepeatable() ? Optional.empty() : Optional.of(new Outcome.Unknown());
+  }
+
+  /**
+   * @param last the outcome of the last attempt; empty if the time is over without one
+   */
+  Outcome.OfWrite result(Optional<Outcome.OfWrite> last) {
+    Outcome.OfWrite outcome =
+        last.orElseGet(() -> hasMetLock ? new Outcome.Locked() : new Outcome.NoLeader());
+    return mayBeCommitted && outcome instanceof Outcome.Refusal ? new Outcome.Unknown() : outcome;
   }
 }

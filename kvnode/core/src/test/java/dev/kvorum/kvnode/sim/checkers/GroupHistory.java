@@ -202,8 +202,7 @@ public final class GroupHistory {
     if (end instanceof WriteResult.Ended(Outcome.OfWrite outcome)
         && entry.kind() == EntryKind.COMMAND
         && shard > 0
-        && !CommandCodec.isExpire(entry.data())
-        && !CommandCodec.isLoad(entry.data())) {
+        && CommandCodec.isProposal(entry.data())) {
       if (StepCodec.isStep(entry.data())) {
         keys.transactions().applied(shard, StepCodec.decode(entry.data()), outcome);
       } else {

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.checkers;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -153,7 +154,10 @@ public final class KeyHistory {
   void changed(Command command, Outcome.OfWrite outcome) {
     if (outcome instanceof Outcome.Locked
         || outcome instanceof Outcome.PartlyOwned
-        || TransactionHistory.isOwnKey(command.key())) {
+        || TransactionHistory.isOwnKey(command.key())
+        || command instanceof Transaction batch
+            && batch.hasReads()
+            && batch.requestId().isEmpty()) {
       return;
     }
     if (WriterHistory.isOwnKey(command.key())) {

@@ -19,7 +19,8 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * Moves amounts between accounts as a writer of the Java client, and reads all accounts at once.
+ * Moves amounts between accounts as a writer of the Java client or without one, and reads all
+ * accounts at once.
  */
 final class BankClient {
   static final int COUNT = 3;
@@ -61,6 +62,11 @@ final class BankClient {
                 add(accounts.get(1), amount),
                 add(accounts.get(2), amount)),
             Optional.empty());
+    if (random.nextBoolean()) { // no request table makes up for a step that is applied twice
+      new TransactionSender(context, nodes, random).write(transfer, _ -> {});
+      goOn();
+      return;
+    }
     new WriterCall(
             context, nodes, random, ClusterState.DEFAULT_KEYSPACE, request, List.of(transfer))
         .begin(this::goOn);

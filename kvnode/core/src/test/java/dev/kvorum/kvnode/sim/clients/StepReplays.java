@@ -16,11 +16,12 @@ record StepReplays(SimContext context, List<SimNode> nodes, SplittableRandom ran
   }
 
   private void replayLater(long shard, TransactionStep step) {
-    if (!context.hasRequests() || random.nextInt(5) > 0) {
+    if (!context.hasRequests()
+        || random.nextInt(step instanceof TransactionStep.Decide ? 2 : 5) > 0) {
       return;
     }
     long delayMax =
-        random.nextInt(200) == 0 ? 60 * SECOND : random.nextBoolean() ? 4 * SECOND : 100 * MILLI;
+        random.nextInt(500) == 0 ? 60 * SECOND : random.nextBoolean() ? 4 * SECOND : 100 * MILLI;
     context
         .history()
         .newestMap()

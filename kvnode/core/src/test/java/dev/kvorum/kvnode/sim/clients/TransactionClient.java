@@ -82,9 +82,9 @@ public final class TransactionClient {
       case 6 -> scan(name);
       case 7 -> snapshot(name);
       case 8 -> takeLease(name);
-      case 9 -> lease.ifPresent(this::getLease);
+      case 9 -> sender.write(new Transaction(notes(name), Optional.empty()), _ -> {});
       case 10 -> put(name);
-      default -> transact(name);
+      default -> transact(name, lease.filter(_ -> random.nextInt(8) == 0));
     }
     context
         .events()
@@ -178,12 +178,13 @@ public final class TransactionClient {
   /** Its expiry counts as a transaction that may happen at any time. */
   private void takeLease(String name) {
     String key = LEASE + calls;
+    long ttlMillis = random.nextLong(20, 500);
     long began = context.now();
     sender.write(
         new Command.Put(
             SimClient.bytes(key),
             SimClient.bytes(name),
-            OptionalLong.of(random.nextLong(20, 500)),
+            OptionalLong.of(ttlMillis),
             Condition.ALWAYS,
             Optional.empty()),
         outcome -> {
@@ -201,6 +202,17 @@ public final class TransactionClient {
                 new TransactionCall(
                     "expiry", began, 0, End.UNKNOWN, Map.of(key, name), Map.of(key, EXPIRED)));
             lease = Optional.of(key);
+            long end = began + ttlMillis * MILLI;
+            context
+                .events()
+                .at(
+                    Math.max(context.now(), end - random.nextLong(10 * MILLI)),
+                    () -> transact(name + "-held", Optional.of(key)));
+            context
+                .events()
+                .at(
+                    Math.max(context.now(), end + random.nextLong(10 * MILLI)),
+                    () -> getLease(key));
           }
         });
   }
@@ -233,7 +245,7 @@ public final class TransactionClient {
         Map.of(key, name));
   }
 
-  private void transact(String name) {
+  private void transact(String name, Optional<String> held) {
     List<Transaction.Op> operations = new ArrayList<>();
     Map<String, String> read = new HashMap<>();
     Map<String, String> written = new HashMap<>();
@@ -252,8 +264,8 @@ public final class TransactionClient {
             default -> new Transaction.Get(bytes);
           });
     }
-    lease.filter(_ -> random.nextInt(4) == 0).ifPresent(key -> operations.add(holding(key, read)));
-    operations.add(note(name));
+    held.ifPresent(key -> operations.add(holding(key, read)));
+    operations.add(notes(name).getFirst());
     Collections.shuffle(operations, random);
     Optional<RequestId> id =
         isNamed ? Optional.of(new IdempotencyKey(SimClient.bytes(name))) : Optional.empty();
@@ -267,10 +279,17 @@ public final class TransactionClient {
             SimClient.bytes(key), random.nextLong(20, 500), unchanged(key, read), Optional.empty());
   }
 
-  private Transaction.Op note(String name) {
-    byte[] key =
-        SimClient.bytes(
-            TransactionHistory.NOTES.get(random.nextInt(TransactionHistory.NOTES.size())));
+  private List<Transaction.Op> notes(String name) {
+    return random
+        .ints(0, TransactionHistory.NOTES.size())
+        .distinct()
+        .limit(4)
+        .mapToObj(number -> note(number, name))
+        .toList();
+  }
+
+  private Transaction.Op note(int number, String name) {
+    byte[] key = SimClient.bytes(TransactionHistory.NOTES.get(number));
     return random.nextInt(4) == 0
         ? new Command.Delete(key, Condition.ALWAYS, Optional.empty())
         : new Command.Put(key, SimClient.bytes(name), Condition.ALWAYS, Optional.empty());

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.sim.mutants;
 
-
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimFaults;
 import java.lang.classfile.CodeBuilder;
@@ -206,8 +205,11 @@ public enum Mutant {
   /** The child of a split doesn't get the idempotency keys (safety rules 20 and 25). */
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_PARENT(
       Scenario.Kind.RESHAPED,
-      Mutation.skips(
-          "shard.machine.ChildOrigin", "copy", "engine.Cursor.forEachRemaining", _ -> {})),
+      Mutation.replaces(
+          "shard.machine.ChildOrigin",
+          "copy",
+          "shard.machine.EngineKeys.forEach",
+          (code, _) -> code.pop2().pop())),
 
   /** The receiver of a merge doesn't get the donor's idempotency keys (safety rules 21 and 25). */
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_DONOR(
@@ -301,8 +303,8 @@ public enum Mutant {
       Mutation.replaces(
           "shard.machine.ExpiryIndex",
           "judge",
-          "shard.machine.StoredValue.isExpired",
-          (code, _) -> code.pop2().pop2().iconst_1())),
+          "shard.machine.VersionedValues.isExpired",
+          (code, _) -> code.pop2().pop2().pop().iconst_1())),
 
   /** Followers store no deadline for keys with a TTL. */
   INDEXES_ONLY_WHERE_IT_ASKS(CoreMutations.indexesOnlyWhereItAsks()),

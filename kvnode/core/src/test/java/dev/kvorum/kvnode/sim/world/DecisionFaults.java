@@ -42,13 +42,17 @@ final class DecisionFaults {
     if (until != null) {
       return new Fate(context.now() < until, 0, false);
     }
-    if (!context.hasFaults() || random.nextInt(16) > 0) {
+    if (!context.hasFaults() || random.nextInt(12) > 0) {
       return Fate.USUAL;
     }
-    silentUntil.put(decide.attempt(), context.now() + random.nextLong(SILENCE_NANOS_MAX));
+    silentUntil.put(
+        decide.attempt(),
+        context.now() + random.nextLong(random.nextBoolean() ? 0 : 6 * SECOND, SILENCE_NANOS_MAX));
     long delay =
-        random.nextInt(3) == 0
-            ? context.heldRequests().hold(random.nextLong(SILENCE_NANOS_MAX))
+        random.nextBoolean()
+            ? context
+                .heldRequests()
+                .hold(random.nextLong(random.nextBoolean() ? 2 * SECOND : SILENCE_NANOS_MAX))
             : 0;
     return new Fate(false, delay, true);
   }

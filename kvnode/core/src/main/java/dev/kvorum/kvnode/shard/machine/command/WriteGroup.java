@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * Puts, adds or deletions that share an entry of the log and a message between nodes, to cost less.
- * Each is judged and carried out for itself; those whose keys another shard owns by then are left
- * out.
+ * Each is judged and carried out for itself; those whose keys are locked, or another shard's by
+ * then, are left out.
  *
  * @param writer the request that all writes belong to
  */

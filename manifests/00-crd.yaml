@@ -236,6 +236,7 @@ spec:
                 properties:
                   enabled:
                     default: false
+                    description: "Whether to create an HTTPRoute."
                     type: "boolean"
                   gateway:
                     description: "The Gateway's name."
@@ -289,12 +290,14 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
+                    description: "Added to the Ingress."
                     type: "object"
                   className:
                     description: "IngressClass; without: the default one."
                     type: "string"
                   enabled:
                     default: false
+                    description: "Whether to create an Ingress."
                     type: "boolean"
                   host:
                     description: "Without: any host."
@@ -331,6 +334,7 @@ spec:
                 properties:
                   interval:
                     default: "30s"
+                    description: "How often Prometheus scrapes the nodes."
                     maxLength: 32
                     type: "string"
                   labels:
@@ -358,6 +362,7 @@ spec:
                   \ annotations, of Jobs."
                 properties:
                   affinity:
+                    description: "As in a pod of Kubernetes."
                     properties:
                       nodeAffinity:
                         properties:
@@ -688,6 +693,7 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
+                    description: "Added to the pods."
                     type: "object"
                   env:
                     description: "More environment variables. Of those that begin\
@@ -767,22 +773,26 @@ spec:
                     - "Never"
                     type: "string"
                   imagePullSecrets:
+                    description: "As in a pod of Kubernetes."
                     items:
                       type: "string"
                     type: "array"
                   labels:
                     additionalProperties:
                       type: "string"
+                    description: "Added to the pods."
                     type: "object"
                   nodeSelector:
                     additionalProperties:
                       type: "string"
+                    description: "As in a pod of Kubernetes."
                     type: "object"
                   platformIds:
                     description: "Set no user, group or fsGroup but those of securityContext,\
                       \ so that the platform assigns them, as OpenShift does."
                     type: "boolean"
                   priorityClassName:
+                    description: "As in a pod of Kubernetes."
                     type: "string"
                   securityContext:
                     description: "Fields that replace those of the default security\
@@ -854,6 +864,7 @@ spec:
                         type: "object"
                     type: "object"
                   tolerations:
+                    description: "As in a pod of Kubernetes."
                     items:
                       properties:
                         effect:
@@ -906,6 +917,7 @@ spec:
                       - type: "integer"
                       - type: "string"
                       x-kubernetes-int-or-string: true
+                    description: "As for a container of Kubernetes."
                     type: "object"
                   requests:
                     additionalProperties:
@@ -913,6 +925,7 @@ spec:
                       - type: "integer"
                       - type: "string"
                       x-kubernetes-int-or-string: true
+                    description: "As for a container of Kubernetes."
                     type: "object"
                 type: "object"
                 x-kubernetes-validations:
@@ -935,10 +948,12 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
+                    description: "Added to the Service for clients."
                     type: "object"
                   labels:
                     additionalProperties:
                       type: "string"
+                    description: "Added to the Service for clients."
                     type: "object"
                   loadBalancerSourceRanges:
                     description: "The networks that the load balancer admits, as 10.0.0.0/8."
@@ -1214,6 +1229,8 @@ spec:
                     type: "string"
                 type: "object"
               clusterId:
+                description: "The id that the nodes have chosen when they formed the\
+                  \ cluster."
                 type: "string"
               conditions:
                 description: "Ready, Progressing, Degraded, Accepted, DisruptionAllowed,\
@@ -1245,30 +1262,39 @@ spec:
                 maxLength: 32
                 type: "string"
               nodes:
+                description: "One entry for each node."
                 items:
                   properties:
                     id:
+                      description: "The id on its volume."
                       type: "string"
                     leaders:
+                      description: "How many shards it leads."
                       format: "int32"
                       type: "integer"
                     name:
+                      description: "Of its pod."
                       type: "string"
                     ordinal:
+                      description: "Of its pod in the StatefulSet."
                       format: "int32"
                       type: "integer"
                     reachable:
+                      description: "Whether the cluster reaches it."
                       type: "boolean"
                     replicas:
+                      description: "How many replicas it has."
                       format: "int32"
                       type: "integer"
                     state:
+                      description: "What the cluster or the node says of it."
                       type: "string"
                     trouble:
                       description: "The reason why its pod doesn't run, as Kubernetes\
                         \ reports it."
                       type: "string"
                     version:
+                      description: "The version of Kvorum that it runs."
                       type: "string"
                     zone:
                       description: "Of its Kubernetes node."
@@ -1279,30 +1305,39 @@ spec:
                 description: "Nodes that serve, of those that are wanted: 3/3."
                 type: "string"
               observedGeneration:
+                description: "The generation of the spec that this status is about."
                 format: "int64"
                 type: "integer"
               operation:
                 description: "The current or the last operation."
                 properties:
                   because:
+                    description: "Why it takes this step."
                     type: "string"
                   phase:
                     description: "Idle, Done, Waiting, Refused or Failed."
                     type: "string"
                   receipt:
+                    description: "How the cluster's last operation affected clients."
                     properties:
                       bytesMoved:
+                        description: "Copied between replicas."
                         format: "int64"
                         type: "integer"
                       failed:
+                        description: "How many of them failed."
                         format: "int64"
                         type: "integer"
                       longestPauseMillis:
+                        description: "The longest time that a request was retried\
+                          \ for."
                         format: "int64"
                         type: "integer"
                       operation:
+                        description: "What was done."
                         type: "string"
                       requests:
+                        description: "Of clients meanwhile."
                         format: "int64"
                         type: "integer"
                     type: "object"
@@ -1313,8 +1348,10 @@ spec:
                       type: "string"
                     type: "array"
                   since:
+                    description: "When the step began."
                     type: "string"
                   step:
+                    description: "What the operator does or waits for."
                     type: "string"
                 type: "object"
               replicas:
@@ -1325,23 +1362,32 @@ spec:
                 description: "For the scale subresource: which pods are the cluster's."
                 type: "string"
               shardCount:
+                description: "The number of shards of the keyspace default."
                 format: "int32"
                 type: "integer"
               shards:
+                description: "The shards and their replicas."
                 items:
                   properties:
                     id:
+                      description: "As in kv shards."
                       type: "string"
                     keyspace:
+                      description: "Whose keys it has."
                       type: "string"
                     lag:
+                      description: "The log entries that its slowest replica lacks."
                       format: "int64"
                       type: "integer"
                     leader:
+                      description: "The pod that leads it."
                       type: "string"
                     phase:
+                      description: "Whether it serves, or is being created, split\
+                        \ or merged."
                       type: "string"
                     replicas:
+                      description: "The pods that have a replica of it."
                       items:
                         type: "string"
                       type: "array"

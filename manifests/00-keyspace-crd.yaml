@@ -147,6 +147,7 @@ spec:
                   \ it is never reused."
                 type: "string"
               observedGeneration:
+                description: "The generation of the spec that this status is about."
                 format: "int64"
                 type: "integer"
               settings:
@@ -157,21 +158,25 @@ spec:
                     description: "A duration, or none."
                     type: "string"
                   engine:
+                    description: "Its storage engine."
                     type: "string"
                   history:
                     description: "A duration, or none."
                     type: "string"
                   mode:
+                    description: "raft or leaderless."
                     type: "string"
                   quotaBytes:
                     description: "0 for none."
                     format: "int64"
                     type: "integer"
                   replicationFactor:
+                    description: "The number of replicas of each shard."
                     format: "int32"
                     type: "integer"
                 type: "object"
               shards:
+                description: "The number of its shards."
                 format: "int32"
                 type: "integer"
             type: "object"

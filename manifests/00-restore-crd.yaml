@@ -87,6 +87,7 @@ spec:
                           pattern: "^[0-9]+$"
                           type: "string"
                         name:
+                          description: "Of the keyspace."
                           maxLength: 63
                           pattern: "^[a-z][a-z0-9-]*$"
                           type: "string"
@@ -197,15 +198,19 @@ spec:
                 description: "Of those in the backup: 41000/90000."
                 type: "string"
               keyspaces:
+                description: "The progress of each keyspace."
                 items:
                   properties:
                     keys:
+                      description: "How many the backup has."
                       format: "int64"
                       type: "integer"
                     keysLoaded:
+                      description: "How many are loaded so far."
                       format: "int64"
                       type: "integer"
                     name:
+                      description: "Of the keyspace."
                       type: "string"
                     phase:
                       description: "pending, loading or restored."
@@ -216,6 +221,7 @@ spec:
                 description: "Of those in the backup: 2/3."
                 type: "string"
               observedGeneration:
+                description: "The generation of the spec that this status is about."
                 format: "int64"
                 type: "integer"
               phase:
@@ -241,6 +247,7 @@ spec:
                           pattern: "^[0-9]+$"
                           type: "string"
                         name:
+                          description: "Of the keyspace."
                           maxLength: 63
                           pattern: "^[a-z][a-z0-9-]*$"
                           type: "string"

@@ -118,6 +118,7 @@ spec:
                   type: "object"
                 type: "array"
               observedGeneration:
+                description: "The generation of the spec that this status is about."
                 format: "int64"
                 type: "integer"
               secretName:

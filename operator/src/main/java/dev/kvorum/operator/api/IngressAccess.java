@@ -21,7 +21,7 @@ import java.util.Map;
             + " kv.example.com or *.example.com, without http:// or a port")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record IngressAccess(
-    @Default("false") Boolean enabled,
+    @JsonPropertyDescription("Whether to create an Ingress.") @Default("false") Boolean enabled,
     @JsonPropertyDescription("Without: any host.") @Size(max = 253) String host,
     @JsonPropertyDescription("IngressClass; without: the default one.") String className,
     @JsonPropertyDescription(
@@ -29,7 +29,7 @@ public record IngressAccess(
         @Default("/")
         String path,
     @JsonPropertyDescription("The Secret with certificate and key for host.") String tlsSecretName,
-    Map<String, String> annotations) {
+    @JsonPropertyDescription("Added to the Ingress.") Map<String, String> annotations) {
 
   /** The API server's format for the hosts of an Ingress and of an HTTPRoute. */
   static final String HOST =

@@ -14,7 +14,8 @@ import java.util.List;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterStatus(
-    Long observedGeneration,
+    @JsonPropertyDescription("The generation of the spec that this status is about.")
+        Long observedGeneration,
     @JsonPropertyDescription(
             "Ready, Progressing, Degraded, Accepted, DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid, and with backups BackedUp.")
         List<Condition> conditions,
@@ -22,9 +23,10 @@ public record KVClusterStatus(
     @JsonPropertyDescription("For the scale subresource: which pods are the cluster's.")
         @LabelSelector
         String selector,
-    String clusterId,
+    @JsonPropertyDescription("The id that the nodes have chosen when they formed the cluster.")
+        String clusterId,
     @JsonPropertyDescription("Nodes that serve, of those that are wanted: 3/3.") String nodesReady,
-    Integer shardCount,
+    @JsonPropertyDescription("The number of shards of the keyspace default.") Integer shardCount,
     @JsonPropertyDescription("How many shards each node leads, in the order of the nodes: 2/1/1.")
         String leaderSpread,
     @JsonPropertyDescription(
@@ -38,8 +40,8 @@ public record KVClusterStatus(
         @Size(max = 32)
         String minStorageSize,
     @JsonPropertyDescription("Only with spec.backup.") BackupStatus backup,
-    List<NodeView> nodes,
-    List<ShardView> shards,
+    @JsonPropertyDescription("One entry for each node.") List<NodeView> nodes,
+    @JsonPropertyDescription("The shards and their replicas.") List<ShardView> shards,
     @JsonPropertyDescription("The current or the last operation.") OperationView operation)
     implements HasConditions {
 
@@ -51,15 +53,15 @@ public record KVClusterStatus(
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record NodeView(
-      String name,
-      Integer ordinal,
+      @JsonPropertyDescription("Of its pod.") String name,
+      @JsonPropertyDescription("Of its pod in the StatefulSet.") Integer ordinal,
       @JsonPropertyDescription("Of its Kubernetes node.") String zone,
-      String id,
-      String state,
-      Boolean reachable,
-      Integer replicas,
-      Integer leaders,
-      String version,
+      @JsonPropertyDescription("The id on its volume.") String id,
+      @JsonPropertyDescription("What the cluster or the node says of it.") String state,
+      @JsonPropertyDescription("Whether the cluster reaches it.") Boolean reachable,
+      @JsonPropertyDescription("How many replicas it has.") Integer replicas,
+      @JsonPropertyDescription("How many shards it leads.") Integer leaders,
+      @JsonPropertyDescription("The version of Kvorum that it runs.") String version,
       @JsonPropertyDescription("The reason why its pod doesn't run, as Kubernetes reports it.")
           String trouble) {}
 
@@ -72,21 +74,33 @@ public record KVClusterStatus(
   /** A shard; leader and replicas are pods' names. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record ShardView(
-      String id, String keyspace, String phase, String leader, List<String> replicas, Long lag) {}
+      @JsonPropertyDescription("As in kv shards.") String id,
+      @JsonPropertyDescription("Whose keys it has.") String keyspace,
+      @JsonPropertyDescription("Whether it serves, or is being created, split or merged.")
+          String phase,
+      @JsonPropertyDescription("The pod that leads it.") String leader,
+      @JsonPropertyDescription("The pods that have a replica of it.") List<String> replicas,
+      @JsonPropertyDescription("The log entries that its slowest replica lacks.") Long lag) {}
 
   /** A step of the operator, and what the cluster says of its own part of it. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record OperationView(
-      String step,
+      @JsonPropertyDescription("What the operator does or waits for.") String step,
       @JsonPropertyDescription("Idle, Done, Waiting, Refused or Failed.") String phase,
-      String because,
-      String since,
+      @JsonPropertyDescription("Why it takes this step.") String because,
+      @JsonPropertyDescription("When the step began.") String since,
       @JsonPropertyDescription("The cluster's own operations that run, and how far they are.")
           List<String> running,
-      ReceiptView receipt) {}
+      @JsonPropertyDescription("How the cluster's last operation affected clients.")
+          ReceiptView receipt) {}
 
   /** How the cluster's last operation affected clients, by the nodes' own count. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record ReceiptView(
-      String operation, Long requests, Long failed, Long longestPauseMillis, Long bytesMoved) {}
+      @JsonPropertyDescription("What was done.") String operation,
+      @JsonPropertyDescription("Of clients meanwhile.") Long requests,
+      @JsonPropertyDescription("How many of them failed.") Long failed,
+      @JsonPropertyDescription("The longest time that a request was retried for.")
+          Long longestPauseMillis,
+      @JsonPropertyDescription("Copied between replicas.") Long bytesMoved) {}
 }

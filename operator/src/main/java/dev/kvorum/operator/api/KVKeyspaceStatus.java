@@ -8,14 +8,15 @@ import java.util.List;
 /** The state that the operator observed last. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVKeyspaceStatus(
-    Long observedGeneration,
+    @JsonPropertyDescription("The generation of the spec that this status is about.")
+        Long observedGeneration,
     @JsonPropertyDescription(
             "Ready and Accepted; Warning while the keyspace differs from what the spec suggests.")
         List<Condition> conditions,
     @JsonPropertyDescription(
             "Of the keyspace for which this resource was accepted; it is never reused.")
         String id,
-    Integer shards,
+    @JsonPropertyDescription("The number of its shards.") Integer shards,
     @JsonPropertyDescription("Size of all replicas in bytes.") Long bytes,
     @JsonPropertyDescription("The settings in force, also those that the spec doesn't name.")
         Settings settings)
@@ -27,7 +28,8 @@ public record KVKeyspaceStatus(
       @JsonPropertyDescription("A duration, or none.") String defaultTtl,
       @JsonPropertyDescription("A duration, or none.") String history,
       @JsonPropertyDescription("0 for none.") Long quotaBytes,
-      String mode,
-      String engine,
-      Integer replicationFactor) {}
+      @JsonPropertyDescription("raft or leaderless.") String mode,
+      @JsonPropertyDescription("Its storage engine.") String engine,
+      @JsonPropertyDescription("The number of replicas of each shard.")
+          Integer replicationFactor) {}
 }

@@ -66,7 +66,11 @@ public record KVRestoreSpec(
   /** A keyspace as it is before the restore. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record KeyspaceId(
-      @Required @Size(max = 63) @Pattern(KVRestoreSpec.KEYSPACE) String name,
+      @JsonPropertyDescription("Of the keyspace.")
+          @Required
+          @Size(max = 63)
+          @Pattern(KVRestoreSpec.KEYSPACE)
+          String name,
       @JsonPropertyDescription("As kv keyspaces list shows it, in quotes.")
           @Required
           @Size(max = 20)

@@ -8,7 +8,8 @@ import java.util.List;
 /** The progress and the result of a restore. Absent members are null. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVRestoreStatus(
-    Long observedGeneration,
+    @JsonPropertyDescription("The generation of the spec that this status is about.")
+        Long observedGeneration,
     @JsonPropertyDescription("Waiting, Running, Completed, Refused or Failed.") String phase,
     @JsonPropertyDescription("Complete and Failed, as of a Job; their message has the cause.")
         List<Condition> conditions,
@@ -16,15 +17,15 @@ public record KVRestoreStatus(
         String jobName,
     @JsonPropertyDescription("Of those in the backup: 2/3.") String keyspacesRestored,
     @JsonPropertyDescription("Of those in the backup: 41000/90000.") String keysLoaded,
-    List<KeyspaceProgress> keyspaces,
+    @JsonPropertyDescription("The progress of each keyspace.") List<KeyspaceProgress> keyspaces,
     @JsonPropertyDescription("If it was refused: the spec.replace that would let it go ahead.")
         KVRestoreSpec.Replacement replace) {
 
   /** A keyspace of the backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record KeyspaceProgress(
-      String name,
+      @JsonPropertyDescription("Of the keyspace.") String name,
       @JsonPropertyDescription("pending, loading or restored.") String phase,
-      Long keys,
-      Long keysLoaded) {}
+      @JsonPropertyDescription("How many the backup has.") Long keys,
+      @JsonPropertyDescription("How many are loaded so far.") Long keysLoaded) {}
 }

@@ -8,7 +8,8 @@ import java.util.List;
 /** The state that the operator observed last. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVUserStatus(
-    Long observedGeneration,
+    @JsonPropertyDescription("The generation of the spec that this status is about.")
+        Long observedGeneration,
     @JsonPropertyDescription("Ready and Accepted.") List<Condition> conditions,
     @JsonPropertyDescription("The Secret with the token, the endpoint and the CA.")
         String secretName,

@@ -20,7 +20,10 @@ import java.util.Map;
 public record MetricsSpec(
     @JsonPropertyDescription("Make a PodMonitor where its CRD exists.") @Default("true")
         Boolean podMonitor,
-    @Default("30s") @Size(max = 32) String interval,
+    @JsonPropertyDescription("How often Prometheus scrapes the nodes.")
+        @Default("30s")
+        @Size(max = 32)
+        String interval,
     @JsonPropertyDescription("Labels of the PodMonitor, by which a Prometheus selects it.")
         Map<String, String> labels) {
 

@@ -30,13 +30,13 @@ import java.util.Map;
     message = "pod.securityContext.runAsUser must be above 0: nodes don't run as root")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record PodOverrides(
-    Map<String, String> labels,
-    Map<String, String> annotations,
-    Map<String, String> nodeSelector,
-    List<Toleration> tolerations,
-    Affinity affinity,
-    String priorityClassName,
-    List<String> imagePullSecrets,
+    @JsonPropertyDescription("Added to the pods.") Map<String, String> labels,
+    @JsonPropertyDescription("Added to the pods.") Map<String, String> annotations,
+    @JsonPropertyDescription("As in a pod of Kubernetes.") Map<String, String> nodeSelector,
+    @JsonPropertyDescription("As in a pod of Kubernetes.") List<Toleration> tolerations,
+    @JsonPropertyDescription("As in a pod of Kubernetes.") Affinity affinity,
+    @JsonPropertyDescription("As in a pod of Kubernetes.") String priorityClassName,
+    @JsonPropertyDescription("As in a pod of Kubernetes.") List<String> imagePullSecrets,
     @JsonPropertyDescription("Without: Kubernetes' default for the image's tag.")
         PullPolicy imagePullPolicy,
     @JsonPropertyDescription(

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Map;
@@ -27,7 +28,9 @@ import java.util.Map;
             + " quantity(string(self.limits['memory'])).compareTo(quantity('256Mi')) >= 0",
     message = "resources.limits.memory must be at least 256Mi: a node doesn't start with less")
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record Resources(Map<String, Quantity> requests, Map<String, Quantity> limits) {
+public record Resources(
+    @JsonPropertyDescription("As for a container of Kubernetes.") Map<String, Quantity> requests,
+    @JsonPropertyDescription("As for a container of Kubernetes.") Map<String, Quantity> limits) {
 
   public Resources {
     requests = requests == null ? Map.of() : requests;

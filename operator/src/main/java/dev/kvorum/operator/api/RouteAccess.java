@@ -24,7 +24,7 @@ import java.util.List;
             + " kv.example.com or *.example.com")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RouteAccess(
-    @Default("false") Boolean enabled,
+    @JsonPropertyDescription("Whether to create an HTTPRoute.") @Default("false") Boolean enabled,
     @JsonPropertyDescription("The Gateway's name.") String gateway,
     @JsonPropertyDescription("The Gateway's namespace; without: the cluster's.")
         String gatewayNamespace,

@@ -18,8 +18,8 @@ public record ServiceAccess(
         Type type,
     @JsonPropertyDescription("The networks that the load balancer admits, as 10.0.0.0/8.")
         List<String> loadBalancerSourceRanges,
-    Map<String, String> labels,
-    Map<String, String> annotations) {
+    @JsonPropertyDescription("Added to the Service for clients.") Map<String, String> labels,
+    @JsonPropertyDescription("Added to the Service for clients.") Map<String, String> annotations) {
 
   public static final ServiceAccess DEFAULT = new ServiceAccess(null, null, null, null);
 

@@ -21,7 +21,12 @@ public final class Backoff {
 
   /** One without a deadline. */
   public static Backoff endless() {
-    return new Backoff(System.nanoTime() + Long.MAX_VALUE / 2);
+    return new Backoff(noDeadline());
+  }
+
+  /** A time of {@link System#nanoTime} that never comes. */
+  static long noDeadline() {
+    return System.nanoTime() + Duration.ofDays(36_500).toNanos();
   }
 
   /** Returns false if no time is left for an attempt, or the thread is interrupted. */

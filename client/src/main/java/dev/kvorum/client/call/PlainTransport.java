@@ -5,7 +5,6 @@ import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -15,7 +14,6 @@ import java.util.function.Predicate;
  */
 public final class PlainTransport implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 16;
-  private static final long ENDLESS_NANOS = Duration.ofDays(365).toNanos();
 
   private final Transport transport;
 
@@ -50,7 +48,7 @@ public final class PlainTransport implements AutoCloseable {
   /** Opens a connection and closes it. */
   public static void checkReachable(Endpoints nodes) throws Endpoints.NoneReachable {
     try (var plain = sticky(nodes)) {
-      plain.transport.pool.open(System.nanoTime() + ENDLESS_NANOS).http.close();
+      plain.transport.pool.open(Backoff.noDeadline()).http.close();
     }
   }
 
@@ -63,7 +61,7 @@ public final class PlainTransport implements AutoCloseable {
       Predicate<Failure> isWorthRepeating,
       AnswerReader<T> reader)
       throws CallFailedException {
-    try (Call call = transport.begin(System.nanoTime() + ENDLESS_NANOS)) {
+    try (Call call = transport.begin(Backoff.noDeadline())) {
       call.repeatOnlyAfter(isWorthRepeating);
       return call.value(request, Exchanges.Mode.PLAIN, repetition, reader);
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.kvnode.cli.Typed;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,10 +31,8 @@ class TransactionProcessTest {
 
   @Test
   void aBankKeepsItsSumThroughAKillAndSplits() throws Exception {
-    try (var cluster = new ProcessCluster(folder, NODES, "rocksdb", List.of());
+    try (var cluster = start("bank", NODES);
         Kvorum kvorum = client(cluster)) {
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
       Keyspace keys = kvorum.keyspace("default");
       String backups = folder.resolve("backups").toString();
       var bank = new Bank(keys);
@@ -67,6 +67,43 @@ class TransactionProcessTest {
       assertEquals("2", keys.get(Bank.account(0)).orElseThrow().text());
       assertEquals("5", keys.get("fees").orElseThrow().text());
     }
+  }
+
+  /** Node 1 is down, so node 2 has every entry that a transaction relies on. */
+  @Test
+  void aSalvageHasTheWritesOfCommittedLocks() throws Exception {
+    Path data;
+    try (var cluster = start("old", NODES);
+        Kvorum kvorum = client(cluster)) {
+      data = cluster.data(2);
+      var bank = new Bank(kvorum.keyspace("default"));
+      cluster.kill(1);
+      bank.awaitProgress();
+      bank.awaitProgress();
+      cluster.killAll(); // the threads of the bank end with their client
+    }
+    try (var cluster = start("new", 1)) {
+      String salvaged = folder.resolve("salvaged").toString();
+      kv(
+          cluster,
+          "backup",
+          "salvage",
+          "--data=" + data,
+          "--scratch=" + folder.resolve("scratch"),
+          "--to",
+          salvaged);
+      kv(cluster, "backup", "restore", "latest", "--in", salvaged, "--replace", "--replicas=1");
+      assertEquals(Bank.TOTAL, exportedSum(cluster));
+    }
+  }
+
+  private ProcessCluster start(String name, int nodes) throws IOException {
+    var cluster =
+        new ProcessCluster(
+            Files.createDirectory(folder.resolve(name)), nodes, "rocksdb", List.of());
+    cluster.awaitReady();
+    cluster.awaitNewestLevel();
+    return cluster;
   }
 
   private static void assertSumAfterProgress(Bank bank, Keyspace keys) {

@@ -130,7 +130,7 @@ public final class AdminClient {
    * @param change for the message if that fails: the outcome is then unknown
    */
   <A> AdminAnswer<A> poll(AdminRequest<A> request, String change, String advice) {
-    return new ProgressPoller(System.err, PROGRESS_PAUSE)
+    return ProgressPoller.silent(PROGRESS_PAUSE)
         .until(
             poller -> {
               try {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,6 +17,10 @@ public final class ProgressPoller {
   public ProgressPoller(PrintStream err, Duration interval) {
     this.err = err;
     this.interval = interval;
+  }
+
+  public static ProgressPoller silent(Duration interval) {
+    return new ProgressPoller(new PrintStream(OutputStream.nullOutputStream()), interval);
   }
 
   /** Repeats a step until it has a result. The step may also end the wait by an exception. */

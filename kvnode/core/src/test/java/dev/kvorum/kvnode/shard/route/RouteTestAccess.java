@@ -2,11 +2,10 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
-import dev.kvorum.kvnode.shard.machine.command.Proposal;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -60,12 +59,12 @@ public final class RouteTestAccess {
   }
 
   /** The step, if the request is a forwarded write with one. */
-  public static Optional<Proposal> stepOf(byte[] request) {
+  public static Optional<TransactionStep> stepOf(byte[] request) {
     byte[] plain = TraceCodec.isTracedRequest(request) ? TraceCodec.unwrap(request) : request;
     return millisOfWrite(plain).isPresent()
             && RequestCodec.decode(plain) instanceof ForwardedRequest.Write write
             && StepCodec.isStep(write.command())
-        ? Optional.of(CommandCodec.decodeKeys(write.command()))
+        ? Optional.of(StepCodec.decode(write.command()))
         : Optional.empty();
   }
 

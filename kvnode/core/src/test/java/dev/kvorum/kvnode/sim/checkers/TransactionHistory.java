@@ -3,8 +3,10 @@ package dev.kvorum.kvnode.sim.checkers;
 import dev.kvorum.chaos.checker.SerializabilityChecker;
 import dev.kvorum.chaos.history.TransactionCall;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -47,6 +50,11 @@ public final class TransactionHistory {
 
   private final Map<AttemptId, Long> highestPrepared = new HashMap<>();
   private final Set<String> prepares = new HashSet<>();
+  private final Map<AttemptId, TransactionStep.Decide> heldUp = new HashMap<>();
+
+  /** By the upper bound that names a transfer. */
+  private final Map<Long, AttemptId> committedBy = new HashMap<>();
+
   private final RunTotals totals;
   private BiConsumer<Long, TransactionStep> stepListener = (_, _) -> {};
 
@@ -115,6 +123,15 @@ public final class TransactionHistory {
     stepListener = listener;
   }
 
+  /** The network holds a copy of a decision, whose sender gets no answer. */
+  public void holdsUp(TransactionStep.Decide decide) {
+    heldUp.put(decide.attempt(), decide);
+  }
+
+  public Optional<TransactionStep.Decide> takeHeldUp(AttemptId attempt) {
+    return Optional.ofNullable(heldUp.remove(attempt));
+  }
+
   /** A replica has applied a step as the first of its shard. */
   void applied(long shard, TransactionStep step, Outcome.OfWrite outcome) {
     totals.count(
@@ -122,6 +139,14 @@ public final class TransactionHistory {
             .formatted(step.getClass().getSimpleName(), outcome.getClass().getSimpleName()));
     if (step instanceof TransactionStep.Prepare prepare && outcome instanceof Outcome.Prepared) {
       checkOrder(prepare);
+    }
+    if (step instanceof TransactionStep.Decide decide
+        && decide.operations().getFirst() instanceof Command.Add transfer
+        && outcome instanceof Outcome.Decided decided
+        && !decided.tickets().equals(Tickets.NONE)) {
+      AttemptId first = committedBy.computeIfAbsent(transfer.max(), _ -> decide.attempt());
+      SimFailure.check(
+          first.equals(decide.attempt()), "a transfer is committed once", first, decide.attempt());
     }
     if (outcome instanceof Outcome.OfStep && !(outcome instanceof Outcome.PartlyOwned)) {
       stepListener.accept(shard, step);

@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
@@ -36,7 +35,7 @@ import java.util.SplittableRandom;
  * whatever it leads to, and that data is kept for as long as was asked for.
  */
 public final class KeyspaceClient {
-  private static final String NAME = "temporary";
+  static final String NAME = "temporary";
   private static final long WATCH_NANOS = 20 * MILLI;
   private static final int WRITERS = 4;
   private static final int KEEP_HOURS_MAX = 3;
@@ -67,9 +66,6 @@ public final class KeyspaceClient {
     watchLater();
     for (int i = 0; i < WRITERS; i++) {
       new Writer().goOn();
-    }
-    if (context.scenario().has(Feature.TRANSACTIONS)) {
-      new PairClient(context, sender, random.split()).goOn();
     }
   }
 

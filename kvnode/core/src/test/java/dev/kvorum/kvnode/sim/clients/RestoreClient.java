@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  */
 public final class RestoreClient {
 
-  private static final String NAME = "restored";
+  static final String NAME = "restored";
   private static final long STEP_NANOS_MAX = 3 * EventQueue.SECOND;
   private static final int ROWS = 6;
   private static final int EXPIRED_ROWS = 2;

@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.Snapshot;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
@@ -64,6 +65,9 @@ public final class TransactionClient {
     for (int i = 0; i < BankClient.COUNT; i++) {
       new BankClient(i, context, nodes, random.split()).goOn();
     }
+    String keyspace =
+        context.scenario().has(Feature.KEYSPACES) ? KeyspaceClient.NAME : RestoreClient.NAME;
+    new WholeWriteClient(new TransactionSender(context, nodes, random.split()), keyspace).goOn();
     new StepReplays(context, nodes, random.split()).begin();
   }
 

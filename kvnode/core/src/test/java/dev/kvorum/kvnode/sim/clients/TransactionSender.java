@@ -30,7 +30,7 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
     long timeoutNanos =
         switch (random.nextInt(8)) {
           case 0 -> random.nextLong(5 * MILLI, 100 * MILLI);
-          case 1, 2 -> context.hasFaults() ? 12 * SECOND : SimClient.DEADLINE_NANOS;
+          case 1, 2, 3 -> context.hasFaults() ? 12 * SECOND : SimClient.DEADLINE_NANOS;
           default -> SimClient.DEADLINE_NANOS;
         };
     boolean[] ended = {false};

@@ -54,6 +54,7 @@ final class DecisionFaults {
                 .heldRequests()
                 .hold(random.nextLong(random.nextBoolean() ? 2 * SECOND : SILENCE_NANOS_MAX))
             : 0;
+    context.history().keys().transactions().holdsUp(decide);
     return new Fate(false, delay, true);
   }
 }

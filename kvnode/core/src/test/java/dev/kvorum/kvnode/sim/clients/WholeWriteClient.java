@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -21,30 +20,34 @@ import java.util.stream.IntStream;
  * Writes the same number to some keys of a keyspace whose name changes hands, and checks that no
  * keyspace gets only a part of that (safety rule T12).
  */
-record PairClient(SimContext context, WriteSender sender, SplittableRandom random) {
+record WholeWriteClient(TransactionSender sender, String keyspace) {
   private static final int KEYS = 4;
 
   void goOn() {
+    SimContext context = sender.context();
     if (!context.hasRequests()) {
       return;
     }
-    String prefix = TransactionHistory.PREFIX + "-pair" + random.nextInt(16);
+    String prefix = TransactionHistory.PREFIX + "-whole" + sender.random().nextInt(4);
     byte[] value = SimClient.bytes(Long.toString(context.now()));
     List<byte[]> keys =
         IntStream.range(0, KEYS).mapToObj(i -> SimClient.bytes(prefix + "/" + i)).toList();
-    if (random.nextBoolean()) {
-      send(keys, key -> new Command.Put(key, value, Condition.ALWAYS, Optional.empty()), _ -> {});
-    } else {
-      send(keys, Transaction.Get::new, PairClient::check);
-    }
-    context.events().after(random.nextLong(40 * MILLI), this::goOn);
+    send(
+        keys,
+        key -> new Command.Put(key, value, Condition.ALWAYS, Optional.empty()),
+        _ -> send(keys, Transaction.Get::new, WholeWriteClient::check));
+    context.events().after(sender.random().nextLong(200 * MILLI), this::goOn);
   }
 
   private void send(
       List<byte[]> keys,
       Function<byte[], Transaction.Op> operation,
       Consumer<Outcome.OfWrite> end) {
-    sender.write(new Transaction(keys.stream().map(operation).toList(), Optional.empty()), end);
+    var transaction = new Transaction(keys.stream().map(operation).toList(), Optional.empty());
+    sender.ask(
+        (store, deadline) -> store.write(keyspace, transaction, deadline),
+        new Outcome.Unknown(),
+        end);
   }
 
   private static void check(Outcome.OfWrite outcome) {

@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
@@ -60,7 +61,8 @@ final class StepReplays {
           .takeHeldUp(attempt)
           .ifPresent(decide -> sendWithin(300 * MILLI, new Sent(sent.keyspace(), decide)));
     }
-    if (sent.step() instanceof TransactionStep.Decide) {
+    if (sent.step() instanceof TransactionStep.Decide decide
+        && decide.operations().getFirst() instanceof Command.Add) {
       recentDecisions.add(sent);
       if (recentDecisions.size() > RECENT_MAX) {
         recentDecisions.remove();

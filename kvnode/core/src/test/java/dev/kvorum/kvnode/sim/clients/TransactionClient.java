@@ -67,7 +67,9 @@ public final class TransactionClient {
     }
     String keyspace =
         context.scenario().has(Feature.KEYSPACES) ? KeyspaceClient.NAME : RestoreClient.NAME;
-    new WholeWriteClient(new TransactionSender(context, nodes, random.split()), keyspace).goOn();
+    for (int i = 0; i < WholeWriteClient.COUNT; i++) {
+      new WholeWriteClient(new TransactionSender(context, nodes, random.split()), keyspace).goOn();
+    }
     new StepReplays(context, nodes, random.split()).begin();
   }
 

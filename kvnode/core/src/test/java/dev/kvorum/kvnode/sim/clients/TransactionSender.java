@@ -30,7 +30,7 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
     long timeoutNanos =
         switch (random.nextInt(8)) {
           case 0 -> random.nextLong(5 * MILLI, 100 * MILLI);
-          case 1, 2, 3 -> context.hasFaults() ? 12 * SECOND : SimClient.DEADLINE_NANOS;
+          case 1, 2, 3 -> context.hasRequests() ? 12 * SECOND : SimClient.DEADLINE_NANOS;
           default -> SimClient.DEADLINE_NANOS;
         };
     boolean[] ended = {false};
@@ -45,7 +45,7 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
     List<SimNode> running = SimNode.thoseUp(nodes);
     if (!running.isEmpty()) {
       SimNode node = running.get(random.nextInt(running.size()));
-      context.heldRequests().hold(Math.max(0, timeoutNanos - 4 * SECOND));
+      context.heldRequests().hold(Math.max(0, timeoutNanos - 3 * SECOND));
       node.serve(
           store -> {
             T result = request.apply(store, node.clock().nanos() + timeoutNanos);

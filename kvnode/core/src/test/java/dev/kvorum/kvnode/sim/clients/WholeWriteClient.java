@@ -5,10 +5,12 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,23 +22,33 @@ import java.util.stream.IntStream;
  * Writes the same number to some keys of a keyspace whose name changes hands, and checks that no
  * keyspace gets only a part of that (safety rule T12).
  */
-record WholeWriteClient(TransactionSender sender, String keyspace) {
+public record WholeWriteClient(TransactionSender sender, String keyspace) {
+  static final int COUNT = 4;
+
+  private static final String PREFIX = TransactionHistory.PREFIX + "-whole";
   private static final int KEYS = 4;
+
+  public static boolean isOwn(TransactionStep step) {
+    return new String(step.operations().getFirst().key(), StandardCharsets.UTF_8)
+        .startsWith(PREFIX);
+  }
 
   void goOn() {
     SimContext context = sender.context();
     if (!context.hasRequests()) {
       return;
     }
-    String prefix = TransactionHistory.PREFIX + "-whole" + sender.random().nextInt(4);
+    String prefix = PREFIX + sender.random().nextInt(4);
     byte[] value = SimClient.bytes(Long.toString(context.now()));
     List<byte[]> keys =
         IntStream.range(0, KEYS).mapToObj(i -> SimClient.bytes(prefix + "/" + i)).toList();
     send(
         keys,
         key -> new Command.Put(key, value, Condition.ALWAYS, Optional.empty()),
-        _ -> send(keys, Transaction.Get::new, WholeWriteClient::check));
-    context.events().after(sender.random().nextLong(200 * MILLI), this::goOn);
+        _ -> {
+          send(keys, Transaction.Get::new, WholeWriteClient::check);
+          context.events().after(sender.random().nextLong(400 * MILLI), this::goOn);
+        });
   }
 
   private void send(

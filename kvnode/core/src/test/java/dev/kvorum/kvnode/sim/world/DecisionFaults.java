@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.clients.WholeWriteClient;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -42,7 +43,7 @@ final class DecisionFaults {
     if (until != null) {
       return new Fate(context.now() < until, 0, false);
     }
-    if (!context.hasFaults() || random.nextInt(12) > 0) {
+    if (!context.hasRequests() || random.nextInt(WholeWriteClient.isOwn(decide) ? 3 : 12) > 0) {
       return Fate.USUAL;
     }
     silentUntil.put(

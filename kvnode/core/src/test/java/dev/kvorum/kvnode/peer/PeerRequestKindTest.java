@@ -21,7 +21,9 @@ class PeerRequestKindTest {
             2,
             "86 87 88 89 8d 8e 8f 91 92 a0 a1 a2 a3 a4",
             3,
-            "8a 8b 8c a5 a6 a7"),
+            "8a 8b 8c a5 a6 a7",
+            4,
+            "93 94 95 96 97"),
         Stream.of(PeerRequestKind.values())
             .sorted(Comparator.comparing(PeerRequestKind::code))
             .collect(

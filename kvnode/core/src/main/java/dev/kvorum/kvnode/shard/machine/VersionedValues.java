@@ -157,7 +157,7 @@ final class VersionedValues {
   long reserveVersions(long count) {
     long first = nextVersion.getAsLong();
     for (long taken = 1; taken < count; taken++) {
-      nextVersion.getAsLong();
+      var _ = nextVersion.getAsLong();
     }
     return first;
   }

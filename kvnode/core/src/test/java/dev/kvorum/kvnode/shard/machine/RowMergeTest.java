@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -95,7 +96,7 @@ class RowMergeTest {
                         new CountingView(engine.view()),
                         state,
                         0,
-                        new TreeMap<>(),
+                        new TreeMap<>(Arrays::compareUnsigned),
                         () -> 0,
                         request))
             .toList();

@@ -17,9 +17,7 @@ import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -102,12 +100,8 @@ public final class Atomic implements Callable<Integer> {
         throw CommandFailedException.usage("standard input is closed", "Name a file of lines.");
       }
       return readAll(commandEnvironment.in());
-    } catch (NoSuchFileException missing) {
-      throw CommandFailedException.usage("there is no file " + file, "");
-    } catch (AccessDeniedException denied) {
-      throw CommandFailedException.usage("no permission to read " + file, "");
     } catch (IOException broken) {
-      throw CommandFailedException.usage("cannot read " + file + ": " + broken.getMessage(), "");
+      throw FileArguments.unreadable(file, broken, "");
     }
   }
 

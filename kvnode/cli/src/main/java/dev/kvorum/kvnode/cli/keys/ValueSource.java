@@ -6,9 +6,7 @@ import dev.kvorum.kvnode.cli.shell.FileArguments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -57,13 +55,8 @@ final class ValueSource {
             + " key -";
     try (InputStream content = Files.newInputStream(file)) {
       return readAll(file.toString(), content);
-    } catch (NoSuchFileException missing) {
-      throw CommandFailedException.usage("there is no file " + file, advice);
-    } catch (AccessDeniedException denied) {
-      throw CommandFailedException.usage("no permission to read " + file, advice);
     } catch (IOException broken) {
-      throw CommandFailedException.usage(
-          "cannot read " + file + ": " + broken.getMessage(), advice);
+      throw FileArguments.unreadable(file.toString(), broken, advice);
     }
   }
 

@@ -154,9 +154,12 @@ public final class EngineKeys {
     };
   }
 
-  /** Whether an engine key is ever looked up by itself; all other rows are found by scans. */
+  /** Whether an engine key is ever looked up by itself; the other rows are found by scans. */
   public static boolean isReadByKey(byte[] engineKey) {
-    return engineKey[0] <= DEDUPE;
+    return switch (engineKey[0]) {
+      case EXPIRY, CHANGE, WRITER, LOCKS, DECISION, FENCE -> false;
+      default -> true;
+    };
   }
 
   /** Names the row of an engine key for people. */

@@ -26,11 +26,11 @@ import java.util.List;
  * <p>Nothing is sent before the commit. It is not thread-safe.
  */
 public final class AtomicBatch {
-  private final KeyspaceCalls calls;
+  private final Dispatcher dispatcher;
   private final List<Operation> operations = new ArrayList<>();
 
-  AtomicBatch(KeyspaceCalls calls) {
-    this.calls = calls;
+  AtomicBatch(Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
   }
 
   /** Adds a condition of the whole batch. */
@@ -53,9 +53,10 @@ public final class AtomicBatch {
    * @throws IllegalArgumentException for a lock of another keyspace
    */
   public AtomicBatch holding(Lock lock) {
-    if (!lock.keyspace().equals(calls.keyspace())) {
+    String keyspace = dispatcher.calls().keyspace();
+    if (!lock.keyspace().equals(keyspace)) {
       throw new IllegalArgumentException(
-          "the " + lock + " is in keyspace " + lock.keyspace() + ", not in " + calls.keyspace());
+          "the " + lock + " is in keyspace " + lock.keyspace() + ", not in " + keyspace);
     }
     return check(lock.key(), Condition.is(lock.token()));
   }
@@ -121,7 +122,7 @@ public final class AtomicBatch {
    * @throws NotDoneException also if the batch is aborted, with the problem of the failed step
    */
   public AtomicResult.Committed commit(Option... options) {
-    return AtomicCall.send(calls, List.copyOf(operations), options).committed();
+    return AtomicCall.send(dispatcher, List.copyOf(operations), options).committed();
   }
 
   /**
@@ -130,7 +131,7 @@ public final class AtomicBatch {
    * @param options {@link Option#timeout}, {@link Option#idempotencyKey}
    */
   public AtomicResult tryCommit(Option... options) {
-    return AtomicCall.send(calls, List.copyOf(operations), options).result();
+    return AtomicCall.send(dispatcher, List.copyOf(operations), options).result();
   }
 
   private static Option[] ofStep(Option... options) {

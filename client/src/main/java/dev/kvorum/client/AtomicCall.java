@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCommitted) {
   private static final int NOT_DONE = 424;
 
-  static AtomicCall send(KeyspaceCalls calls, List<Operation> operations, Option... options) {
+  static AtomicCall send(Dispatcher dispatcher, List<Operation> operations, Option... options) {
+    KeyspaceCalls calls = dispatcher.calls();
     if (operations.isEmpty()) {
       return new AtomicCall(operations, List.of(), true);
     }
@@ -29,6 +30,7 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
         calls.begin("atomic", isWrite, checked),
         checked.addTo(request),
         isWrite ? checked.repetition() : Repetition.ALWAYS,
+        dispatcher.routeOfAtomic(operations),
         response ->
             new AtomicCall(
                 operations,
@@ -36,8 +38,8 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
                 response.status() == 200));
   }
 
-  static List<Optional<Entry>> get(KeyspaceCalls calls, byte[]... keys) {
-    AtomicCall call = send(calls, Arrays.stream(keys).map(Operation::get).toList());
+  static List<Optional<Entry>> get(Dispatcher dispatcher, byte[]... keys) {
+    AtomicCall call = send(dispatcher, Arrays.stream(keys).map(Operation::get).toList());
     call.committed();
     return IntStream.range(0, keys.length)
         .mapToObj(i -> call.replies.get(i).entry(call.operations.get(i).key()))

@@ -3,6 +3,9 @@ package dev.kvorum.client;
 import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Leaders;
 import dev.kvorum.client.call.Route;
+import dev.kvorum.client.route.PartitionHash;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,6 +41,19 @@ final class Dispatcher {
         new AsyncCall<>(calls, operation, calls.begin(operation), routeOf(operation), result);
     batcher().submit(call);
     return call.future;
+  }
+
+  /** An atomic batch goes to the leader of its highest hash, which decides it. */
+  Optional<Route> routeOfAtomic(List<Operation> operations) {
+    return leaders.routeOf(
+        operations.stream()
+            .map(Operation::key)
+            .max(Comparator.comparingLong(key -> Integer.toUnsignedLong(PartitionHash.of(key))))
+            .orElseThrow());
+  }
+
+  KeyspaceCalls calls() {
+    return calls;
   }
 
   /** A read that may be stale needs no leader, and must not wait for one that is frozen. */

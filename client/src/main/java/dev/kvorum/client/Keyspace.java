@@ -268,12 +268,12 @@ public final class Keyspace {
    * @throws OutcomeUnknownException if the last run may have been committed
    */
   public <T> T transact(Function<Transaction, T> function, Option... options) {
-    return new TransactionLoop<>(calls, dispatcher, transactionTurns, function, options).run();
+    return new TransactionLoop<>(dispatcher, transactionTurns, function, options).run();
   }
 
   /** Begins a batch of checks and writes of any keys, which take effect together. */
   public AtomicBatch atomic() {
-    return new AtomicBatch(calls);
+    return new AtomicBatch(dispatcher);
   }
 
   /**
@@ -287,7 +287,7 @@ public final class Keyspace {
 
   /** As {@link #getAtomic(String...)}. */
   public List<Optional<Entry>> getAtomic(byte[]... keys) {
-    return AtomicCall.get(calls, keys);
+    return AtomicCall.get(dispatcher, keys);
   }
 
   /**

@@ -72,8 +72,16 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
 
   /** For a request whose only result is a success. */
   <T> T fetch(Begun begun, Request request, Repetition repetition, AnswerReader<T> reader) {
-    Attempt<T> result =
-        send(begun, request, repetition, reader, Optional.empty(), Optional.empty());
+    return fetch(begun, request, repetition, Optional.empty(), reader);
+  }
+
+  <T> T fetch(
+      Begun begun,
+      Request request,
+      Repetition repetition,
+      Optional<Route> route,
+      AnswerReader<T> reader) {
+    Attempt<T> result = send(begun, request, repetition, reader, Optional.empty(), route);
     if (result.value().isEmpty()) {
       throw exception(
           begun, new CallFailedException(result.failure().orElseThrow(), RetryRules.Step.NOT_DONE));

@@ -29,12 +29,8 @@ final class TransactionLoop<T> {
   private record Conflict<T>(List<byte[]> keysRead, AtomicCall call) implements Run<T> {}
 
   TransactionLoop(
-      KeyspaceCalls calls,
-      Dispatcher dispatcher,
-      KeyLocks turns,
-      Function<Transaction, T> function,
-      Option... options) {
-    this.calls = calls;
+      Dispatcher dispatcher, KeyLocks turns, Function<Transaction, T> function, Option... options) {
+    calls = dispatcher.calls();
     this.dispatcher = dispatcher;
     this.turns = turns;
     this.function = function;
@@ -91,7 +87,7 @@ final class TransactionLoop<T> {
 
   /** Returns the conflict, or nothing if the batch is committed. */
   private Optional<Run<T>> send(List<Operation> batch, Transaction transaction) {
-    AtomicCall call = AtomicCall.send(calls, batch, options);
+    AtomicCall call = AtomicCall.send(dispatcher, batch, options);
     if (call.result() instanceof AtomicResult.Aborted aborted
         && aborted.problem().type().equals("precondition-failed")) {
       return Optional.of(new Conflict<>(transaction.keysRead(), call));

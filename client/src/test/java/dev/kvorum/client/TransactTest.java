@@ -71,6 +71,16 @@ class TransactTest {
   }
 
   @Test
+  void theAttemptAfterALockedKeyGetsTheRestOfTheTime() throws IOException {
+    try (var node = new ScriptedNode(problem(503, "in-transaction"), lines(200, HELD))) {
+      node.keyspace().atomic().put("a", "1").commit(Option.timeout(Duration.ofSeconds(60)));
+
+      assertEquals("3000ms", node.requests.get(0).parameter("timeout"));
+      assertTrue(node.requests.get(1).parameter("timeout").matches("[3-5][0-9]{4}ms"));
+    }
+  }
+
+  @Test
   void aConflictRunsTheFunctionAgainAndALockedKeyOnlyRepeatsTheBatch() throws IOException {
     String locked = problem(503, "in-transaction");
     try (var node =

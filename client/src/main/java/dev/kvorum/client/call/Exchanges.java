@@ -38,6 +38,7 @@ final class Exchanges {
   private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
 
   private int count;
+  private boolean hasMetLock;
   private Optional<String> lastToken = Optional.empty();
   private int foreignAnswersLeft;
   private Optional<InetSocketAddress> last = Optional.empty();
@@ -189,7 +190,9 @@ final class Exchanges {
   /** Tells the node to give up shortly before the client would, so that its answer arrives. */
   private Request limit(Connection connection, Request request, Mode mode) {
     long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
-    long attemptNanos = Math.min(leftNanos, settings.attemptTime().toNanos());
+    // Each attempt begins at the end of the queue for a locked key, so short ones may all fail.
+    long attemptNanos =
+        hasMetLock ? leftNanos : Math.min(leftNanos, settings.attemptTime().toNanos());
     connection.http.limit(
         Duration.ofNanos(mode == Mode.ONCE ? leftNanos : attemptNanos), deadlineNanos);
     if (mode == Mode.PLAIN || mode == Mode.STREAM) {
@@ -206,6 +209,7 @@ final class Exchanges {
   private <T> Attempt<T> answered(
       InetSocketAddress address, Response response, Failure.Answered failure, String token) {
     AttemptEnd end = AttemptEnd.of(failure.detail());
+    hasMetLock |= failure.detail().is("in-transaction");
     if (response.status() == UNAUTHORIZED && hasOtherToken(token)) {
       return Attempt.failed(AttemptEnd.REFUSED, failure);
     }

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
@@ -78,6 +79,19 @@ class PinnedViewsTest {
     assertEquals(Optional.empty(), views.find(100, 1));
   }
 
+  /** The node that makes the cut may have a map of an older level. */
+  @Test
+  void aViewWithPreparedWritesGivesNoPageUntilItIsToldTheCommits() {
+    var attempt = new AttemptId(1, 2, 3, 4, 1);
+    log.apply(new TransactionStep.Prepare(attempt, List.of(ScriptedLog.put("a", "v")), 0, true));
+
+    try (ShardViewPager pages = pages()) {
+      assertEquals(Optional.empty(), pages.read(0, 1));
+      pages.setCommits(Map.of());
+      assertEquals(List.of(), pages.read(0, 1).orElseThrow().rows());
+    }
+  }
+
   @Test
   void pagesComeInTurnAndTheLastOneHasTheSumOfAll() {
     List.of("c", "a", "b").forEach(key -> log.apply(ScriptedLog.put(key, "v")));
@@ -112,7 +126,7 @@ class PinnedViewsTest {
 
   @Test
   void requestsAndRepliesAreReadAsTheyWereWritten() {
-    var attempt = new AttemptId(1, 2, 3, -4);
+    var attempt = new AttemptId(1, 2, 3, -4, 1);
     var decisions =
         new CutReply.Decisions(Map.of(attempt, new Tickets(new TreeMap<>(Map.of(-5, 6L)))));
     for (CutRequest request :

@@ -54,8 +54,8 @@ final class Attempts {
     nextForgetNanos = node.clock().nanos();
   }
 
-  AttemptId begin(long keyspace, int homeHash) {
-    var id = new AttemptId(node.self(), runId, lastNumber.incrementAndGet(), homeHash);
+  AttemptId begin(long keyspace, int homeHash, int serialParts) {
+    var id = new AttemptId(node.self(), runId, lastNumber.incrementAndGet(), homeHash, serialParts);
     open.put(new Attempt(keyspace, id), node.clock().nanos());
     return id;
   }
@@ -100,7 +100,7 @@ final class Attempts {
     open.forEach(
         (attempt, began) ->
             homeOf(attempt)
-                .filter(_ -> now - began < TransactionRecovery.LOCK_NANOS)
+                .filter(_ -> now - began < TransactionRecovery.lockNanos(attempt.id()))
                 .ifPresent(home -> numbers.merge(home, attempt.id().number(), Math::min)));
     return numbers;
   }

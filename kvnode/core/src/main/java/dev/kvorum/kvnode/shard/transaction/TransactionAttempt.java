@@ -50,7 +50,7 @@ final class TransactionAttempt {
     transaction = plan.transaction();
     others = parts.subList(0, parts.size() - 1);
     home = parts.getLast();
-    id = attempts.begin(steps.keyspace(), transaction.hash());
+    id = attempts.begin(steps.keyspace(), transaction.hash(), plan.isInOrder() ? others.size() : 1);
   }
 
   /** Empty if it has certainly not committed, and another attempt may. */

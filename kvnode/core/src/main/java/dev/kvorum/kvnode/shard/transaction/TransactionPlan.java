@@ -85,8 +85,10 @@ final class TransactionPlan {
    * @param last the outcome of the last attempt; empty if the time is over without one
    */
   Outcome.OfWrite result(Optional<Outcome.OfWrite> last) {
+    // A prepare that still waits for a lock at the deadline looks like one without a leader.
     Outcome.OfWrite outcome =
-        last.orElseGet(() -> hasMetLock ? new Outcome.Locked() : new Outcome.NoLeader());
+        last.filter(answer -> !(answer instanceof Outcome.NoLeader))
+            .orElseGet(() -> hasMetLock ? new Outcome.Locked() : new Outcome.NoLeader());
     return mayBeCommitted && outcome instanceof Outcome.Refusal ? new Outcome.Unknown() : outcome;
   }
 }

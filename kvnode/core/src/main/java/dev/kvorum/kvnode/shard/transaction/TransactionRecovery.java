@@ -31,9 +31,8 @@ import java.util.function.LongPredicate;
  * home about locks that stay, and carries out decisions that stay. Used on one thread.
  */
 public final class TransactionRecovery {
-  /** A lock is resolved after this time, or at once if the node of its coordinator is silent. */
-  static final long LOCK_NANOS = Duration.ofSeconds(2).toNanos();
-
+  private static final long LOCK_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long PART_NANOS = Duration.ofMillis(100).toNanos();
   private static final long DECISION_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long SWEEP_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -79,6 +78,14 @@ public final class TransactionRecovery {
     this.isSilent = isSilent;
     this.threads = threads;
     nextSweepNanos = node.clock().nanos();
+  }
+
+  /**
+   * A lock is resolved after this time, or at once if the node of its coordinator is silent. An
+   * attempt that may wait at many parts gets longer, until the fence of a later one would abort it.
+   */
+  static long lockNanos(AttemptId attempt) {
+    return Math.min(LOCK_NANOS + (attempt.serialParts() - 1) * PART_NANOS, DECISION_NANOS);
   }
 
   /** At every tick: a quiescent replica gets none of its own. */
@@ -127,7 +134,7 @@ public final class TransactionRecovery {
       for (AttemptId attempt : tables.locks().attempts()) {
         Progress progress = see(new Item(shard, attempt, false));
         long ageNanos = now - progress.sinceNanos;
-        if (ageNanos >= LOCK_NANOS || isSilent.test(attempt.node())) {
+        if (ageNanos >= lockNanos(attempt) || isSilent.test(attempt.node())) {
           long home =
               node.map()
                   .locate(steps.keyspace(), attempt.homeHash())

@@ -156,7 +156,9 @@ class LockingTest {
     assertEquals(new Outcome.Forgotten(7), log.apply(decide));
     assertInstanceOf(Outcome.Missing.class, read("home"));
     assertEquals(
-        Outcome.Decided.ABORTED, log.apply(new Resolve(new AttemptId(2, 1, 3, 0))), "another node");
+        Outcome.Decided.ABORTED,
+        log.apply(new Resolve(new AttemptId(2, 1, 3, 0, 1))),
+        "another node");
   }
 
   @Test
@@ -245,11 +247,11 @@ class LockingTest {
           () -> machine.featureLevel(Arrays.copyOf(encoded, encoded.length - 1)));
       digest.update(encoded);
     }
-    assertEquals(561057084L, digest.getValue());
+    assertEquals(2393220618L, digest.getValue());
   }
 
   private static AttemptId attempt(long number) {
-    return new AttemptId(1, 1, number, PartitionKey.hash(bytes("home")));
+    return new AttemptId(1, 1, number, PartitionKey.hash(bytes("home")), 1);
   }
 
   private static Prepare prepare(long number, Op... operations) {

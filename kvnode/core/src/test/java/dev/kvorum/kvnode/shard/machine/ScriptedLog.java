@@ -144,7 +144,7 @@ public final class ScriptedLog {
     return append(StepCodec.encode(step));
   }
 
-  Outcome.OfWrite apply(TransactionStep step) {
+  public Outcome.OfWrite apply(TransactionStep step) {
     return apply(machine, List.of(append(step))).getFirst();
   }
 

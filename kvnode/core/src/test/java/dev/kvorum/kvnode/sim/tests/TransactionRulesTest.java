@@ -5,11 +5,14 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -18,6 +21,8 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -101,7 +106,7 @@ class TransactionRulesTest {
   @Test
   void aLockInAQuietShardIsResolvedAndItsReadersAndWritersWait() {
     cluster.raiseLevel();
-    lock(Commands.put("txn0", "never"));
+    lock(Commands.put("txn0", "never"), 1);
     long locked = cluster.now();
     assertInstanceOf(
         Outcome.Missing.class,
@@ -131,6 +136,17 @@ class TransactionRulesTest {
   }
 
   @Test
+  void anAttemptThatPreparesManyPartsInOrderKeepsItsLocksLonger() {
+    cluster.raiseLevel();
+    lock(Commands.put("txn0", "never"), 60);
+
+    cluster.pass(4_500);
+    assertEquals(1, attempts().size());
+    cluster.pass(1_000);
+    assertEquals(Set.of(), attempts());
+  }
+
+  @Test
   void aCommitIsFinishedAboveTheQuotaWhichRefusesNewTransactions() {
     cluster.raiseLevel();
     cluster.write(putAll("first"));
@@ -146,6 +162,55 @@ class TransactionRulesTest {
         () -> cluster.node(1).map().orElseThrow().keyspace(DEFAULT).orElseThrow().full());
     assertEquals(new Outcome.QuotaExceeded(), cluster.write(cluster.node(1), putAll("third")));
     KEYS.forEach(key -> assertEquals("second", text(get(cluster.node(1), key))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCommitIsFinishedWithAFullHeapOrDiskWhichRefusesNewTransactions(boolean isDisk) {
+    cluster.raiseLevel();
+    cluster.write(putAll("first"));
+    cluster.until("it is finished", () -> attempts().isEmpty());
+    List<Outcome.OfWrite> answer =
+        cluster.begin(
+            cluster.node(0), (store, deadline) -> store.write(DEFAULT, putAll("second"), deadline));
+    cluster.until("it is decided", () -> !answer.isEmpty());
+    cluster.kill(cluster.node(0));
+    assertNotEquals(Set.of(), attempts());
+
+    for (SimNode node : cluster.others(cluster.node(0))) {
+      if (isDisk) {
+        long lowBytes = DiskSpaceLimits.of(DirectedCluster.WAL).lowBytes();
+        node.disk().faults().limitCapacity(node.disk().usedBytes() + lowBytes / 2);
+      } else {
+        Stream.of(HeapShare.MEMORY_ENGINE, HeapShare.IDEMPOTENCY)
+            .map(node.heap::account)
+            .forEach(account -> account.add(account.limitBytes()));
+      }
+    }
+    KEYS.forEach(key -> assertEquals("second", text(get(cluster.node(1), key))));
+    assertEquals(
+        isDisk ? new Outcome.DiskFull() : new Outcome.MemoryFull(),
+        cluster.write(cluster.node(1), putAll("third")));
+    KEYS.forEach(key -> assertEquals("second", text(get(cluster.node(1), key))));
+  }
+
+  @Test
+  void aHolderRenewsItsLeaseWhileATransactionThatChecksItWaitsForItsHome() {
+    cluster.raiseLevel();
+    cluster.write(Commands.put("txn-lease", "mine"));
+    var renewal = new Command.Touch(bytes("txn-lease"), 1_000, Condition.ALWAYS, Optional.empty());
+    cluster.write(renewal);
+    lock(new Transaction.Check(bytes("txn-lease"), Condition.ALWAYS), 60);
+
+    int renewals = 0;
+    for (; !attempts().isEmpty(); renewals++) {
+      assertInstanceOf(
+          Outcome.Replaced.class,
+          briefly((store, deadline) -> store.write(DEFAULT, renewal, deadline)));
+      cluster.pass(400);
+    }
+    assertTrue(renewals >= 10, renewals + " renewals");
+    assertEquals("mine", text(get(cluster.node(1), "txn-lease")));
   }
 
   @Test
@@ -199,9 +264,10 @@ class TransactionRulesTest {
   }
 
   /** By a coordinator that never goes on. */
-  private void lock(Transaction.Op operation) {
+  private void lock(Transaction.Op operation, int serialParts) {
     var step =
-        new TransactionStep.Prepare(new AttemptId(42, 1, 1, -1), List.of(operation), 0, true);
+        new TransactionStep.Prepare(
+            new AttemptId(42, 1, 1, -1, serialParts), List.of(operation), 0, true);
     List<StepResult> results = new ArrayList<>();
     SimNode node = cluster.node(0);
     node.serveAdmin(

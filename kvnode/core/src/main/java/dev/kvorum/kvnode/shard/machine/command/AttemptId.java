@@ -9,17 +9,20 @@ import java.util.Comparator;
  * @param run differs for each start of that node
  * @param number rises with each attempt of that node
  * @param homeHash the highest hash of the transaction. Its shard, the home, decides
+ * @param serialParts how many parts it prepares one after the other; 1 if it prepares all at once
  */
-public record AttemptId(long node, long run, long number, int homeHash)
+public record AttemptId(long node, long run, long number, int homeHash, int serialParts)
     implements Comparable<AttemptId> {
-  private static final Comparator<AttemptId> ORDER =
-      Comparator.comparingLong(AttemptId::number)
-          .thenComparingLong(AttemptId::node)
+  private static final Comparator<AttemptId> ORDER_OF_ONE_NUMBER =
+      Comparator.comparingLong(AttemptId::node)
           .thenComparingLong(AttemptId::run)
-          .thenComparingInt(AttemptId::homeHash);
+          .thenComparingInt(AttemptId::homeHash)
+          .thenComparingInt(AttemptId::serialParts);
 
   @Override
   public int compareTo(AttemptId other) {
-    return ORDER.compare(this, other);
+    return number != other.number
+        ? Long.compare(number, other.number)
+        : ORDER_OF_ONE_NUMBER.compare(this, other);
   }
 }

@@ -97,8 +97,9 @@ public final class Pages {
       throw new NotDoneException(
           call + " in keyspace " + calls.keyspace(),
           new CallFailedException(
-              "the snapshot doesn't fit one response, which ends after 10,000 rows, 32 MiB or 3 s:"
-                  + " ask for a smaller range, or use 'kv export --snapshot'"));
+              "the snapshot doesn't fit one response, which ends after "
+                  + (call.equals("count") ? "3 s" : "10,000 rows, 32 MiB or 3 s")
+                  + ": ask for a smaller range, or use 'kv export --snapshot'"));
     }
     return new Page<>(page.rows(), Optional.empty());
   }

@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param format 1
  * @param shards of the keyspace {@code default}
  * @param replicationFactor replicas of each shard; odd
+ * @param awaitedRestore see {@link Restores#awaited}
  */
 public record BootstrapRecord(
     int format,
@@ -20,7 +21,8 @@ public record BootstrapRecord(
     List<Member> nodes,
     int shards,
     int replicationFactor,
-    EngineKind engine) {
+    EngineKind engine,
+    @OmittedIfDefault String awaitedRestore) {
 
   public static final int FORMAT = 1;
 
@@ -61,7 +63,21 @@ public record BootstrapRecord(
       throw new IllegalArgumentException(
           "shards must be 1 to " + ClusterState.SHARDS_MAX + ", not " + shards);
     }
+    if (!awaitedRestore.isEmpty() && !awaitedRestore.matches(RestoreRun.NAME)) {
+      throw new IllegalArgumentException("the name in awaitedRestore " + RestoreRun.NAME_FORM);
+    }
     nodes = List.copyOf(nodes);
+  }
+
+  /** For a cluster that begins empty. */
+  public BootstrapRecord(
+      int format,
+      UUID clusterId,
+      List<Member> nodes,
+      int shards,
+      int replicationFactor,
+      EngineKind engine) {
+    this(format, clusterId, nodes, shards, replicationFactor, engine, "");
   }
 
   public boolean names(long node) {

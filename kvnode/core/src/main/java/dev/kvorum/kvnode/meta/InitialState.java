@@ -51,7 +51,7 @@ final class InitialState {
         List.of(),
         FeatureLevel.FIRST,
         AccessState.EMPTY,
-        Restores.NONE,
+        Restores.awaiting(record.awaitedRestore()),
         List.of(),
         Topology.NONE,
         0);

@@ -16,13 +16,18 @@ import java.util.function.UnaryOperator;
  * @param guards of the keyspaces that are being restored under conditions
  * @param forgottenUpToMillis the time of the newest backup whose record was forgotten after it had
  *     restored a keyspace; 0 if none was
+ * @param awaited the name of the recorded restore that a new cluster begins with; clients are
+ *     refused until it is completed. Otherwise empty
  */
 public record Restores(
-    List<RestoreRecord> records, List<RestoreGuard> guards, long forgottenUpToMillis) {
+    List<RestoreRecord> records,
+    List<RestoreGuard> guards,
+    long forgottenUpToMillis,
+    @OmittedIfDefault String awaited) {
 
   public static final int RECORDS_MAX = 32;
 
-  static final Restores NONE = new Restores(List.of(), List.of(), 0);
+  static final Restores NONE = awaiting("");
 
   /** First those that can run again without harm, and then those that rule out fewest backups. */
   private static final Comparator<RestoreRecord> FORGOTTEN_FIRST =
@@ -32,6 +37,15 @@ public record Restores(
   public Restores {
     records = List.copyOf(records);
     guards = List.copyOf(guards);
+    for (RestoreRecord record : records) {
+      if (record.isCompleted() && record.run().name().equals(awaited)) {
+        awaited = "";
+      }
+    }
+  }
+
+  static Restores awaiting(String name) {
+    return new Restores(List.of(), List.of(), 0, name);
   }
 
   /** The record of a run's restore, whichever run has started last. */
@@ -88,14 +102,14 @@ public record Restores(
       }
     }
     kept.add(changed);
-    return new Restores(kept, guards, upTo);
+    return new Restores(kept, guards, upTo, awaited);
   }
 
   /** A keyspace was created to take rows. */
   Restores begun(Keyspace keyspace, RestoreConditions conditions) {
     List<RestoreGuard> more = new ArrayList<>(guards);
     more.add(new RestoreGuard(keyspace.id(), conditions, 0, false, ""));
-    return new Restores(records, more, forgottenUpToMillis)
+    return new Restores(records, more, forgottenUpToMillis, awaited)
         .withRecords(
             record ->
                 record.with(
@@ -119,7 +133,7 @@ public record Restores(
   private Restores ended(long keyspace, UnaryOperator<RestoreRecord.Part> end, long atMillis) {
     List<RestoreGuard> rest =
         guards.stream().filter(guard -> guard.keyspace() != keyspace).toList();
-    return new Restores(records, rest, forgottenUpToMillis)
+    return new Restores(records, rest, forgottenUpToMillis, awaited)
         .withRecords(record -> record.with(part -> part.loads(keyspace), end, atMillis));
   }
 
@@ -130,10 +144,12 @@ public record Restores(
         guards.stream()
             .map(guard -> guard.keyspace() == keyspace ? change.apply(guard) : guard)
             .toList(),
-        forgottenUpToMillis);
+        forgottenUpToMillis,
+        awaited);
   }
 
   private Restores withRecords(UnaryOperator<RestoreRecord> change) {
-    return new Restores(records.stream().map(change).toList(), guards, forgottenUpToMillis);
+    return new Restores(
+        records.stream().map(change).toList(), guards, forgottenUpToMillis, awaited);
   }
 }

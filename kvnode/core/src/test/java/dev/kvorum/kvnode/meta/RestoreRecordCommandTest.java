@@ -17,6 +17,27 @@ class RestoreRecordCommandTest {
 
   private final ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
 
+  @Test
+  void aNewClusterAwaitsItsRestoreUntilAllKeyspacesOfThatOneAreOpen() {
+    var open = new RestoreRecord.Part("a", 1, 1, 5, true);
+    var other = new RestoreRun("other", "backup", "first");
+    Restores partly =
+        Restores.awaiting("drill")
+            .with(new RestoreRecord(other, 1, 1, 1, List.of(open), ""))
+            .with(
+                new RestoreRecord(
+                    FIRST,
+                    1,
+                    1,
+                    1,
+                    List.of(open, new RestoreRecord.Part("b", 1, 0, 6, false)),
+                    ""));
+
+    assertEquals("drill", MetaJson.decode(MetaJson.encode(partly), Restores.class).awaited());
+    assertEquals("drill", partly.removed(6, AT).awaited());
+    assertEquals("", partly.opened(6, AT).awaited());
+  }
+
   static RestoreRecordCommand.Start start(RestoreRun run, String... keyspaces) {
     return start(run, 1_000, keyspaces);
   }

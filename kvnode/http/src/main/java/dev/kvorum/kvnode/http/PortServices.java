@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.console.ConsoleService;
+import dev.kvorum.kvnode.http.kv.AwaitedRestore;
 import dev.kvorum.kvnode.http.kv.KvService;
 import dev.kvorum.kvnode.http.kv.RoutesService;
 import dev.kvorum.kvnode.http.kv.WatchService;
@@ -76,16 +77,21 @@ final class PortServices {
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     keys =
         gate.guard(
-            new RoutesService(
-                node,
-                options.limits(),
-                KvService.of(
-                    new MeteredStore(store, metrics),
-                    cluster::state,
-                    options,
-                    clientResources.memory(),
-                    metrics)));
-    watches = gate.guard(new WatchService(store, options.heap(), draining::get, metrics));
+            new AwaitedRestore(
+                cluster::state,
+                new RoutesService(
+                    node,
+                    options.limits(),
+                    KvService.of(
+                        new MeteredStore(store, metrics),
+                        cluster::state,
+                        options,
+                        clientResources.memory(),
+                        metrics))));
+    watches =
+        gate.guard(
+            new AwaitedRestore(
+                cluster::state, new WatchService(store, options.heap(), draining::get, metrics)));
     admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);

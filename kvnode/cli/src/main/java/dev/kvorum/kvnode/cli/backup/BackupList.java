@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -14,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code kv backup list}. */
 @Command(
@@ -31,6 +33,16 @@ final class BackupList implements Callable<Integer> {
   private final CommandEnvironment commandEnvironment;
 
   @Mixin private BackupLocation.In location;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      description = "Only those of the cluster whose id begins so.")
+  private String cluster = "";
+
+  @Option(names = "--latest", description = "Only the newest verified one.")
+  private boolean isLatest;
+
   @Mixin private Output output;
   @Mixin private HelpOption help;
 
@@ -46,7 +58,9 @@ final class BackupList implements Callable<Integer> {
   private void list(BackupRepository repository) throws IOException {
     ArrayNode all = Manifest.JSON.createArrayNode();
     var table = new TextTable("ID", "CLUSTER", "STATE", "ROWS", "SIZE", "KEYSPACES", "LEFT OUT");
-    for (BackupFolder backup : repository.backups()) {
+    List<BackupFolder> backups =
+        isLatest ? List.of(repository.latestOf(cluster)) : repository.backups(cluster);
+    for (BackupFolder backup : backups) {
       String state = backup.state().name().toLowerCase(Locale.ROOT);
       try {
         add(backup.readManifest().manifest(), state, all, table);
@@ -62,13 +76,27 @@ final class BackupList implements Callable<Integer> {
     if (all.isEmpty()) {
       commandEnvironment
           .err()
-          .println(location.url() + " has no backup. " + BackupRepository.LAYOUT);
+          .println(
+              location.url()
+                  + (cluster.isEmpty() ? " has no backup. " : " has no backup of that cluster. ")
+                  + BackupRepository.LAYOUT);
     }
     commandEnvironment
         .out()
         .print(output.isJson() ? all + "\n" : all.isEmpty() ? "" : table.toString());
-    TerminationMessage.write(
-        commandEnvironment, Manifest.JSON.createObjectNode().put("backups", all.size()));
+    ObjectNode result = Manifest.JSON.createObjectNode().put("backups", all.size());
+    if (isLatest) {
+      BackupName chosen = backups.getFirst().name();
+      result.put("id", chosen.id());
+      BackupName newest = repository.backups().getLast().name();
+      if (!newest.cluster().equals(chosen.cluster())) {
+        String warning =
+            "cluster %s has the newer backup %s".formatted(newest.cluster(), newest.id());
+        commandEnvironment.err().println(warning);
+        result.put("warning", warning);
+      }
+    }
+    TerminationMessage.write(commandEnvironment, result);
   }
 
   private static void add(Manifest manifest, String state, ArrayNode all, TextTable table) {

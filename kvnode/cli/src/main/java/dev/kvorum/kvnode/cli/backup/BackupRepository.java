@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The backups in one target. A folder without a manifest is no backup (safety rule B4). */
 final class BackupRepository implements AutoCloseable {
@@ -67,6 +70,41 @@ final class BackupRepository implements AutoCloseable {
   /** All backups, the oldest first. */
   List<BackupFolder> backups() throws IOException {
     return folders("", true);
+  }
+
+  /** Those of the clusters whose ids begin with a text. */
+  List<BackupFolder> backups(String clusterPrefix) throws IOException {
+    return backups().stream()
+        .filter(each -> each.name().cluster().startsWith(clusterPrefix))
+        .toList();
+  }
+
+  /** The newest verified backup of the one cluster whose id begins with a text. */
+  BackupFolder latestOf(String clusterPrefix) throws IOException {
+    List<BackupFolder> some = backups(clusterPrefix);
+    Map<String, String> newest = new TreeMap<>();
+    some.forEach(each -> newest.put(each.name().cluster(), each.name().id()));
+    if (newest.size() > 1) {
+      throw CommandFailedException.usage(
+          url + " has backups of several clusters",
+          newest.entrySet().stream()
+              .map(each -> "%s, up to %s".formatted(each.getKey(), each.getValue()))
+              .collect(Collectors.joining("; ", "Name the id of one: ", ".")));
+    }
+    BackupFolder found =
+        latest(some)
+            .orElseThrow(
+                () ->
+                    new CommandFailedException(
+                        ExitCode.NOT_FOUND,
+                        url
+                            + " has no verified backup"
+                            + (clusterPrefix.isEmpty() ? "" : " of cluster " + clusterPrefix),
+                        ""));
+    if (found.readableManifest().filter(Manifest::isSalvage).isPresent()) {
+      checkOneSalvage();
+    }
+    return found;
   }
 
   List<BackupFolder> backupsOf(String cluster) throws IOException {

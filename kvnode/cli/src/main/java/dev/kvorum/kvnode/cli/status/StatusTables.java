@@ -26,8 +26,14 @@ public final class StatusTables {
         members.stream().filter(member -> statusOf(member, answers).isEmpty()).toList();
     long answering = view.statuses().size() + others.stream().filter(Member::answers).count();
     long all = members.isEmpty() ? answers.size() : view.statuses().size() + others.size();
-    return "cluster %s, %d of %d nodes answer\n\n"
-            .formatted(view.clusterId().orElse("not formed yet"), answering, all)
+    return "cluster %s, %d of %d nodes answer%s\n\n"
+            .formatted(
+                view.clusterId().orElse("not formed yet"),
+                answering,
+                all,
+                members.isEmpty() && view.clusterId().isPresent()
+                    ? " of those asked; the cluster may have more"
+                    : "")
         + nodes(answers, view)
         + details(view)
         + (members.isEmpty() ? "" : failures(answers))

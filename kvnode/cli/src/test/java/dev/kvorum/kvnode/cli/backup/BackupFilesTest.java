@@ -179,6 +179,31 @@ class BackupFilesTest {
   }
 
   @Test
+  void theLatestBackupIsAVerifiedOneOfOneCluster() throws Exception {
+    Path backups = folder.resolve("backups");
+    Manifest made =
+        FixedCut.of(ODD_ROWS)
+            .backUp(new BackupRepository("", new FolderTarget(backups), key(false)));
+    String in = "--in=" + backups;
+    Files.deleteIfExists(
+        backups.resolve(made.cluster()).resolve(made.id()).resolve("verified.json"));
+    assertSays(1, "has no verified backup", "list", "--latest", in);
+    assertSays(0, "is verified", "verify", made.id(), in);
+    assertSays(0, made.id(), "list", "--latest", in);
+
+    String newer = "ffffffff-0000-0000-0000-000000000000/20990101T000000Z-0000";
+    Files.createFile(Files.createDirectories(backups.resolve(newer)).resolve("manifest.json"));
+    assertSays(2, "up to 20990101T000000Z-0000", "list", "--latest", in);
+    assertSays(
+        0,
+        "has the newer backup 2099",
+        "list",
+        "--latest",
+        "--cluster=" + made.cluster().substring(0, 8),
+        in);
+  }
+
+  @Test
   void theVerbsSayWhatIsWrongWithAKeyOrABackup() throws Exception {
     Path backups = folder.resolve("backups");
     String id =

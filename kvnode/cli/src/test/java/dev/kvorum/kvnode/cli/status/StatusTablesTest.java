@@ -32,7 +32,7 @@ class StatusTablesTest {
             new AdminResponse.Failure(new Endpoint("127.0.0.1", 9083), "not running"));
     assertEquals(
         """
-        cluster 7f9c24e8, 2 of 3 nodes answer
+        cluster 7f9c24e8, 2 of 3 nodes answer of those asked; the cluster may have more
 
         NODE   STATE        ADMIN           LEADS  ENGINE   SYNC    WAL      FREE      ID
         node1  ready        127.0.0.1:9081  1      rocksdb  always  1.5 MiB  40.0 GiB  18446744073709551615

@@ -27,6 +27,7 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             new SicknessWarnings(overview, runbook).all(),
             new ShardWarnings(overview, runbook).all(),
             new NodeWarnings(overview, runbook).all(),
+            awaitedRestore().stream(),
             failedRequests().stream(),
             overdue().stream(),
             plainCuts().stream(),
@@ -54,6 +55,21 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             founding == 0
                 ? ""
                 : "; %d more %s being created".formatted(founding, founding == 1 ? "is" : "are"));
+  }
+
+  private Optional<Warning> awaitedRestore() {
+    return Optional.of(overview.state().restores().awaited())
+        .filter(name -> !name.isEmpty())
+        .map(
+            name ->
+                new Warning(
+                    "KvorumAwaitsRestore",
+                    Severity.CRITICAL,
+                    "The cluster refuses all clients until restore %s is completed."
+                        .formatted(name),
+                    List.of(),
+                    List.of(),
+                    runbook.describe("Look at the progress of that restore.")));
   }
 
   private Optional<Warning> overdue() {

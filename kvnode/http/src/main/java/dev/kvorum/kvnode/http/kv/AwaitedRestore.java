@@ -1,0 +1,24 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.auth.Gate;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.meta.ClusterState;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Refuses all requests for keys while a new cluster waits for the backup that it begins with. */
+public record AwaitedRestore(Supplier<Optional<ClusterState>> cluster, Gate.Guarded service)
+    implements Gate.Guarded {
+  @Override
+  public HttpResponse answer(ServerRequest request, Caller caller) {
+    return cluster.get().filter(state -> !state.restores().awaited().isEmpty()).isPresent()
+        ? Problems.answer(
+            ProblemType.KEYSPACE_NOT_READY,
+            "Nothing was done. The cluster is being restored from a backup, and serves once all keyspaces are back.")
+        : service.answer(request, caller);
+  }
+}

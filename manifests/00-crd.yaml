@@ -138,8 +138,7 @@ spec:
                     type: "object"
                   schedule:
                     default: "0 2 * * *"
-                    description: "In the format of a CronJob, and in the time zone\
-                      \ of Kubernetes' controller manager."
+                    description: "In the format of a CronJob."
                     maxLength: 256
                     minLength: 1
                     type: "string"
@@ -188,6 +187,12 @@ spec:
                     - message: "url must be like s3://bucket/prefix; for a volume,\
                         \ set claimName instead"
                       rule: "!has(self.url) || self.url.matches('^s3://.+')"
+                  timeZone:
+                    description: "Of the schedule, as Europe/Berlin. Without: that\
+                      \ of Kubernetes' controller manager."
+                    maxLength: 64
+                    minLength: 1
+                    type: "string"
                 required:
                 - "target"
                 type: "object"
@@ -942,6 +947,69 @@ spec:
                     \ doesn't start with less"
                   rule: "!has(self.limits) || !('memory' in self.limits) || quantity(string(self.limits['memory'])).compareTo(quantity('256Mi'))\
                     \ >= 0"
+              restoreFrom:
+                description: "The backup that a new cluster begins with. It has no\
+                  \ effect on a cluster that exists."
+                properties:
+                  backup:
+                    default: "latest"
+                    description: "A backup's id, or latest for the newest verified\
+                      \ one."
+                    maxLength: 32
+                    type: "string"
+                  clusterId:
+                    description: "For latest, if several clusters have backups there:\
+                      \ the id of the one that has made it, or its first eight digits."
+                    maxLength: 36
+                    minLength: 8
+                    pattern: "^[0-9a-f][-0-9a-f]*$"
+                    type: "string"
+                  target:
+                    description: "Where the backup is; without: spec.backup.target."
+                    properties:
+                      caConfigMap:
+                        description: "For a store with a private CA: a ConfigMap that\
+                          \ has it as ca.crt."
+                        maxLength: 253
+                        pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      claimName:
+                        description: "In place of url: a PersistentVolumeClaim in\
+                          \ this namespace, whose folder backups has them. The operator\
+                          \ never creates or deletes it."
+                        maxLength: 253
+                        pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      secretName:
+                        description: "A Secret whose keys become environment variables:\
+                          \ those for S3, such as AWS_ACCESS_KEY_ID, and KV_BACKUP_KEY\
+                          \ for encryption."
+                        maxLength: 253
+                        pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      serviceAccountName:
+                        description: "In place of access keys: a ServiceAccount with\
+                          \ an IAM role, by IRSA or EKS Pod Identity."
+                        maxLength: 253
+                        pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      url:
+                        description: "A bucket that exists, as s3://bucket/prefix."
+                        maxLength: 1024
+                        type: "string"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "backups need either a url, as s3://bucket/prefix,\
+                        \ or a claimName"
+                      rule: "has(self.url) != has(self.claimName)"
+                    - message: "url must be like s3://bucket/prefix; for a volume,\
+                        \ set claimName instead"
+                      rule: "!has(self.url) || self.url.matches('^s3://.+')"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "restoreFrom.backup must be latest or the id of a backup,\
+                    \ as 20261229T020000Z-5f0c"
+                  rule: "self.backup.matches('^(latest|[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4})$')"
               service:
                 description: "The clients' Service."
                 properties:
@@ -1201,6 +1269,11 @@ spec:
                 \ its state there"
               rule: "!has(self.commonAnnotations) || self.commonAnnotations.all(key,\
                 \ !key.startsWith('kvorum.dev/'))"
+            - message: "restoreFrom needs a target, or that of spec.backup"
+              rule: "!has(self.restoreFrom) || has(self.restoreFrom.target) || has(self.backup)"
+            - message: "restoreFrom needs an image from 0.4.0 on: use a KVRestore\
+                \ with an older one"
+              rule: "!has(self.restoreFrom) || !self.image.matches(':0[.][123][.]0(@|$)')"
           status:
             description: "The last observed state, and the operator's current step\
               \ or wait."
@@ -1227,6 +1300,19 @@ spec:
                   lastVerifiedTime:
                     description: "When the last verified backup ended."
                     type: "string"
+                  latest:
+                    description: "The latest verified backups in that target, the\
+                      \ newest first."
+                    items:
+                      properties:
+                        id:
+                          description: "For a KVRestore or spec.restoreFrom."
+                          type: "string"
+                        time:
+                          description: "When it ended."
+                          type: "string"
+                      type: "object"
+                    type: "array"
                 type: "object"
               clusterId:
                 description: "The id that the nodes have chosen when they formed the\
@@ -1252,6 +1338,9 @@ spec:
                       type: "string"
                   type: "object"
                 type: "array"
+              initialBackup:
+                description: "The id of the backup that spec.restoreFrom has chosen."
+                type: "string"
               leaderSpread:
                 description: "How many shards each node leads, in the order of the\
                   \ nodes: 2/1/1."

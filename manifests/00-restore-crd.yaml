@@ -169,11 +169,15 @@ spec:
             - message: "into needs keyspace: only one keyspace can get another name"
               rule: "!has(self.into) || has(self.keyspace)"
           status:
+            default:
+              observedGeneration: -1
+              phase: "Waiting"
+              conditions: []
             description: "The progress and the result."
             properties:
               conditions:
-                description: "Complete and Failed, as of a Job; their message has\
-                  \ the cause."
+                description: "Complete and Failed, as of a Job, and Ready, Reconciling\
+                  \ and Stalled; their message has the cause."
                 items:
                   properties:
                     lastTransitionTime:

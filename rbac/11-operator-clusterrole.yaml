@@ -28,9 +28,10 @@ rules:
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, patch, delete]
 # The bootstrap record, which forms a cluster: created once; its annotations are the operator's journal. And the CAs that clients trust.
+# Where the API server checks owner references, as on OpenShift, a change of their owner needs delete.
 - apiGroups: [""]
   resources: [configmaps]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, create, patch]
@@ -60,6 +61,10 @@ rules:
   verbs: [get, create, patch, delete]
 - apiGroups: [kvorum.dev]
   resources: [kvusers]
+  verbs: [create, delete]
+# The KVRestore of spec.restoreFrom; one that has failed is replaced.
+- apiGroups: [kvorum.dev]
+  resources: [kvrestores]
   verbs: [create, delete]
 # Jobs say how a backup has ended. One that can't start is deleted when the spec changes, or it would block the next. Each KVRestore gets one.
 - apiGroups: [batch]

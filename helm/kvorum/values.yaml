@@ -100,6 +100,8 @@ backup:
   # In place of to: a PersistentVolumeClaim in the cluster's namespace.
   claimName: ""
   schedule: "0 2 * * *"
+  # Of the schedule, as Europe/Berlin. Default: that of Kubernetes' controller manager.
+  timeZone: ""
   suspend: false
   # How many verified backups stay.
   keep: 14

@@ -7,11 +7,10 @@ import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.javaoperatorsdk.operator.Operator;
-import io.javaoperatorsdk.operator.RuntimeInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Option;
     version = "kvorum-operator " + OperatorVersion.NUMBER,
     showDefaultValues = true,
     description = "Reconciles the KVCluster resources of a Kubernetes cluster.")
-public final class Main implements Runnable {
+public final class Main implements Callable<Integer> {
 
   private static final Duration STOP = Duration.ofSeconds(10);
 
@@ -74,7 +73,7 @@ public final class Main implements Runnable {
   }
 
   @Override
-  public void run() {
+  public Integer call() throws InterruptedException {
     Logging.begin(logLevel);
     KubernetesClient client =
         new KubernetesClientBuilder()
@@ -84,23 +83,22 @@ public final class Main implements Runnable {
     Set<String> given = Set.copyOf(namespaces);
     OperatorSetup operatorSetup =
         new OperatorSetup(name, given.equals(Set.of("")) ? Set.of() : given, leaseNamespace);
-    Operator operator = operatorSetup.operator(client, new NodeAdminClient(), metrics);
-    if (leaseNamespace.isEmpty()) {
-      operator.installShutdownHook(STOP);
-    } else {
-      // With leader election the framework has no orderly stop: a reconciliation may end at any
-      // point.
-      new LeaseRelease(client, leaseNamespace, name).releaseAtShutdown();
-    }
-    RuntimeInfo info = operator.getRuntimeInfo();
+    var start =
+        new OperatorStart(() -> operatorSetup.operator(client, new NodeAdminClient(), metrics));
     try {
-      // An operator that doesn't lead has no watches that could have died.
-      HealthServer.start(
-          port, () -> !info.isStarted() || info.allEventSourcesAreHealthy(), () -> true, metrics);
+      HealthServer.start(port, start::isLive, () -> true, metrics);
     } catch (IOException e) {
       throw new CommandLine.ExecutionException(
           new CommandLine(this), "port " + port + " can't be used: " + e.getMessage(), e);
     }
-    operator.start();
+    if (leaseNamespace.isEmpty()) {
+      start.run().installShutdownHook(STOP);
+    } else {
+      // With leader election the framework has no orderly stop: a reconciliation may end at any
+      // point.
+      new LeaseRelease(client, leaseNamespace, name).releaseAtShutdown();
+      start.run();
+    }
+    return 0;
   }
 }

@@ -24,8 +24,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The configuration of an operator.
@@ -41,6 +41,9 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
   static final String LEASE = "kvorum-operator";
 
   private static final Duration REQUEST = Duration.ofSeconds(10);
+
+  /** How long the start waits for a watch that has no answer yet. */
+  private static final Duration FIRST_LIST = Duration.ofSeconds(5);
 
   public OperatorSetup {
     namespaces = Set.copyOf(namespaces);
@@ -63,99 +66,76 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
   /** Returns an operator that isn't started yet. */
   public Operator operator(
       KubernetesClient client, NodeAdminClient admin, OperatorMetrics metrics) {
-    Set<String> open = accessibleNamespaces(client);
     Operator operator =
         new Operator(
             settings -> {
-              settings.withKubernetesClient(client).withStopOnInformerErrorDuringStartup(true);
+              // A watch that is refused tries again for ever, so a namespace may go and come back.
+              settings
+                  .withKubernetesClient(client)
+                  .withCloseClientOnStop(false)
+                  .withStopOnInformerErrorDuringStartup(false)
+                  .withCacheSyncTimeout(FIRST_LIST);
               if (!leaseNamespace.isEmpty()) {
                 settings.withLeaderElectionConfiguration(
                     new LeaderElectionConfiguration(LEASE, leaseNamespace, name));
               }
             });
-    operator.register(
-        new ClusterReconciler(client, admin, name, metrics),
-        controller -> setNamespaces(controller, open));
-    if (mayList(client, KVKeyspace.class, open)) {
-      operator.register(
-          new KeyspaceReconciler(client, admin, name),
-          controller -> setNamespaces(controller, open));
+    operator.register(new ClusterReconciler(client, admin, name, metrics), this::setNamespaces);
+    if (isKnown(client, KVKeyspace.class)) {
+      operator.register(new KeyspaceReconciler(client, admin, name), this::setNamespaces);
     }
-    if (mayList(client, KVUser.class, open)) {
-      operator.register(
-          new UserReconciler(client, admin, name), controller -> setNamespaces(controller, open));
+    if (isKnown(client, KVUser.class)) {
+      operator.register(new UserReconciler(client, admin, name), this::setNamespaces);
     }
-    if (mayList(client, KVRestore.class, open)) {
-      operator.register(
-          new RestoreReconciler(client, admin, name),
-          controller -> setNamespaces(controller, open));
+    if (isKnown(client, KVRestore.class)) {
+      operator.register(new RestoreReconciler(client, admin, name), this::setNamespaces);
     }
     return operator;
   }
 
   /**
    * Where users apply manifests by hand, the CRD or the roles may still be those of an earlier
-   * operator, which knew no keyspaces, users or restores. Watching them would keep this one from
-   * starting.
+   * operator, which knew no keyspaces, users or restores. A namespace that refuses clusters too
+   * says nothing about that: it was deleted, with the operator's RoleBinding.
    */
-  private static boolean mayList(
-      KubernetesClient client, Class<? extends HasMetadata> kind, Set<String> namespaces) {
+  private boolean isKnown(KubernetesClient client, Class<? extends HasMetadata> kind) {
+    for (String namespace : namespaces.isEmpty() ? Set.of("") : namespaces) {
+      Optional<KubernetesClientException> refusal = refusalToList(client, kind, namespace);
+      if (refusal.isPresent()
+          && (namespace.isEmpty() || refusalToList(client, KVCluster.class, namespace).isEmpty())) {
+        LOG.log(
+            Level.WARNING,
+            "{0}s are not managed until their CRD and the operator''s role are applied, and"
+                + " the operator restarts: {1}",
+            kind.getSimpleName(),
+            refusal.get().getMessage());
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * @param namespace empty for all
+   */
+  private static Optional<KubernetesClientException> refusalToList(
+      KubernetesClient client, Class<? extends HasMetadata> kind, String namespace) {
     var resources = client.resources(kind);
     ListOptions one = new ListOptionsBuilder().withLimit(1L).build();
     try {
-      if (namespaces.isEmpty()) {
-        resources.inAnyNamespace().list(one);
-      }
-      namespaces.forEach(namespace -> resources.inNamespace(namespace).list(one));
-      return true;
+      (namespace.isEmpty() ? resources.inAnyNamespace() : resources.inNamespace(namespace))
+          .list(one);
+      return Optional.empty();
     } catch (KubernetesClientException e) {
       if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN
           && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
         throw e;
       }
-      LOG.log(
-          Level.WARNING,
-          "{0}s are not managed until their CRD and the operator''s role are applied, and"
-              + " the operator restarts: {1}",
-          kind.getSimpleName(),
-          e.getMessage());
-      return false;
+      return Optional.of(e);
     }
   }
 
-  /**
-   * The namespaces in which the operator may list clusters. A namespace that was deleted has taken
-   * the operator's RoleBinding along, and watching it would keep the operator from starting for the
-   * others.
-   */
-  Set<String> accessibleNamespaces(KubernetesClient client) {
-    Set<String> open = new TreeSet<>(namespaces);
-    open.removeIf(namespace -> isClosed(client, namespace));
-    return open.isEmpty() ? namespaces : open;
-  }
-
-  private static boolean isClosed(KubernetesClient client, String namespace) {
-    try {
-      client
-          .resources(KVCluster.class)
-          .inNamespace(namespace)
-          .list(new ListOptionsBuilder().withLimit(1L).build());
-      return false;
-    } catch (KubernetesClientException e) {
-      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
-        return false; // the watch will report any other error
-      }
-      LOG.log(
-          Level.WARNING,
-          "clusters in namespace {0} are not managed until the operator restarts: {1}",
-          namespace,
-          e.getMessage());
-      return true;
-    }
-  }
-
-  private static void setNamespaces(
-      ControllerConfigurationOverrider<?> controller, Set<String> namespaces) {
+  private void setNamespaces(ControllerConfigurationOverrider<?> controller) {
     if (namespaces.isEmpty()) {
       controller.watchingAllNamespaces();
     } else {

@@ -1,13 +1,18 @@
 package dev.kvorum.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
+import io.javaoperatorsdk.operator.Operator;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -18,18 +23,30 @@ class OperatorSetupTest {
   KubernetesClient client;
 
   @Test
-  void namespaceThatWasDeletedKeepsNoOtherFromBeingLookedAfter() {
-    answer("orders", 403);
-    answer("shop", 200);
-    assertEquals(Set.of("shop"), open("orders", "shop"));
+  void namespaceThatWasDeletedKeepsNoKindFromBeingManaged() {
+    answer("orders", "kvclusters", 403);
+    answer("orders", "kvusers", 403);
+    answer("shop", "kvclusters", 200);
+    answer("shop", "kvusers", 200);
+    answer("shop", "kvrestores", 403);
+
+    var operator = setup("orders", "shop");
+
+    assertTrue(operator.getRegisteredController("kvuser").isPresent());
+    assertTrue(operator.getRegisteredController("kvrestore").isEmpty());
   }
 
-  /** An empty set would mean all namespaces. */
   @Test
-  void namespacesStayAsGivenWhereAllAreClosed() {
-    answer("orders", 403);
-    assertEquals(Set.of("orders"), open("orders"));
-    assertEquals(Set.of(), open());
+  void startWaitsForAnApiServerThatIsBusyButNotForOneThatRefuses() {
+    var codes = new ArrayDeque<>(List.of(429, -1, 401));
+    var start =
+        new OperatorStart(
+            () -> {
+              throw new KubernetesClientException("no", codes.remove(), null);
+            });
+
+    assertEquals(401, assertThrows(KubernetesClientException.class, start::run).getCode());
+    assertTrue(start.isLive());
   }
 
   @Test
@@ -39,23 +56,22 @@ class OperatorSetupTest {
         .withPath("/apis/kvorum.dev/v1alpha1/kvkeyspaces?limit=1")
         .andReturn(200, "{\"kind\":\"KVKeyspaceList\",\"apiVersion\":\"kvorum.dev/v1alpha1\"}")
         .always();
-    var operator =
-        new OperatorSetup("operator", Set.of(), "")
-            .operator(client, new NodeAdminClient(), new OperatorMetrics());
+    var operator = setup();
     assertTrue(operator.getRegisteredController("kvkeyspace").isPresent());
     assertTrue(operator.getRegisteredController("kvuser").isEmpty());
     assertTrue(operator.getRegisteredController("kvrestore").isEmpty());
   }
 
-  private Set<String> open(String... namespaces) {
-    return new OperatorSetup("operator", Set.of(namespaces), "").accessibleNamespaces(client);
+  private Operator setup(String... namespaces) {
+    return new OperatorSetup("operator", Set.of(namespaces), "")
+        .operator(client, new NodeAdminClient(), new OperatorMetrics());
   }
 
-  private void answer(String namespace, int status) {
+  private void answer(String namespace, String kind, int status) {
     api.expect()
         .get()
-        .withPath("/apis/kvorum.dev/v1alpha1/namespaces/" + namespace + "/kvclusters?limit=1")
-        .andReturn(status, "{\"kind\":\"KVClusterList\",\"apiVersion\":\"kvorum.dev/v1alpha1\"}")
+        .withPath("/apis/kvorum.dev/v1alpha1/namespaces/%s/%s?limit=1".formatted(namespace, kind))
+        .andReturn(status, "{\"items\":[]}")
         .always();
   }
 }

@@ -16,11 +16,14 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BackupSpec(
     @JsonPropertyDescription("Where the backups are stored.") @Required BackupLocation target,
-    @JsonPropertyDescription(
-            "In the format of a CronJob, and in the time zone of Kubernetes' controller manager.")
+    @JsonPropertyDescription("In the format of a CronJob.")
         @Default(BackupSpec.NIGHTLY)
         @Size(min = 1, max = 256)
         String schedule,
+    @JsonPropertyDescription(
+            "Of the schedule, as Europe/Berlin. Without: that of Kubernetes' controller manager.")
+        @Size(min = 1, max = 64)
+        String timeZone,
     @JsonPropertyDescription("How many verified backups stay.") @Default("14") Integer keep,
     @JsonPropertyDescription("No scheduled backup starts while this is true.") @Default("false")
         Boolean suspend,

@@ -2,6 +2,7 @@ package dev.kvorum.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
 
 /** The state of scheduled backups. It outlasts their Jobs, which Kubernetes deletes. */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -14,4 +15,13 @@ public record BackupStatus(
     @JsonPropertyDescription("The URL or the claim that has that backup.")
         String lastVerifiedTarget,
     @JsonPropertyDescription("Why the last attempt failed, until a later one is verified.")
-        String lastFailure) {}
+        String lastFailure,
+    @JsonPropertyDescription("The latest verified backups in that target, the newest first.")
+        List<Backup> latest) {
+
+  /** A verified backup. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Backup(
+      @JsonPropertyDescription("For a KVRestore or spec.restoreFrom.") String id,
+      @JsonPropertyDescription("When it ended.") String time) {}
+}

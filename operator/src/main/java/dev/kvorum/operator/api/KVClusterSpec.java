@@ -208,6 +208,12 @@ import java.util.Map;
         "!has(self.commonAnnotations) ||"
             + " self.commonAnnotations.all(key, !key.startsWith('kvorum.dev/'))",
     message = "commonAnnotations may not set kvorum.dev/*: the operator keeps its state there")
+@ValidationRule(
+    value = "!has(self.restoreFrom) || has(self.restoreFrom.target) || has(self.backup)",
+    message = "restoreFrom needs a target, or that of spec.backup")
+@ValidationRule(
+    value = "!has(self.restoreFrom) || !self.image.matches(':0[.][123][.]0(@|$)')",
+    message = "restoreFrom needs an image from 0.4.0 on: use a KVRestore with an older one")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterSpec(
     @JsonPropertyDescription("Nodes, each a pod with a volume. kubectl scale changes it.")
@@ -252,6 +258,9 @@ public record KVClusterSpec(
     @JsonPropertyDescription("Encryption, and the nodes' certificate.") Tls tls,
     @JsonPropertyDescription("Whether requests need a token and a right.") Access access,
     @JsonPropertyDescription("Scheduled backups of all keyspaces.") BackupSpec backup,
+    @JsonPropertyDescription(
+            "The backup that a new cluster begins with. It has no effect on a cluster that exists.")
+        RestoreSource restoreFrom,
     @JsonPropertyDescription("The operator takes no step while this is true.") @Default("false")
         Boolean pause,
     @JsonPropertyDescription("Stop all nodes and keep their data; false starts them again.")
@@ -317,6 +326,7 @@ public record KVClusterSpec(
         otherTls,
         otherAccess,
         backup,
+        restoreFrom,
         pause,
         hibernate,
         allowInterruption,

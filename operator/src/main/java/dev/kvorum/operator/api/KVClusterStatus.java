@@ -40,6 +40,8 @@ public record KVClusterStatus(
         @Size(max = 32)
         String minStorageSize,
     @JsonPropertyDescription("Only with spec.backup.") BackupStatus backup,
+    @JsonPropertyDescription("The id of the backup that spec.restoreFrom has chosen.")
+        String initialBackup,
     @JsonPropertyDescription("One entry for each node.") List<NodeView> nodes,
     @JsonPropertyDescription("The shards and their replicas.") List<ShardView> shards,
     @JsonPropertyDescription("The current or the last operation.") OperationView operation)

@@ -11,7 +11,8 @@ public record KVRestoreStatus(
     @JsonPropertyDescription("The generation of the spec that this status is about.")
         Long observedGeneration,
     @JsonPropertyDescription("Waiting, Running, Completed, Refused or Failed.") String phase,
-    @JsonPropertyDescription("Complete and Failed, as of a Job; their message has the cause.")
+    @JsonPropertyDescription(
+            "Complete and Failed, as of a Job, and Ready, Reconciling and Stalled; their message has the cause.")
         List<Condition> conditions,
     @JsonPropertyDescription("The Job that loads the backup; kubectl logs shows its output.")
         String jobName,
@@ -19,7 +20,8 @@ public record KVRestoreStatus(
     @JsonPropertyDescription("Of those in the backup: 41000/90000.") String keysLoaded,
     @JsonPropertyDescription("The progress of each keyspace.") List<KeyspaceProgress> keyspaces,
     @JsonPropertyDescription("If it was refused: the spec.replace that would let it go ahead.")
-        KVRestoreSpec.Replacement replace) {
+        KVRestoreSpec.Replacement replace)
+    implements HasConditions {
 
   /** A keyspace of the backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)

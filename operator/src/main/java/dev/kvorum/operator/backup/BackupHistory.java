@@ -10,8 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has become of a cluster's backups: the previous status, and what CronJob and Jobs add to it.
@@ -19,11 +22,16 @@ import java.util.stream.Stream;
  */
 public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, BackupJobs jobs) {
 
+  private static final int LATEST_MAX = 14;
+
   public static Optional<Instant> lastVerified(BackupStatus status) {
     return Optional.ofNullable(status.lastVerifiedTime()).map(Instant::parse);
   }
 
-  public BackupStatus status() {
+  /**
+   * @param keep how many backups the target keeps
+   */
+  public BackupStatus status(int keep) {
     Optional<JobState.Complete> news = newlyVerified();
     Optional<Instant> verified = news.map(JobState.Complete::time).or(() -> lastVerified(before));
     Optional<String> failure =
@@ -38,7 +46,37 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
         verified.map(Instant::toString).orElse(null),
         news.isPresent() ? news.get().result().path("id").textValue() : before.lastVerifiedId(),
         news.isPresent() ? target(news.get()).orElse(null) : before.lastVerifiedTarget(),
-        failure.orElse(null));
+        failure.orElse(null),
+        latest(news, Math.min(keep, LATEST_MAX)));
+  }
+
+  /** Those before a change of the target aren't in the new one. */
+  private @Nullable List<BackupStatus.Backup> latest(Optional<JobState.Complete> news, int count) {
+    if (news.isEmpty()) {
+      return before.latest();
+    }
+    Optional<String> target = target(news.get());
+    Stream<BackupStatus.Backup> seen =
+        completed()
+            .filter(each -> each.result().has("id") && target(each).equals(target))
+            .map(
+                each ->
+                    new BackupStatus.Backup(
+                        each.result().path("id").asText(), each.time().toString()));
+    Stream<BackupStatus.Backup> known =
+        Stream.ofNullable(before.latest())
+            .filter(_ -> target.equals(Optional.ofNullable(before.lastVerifiedTarget())))
+            .flatMap(List::stream);
+    NavigableMap<String, BackupStatus.Backup> byId = new TreeMap<>(Comparator.reverseOrder());
+    Stream.concat(known, seen).forEach(each -> byId.put(each.id(), each));
+    return byId.values().stream().limit(count).toList();
+  }
+
+  private Stream<JobState.Complete> completed() {
+    return jobs.runs().stream()
+        .map(BackupJobs.Run::state)
+        .filter(JobState.Complete.class::isInstance)
+        .map(JobState.Complete.class::cast);
   }
 
   /** Why a Job can't start now. */
@@ -75,12 +113,7 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
             .map(CronJob::getStatus)
             .map(CronJobStatus::getLastSuccessfulTime)
             .map(time -> new JobState.Complete(Instant.parse(time), MissingNode.getInstance()));
-    Stream<JobState.Complete> seen =
-        jobs.runs().stream()
-            .map(BackupJobs.Run::state)
-            .filter(JobState.Complete.class::isInstance)
-            .map(JobState.Complete.class::cast);
-    return Stream.concat(seen, remembered.stream())
+    return Stream.concat(completed(), remembered.stream())
         .filter(each -> each.time().isAfter(known))
         .max(
             Comparator.comparing(JobState.Complete::time)
@@ -104,6 +137,8 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
       case JobState.Running(Optional<String> earlier, _) ->
           earlier.map(
               cause -> "Job %s tries again after a failure: %s".formatted(run.name(), cause));
+      case JobState.Lost(String cause) ->
+          Optional.of("Job %s waits: %s".formatted(run.name(), cause));
       case JobState.Starting _, JobState.Stuck _, JobState.Complete _ -> Optional.empty();
     };
   }

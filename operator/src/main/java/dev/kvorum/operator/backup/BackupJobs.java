@@ -15,8 +15,10 @@ import java.util.Optional;
 /**
  * The Jobs of a cluster's backups that the status may not know yet, newest first. They include
  * those of {@code kubectl create job --from=cronjob/…}.
+ *
+ * @param missedRun why the CronJob hasn't started the last run that was due
  */
-public record BackupJobs(List<Run> runs) {
+public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
 
   /** A Job and its state. */
   public record Run(Job job, JobState state) {
@@ -35,7 +37,10 @@ public record BackupJobs(List<Run> runs) {
    *     pods
    */
   public static BackupJobs read(
-      KubernetesClient client, KVCluster cluster, Optional<Instant> lastVerified) {
+      KubernetesClient client,
+      KVCluster cluster,
+      Optional<CronJob> cronJob,
+      Optional<Instant> lastVerified) {
     JobReader reader = new JobReader(client);
     Instant known = lastVerified.orElse(Instant.MIN);
     return new BackupJobs(
@@ -46,10 +51,14 @@ public record BackupJobs(List<Run> runs) {
             .list()
             .getItems()
             .stream()
-            .filter(job -> JobReader.completion(job).map(known::isBefore).orElse(true))
+            .filter(
+                job ->
+                    JobReader.isHeld(job)
+                        || JobReader.completion(job).map(known::isBefore).orElse(true))
             .map(job -> new Run(job, reader.state(job)))
             .sorted(Comparator.comparing(Run::created).reversed())
-            .toList());
+            .toList(),
+        cronJob.flatMap(reader::missedRun));
   }
 
   /**
@@ -69,7 +78,15 @@ public record BackupJobs(List<Run> runs) {
         .forEach(run -> client.resource(run.job()).delete());
   }
 
-  private static Optional<String> template(ObjectMeta metadata) {
+  /** Deletes Jobs that have their result and can't end. Otherwise the CronJob starts no other. */
+  public void deleteHeld(KubernetesClient client) {
+    runs.stream()
+        .map(Run::job)
+        .filter(JobReader::isHeld)
+        .forEach(job -> client.resource(job).delete());
+  }
+
+  static Optional<String> template(ObjectMeta metadata) {
     return Optional.ofNullable(metadata.getAnnotations().get(BackupObjects.TEMPLATE_ANNOTATION));
   }
 }

@@ -4,19 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.kvorum.operator.observe.PodState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +29,15 @@ import java.util.stream.Stream;
 public final class JobReader {
 
   static final String JOB_UID = "batch.kubernetes.io/controller-uid";
+
+  /** The reasons of a CronJob's Events. */
+  private static final Set<String> MISSED =
+      Set.of("JobAlreadyActive", "FailedCreate", "UnknownTimeZone");
+
+  private static final String STARTED = "SuccessfulCreate";
+
+  /** A kubelet that runs ends a pod well within this time after its grace period. */
+  private static final Duration KUBELET_TIME = Duration.ofSeconds(30);
 
   private final KubernetesClient client;
 
@@ -43,10 +57,16 @@ public final class JobReader {
             .flatMap(JobReader::ends)
             .map(ContainerStateTerminated::getExitCode)
             .collect(Collectors.toSet());
-    Optional<JobCondition> failed = condition(job, "Failed");
+    Optional<JobCondition> failed =
+        condition(job, "Failed").or(() -> overdue(job, "FailureTarget"));
     if (failed.isPresent()) {
       return new JobState.Failed(
           failure.orElse(failed.get().getReason() + ": " + failed.get().getMessage()), exitCodes);
+    }
+    if (!pods.isEmpty() && isLost(pods.getFirst())) {
+      return new JobState.Lost(
+          "the machine %s of its pod doesn't answer"
+              .formatted(pods.getFirst().getSpec().getNodeName()));
     }
     Optional<String> obstacle =
         pods.isEmpty()
@@ -64,7 +84,32 @@ public final class JobReader {
   static Optional<Instant> completion(Job job) {
     return condition(job, "Complete")
         .map(_ -> job.getStatus().getCompletionTime())
+        .or(() -> overdue(job, "SuccessCriteriaMet").map(JobCondition::getLastTransitionTime))
         .map(Instant::parse);
+  }
+
+  /**
+   * Whether a Job has its result, but stays active: Kubernetes waits for the end of all its pods,
+   * also of one whose machine is lost.
+   */
+  static boolean isHeld(Job job) {
+    return condition(job, "Complete").or(() -> condition(job, "Failed")).isEmpty()
+        && overdue(job, "SuccessCriteriaMet").or(() -> overdue(job, "FailureTarget")).isPresent();
+  }
+
+  private static Optional<JobCondition> overdue(Job job, String type) {
+    return condition(job, type).filter(found -> isLongAgo(found.getLastTransitionTime()));
+  }
+
+  /** A pod's time of deletion is the end of its grace period. */
+  private static boolean isLost(Pod pod) {
+    return pod.isMarkedForDeletion()
+        && isLongAgo(pod.getMetadata().getDeletionTimestamp())
+        && ends(pod).noneMatch(end -> end.getExitCode() == 0);
+  }
+
+  private static boolean isLongAgo(String time) {
+    return Instant.parse(time).plus(KUBELET_TIME).isBefore(Instant.now());
   }
 
   private List<Pod> newestPodsFirst(Job job) {
@@ -124,6 +169,25 @@ public final class JobReader {
   }
 
   private Optional<String> lastWarning(HasMetadata object) {
+    // A pod that is still unschedulable says so itself.
+    return lastEvent(
+            object,
+            each ->
+                "Warning".equals(each.getType()) && !"FailedScheduling".equals(each.getReason()))
+        .map(JobReader::text);
+  }
+
+  /** Why a CronJob hasn't started a Job that was due since its last one; only Events say that. */
+  Optional<String> missedRun(CronJob cronJob) {
+    String last =
+        Optional.ofNullable(cronJob.getStatus()).map(CronJobStatus::getLastScheduleTime).orElse("");
+    return lastEvent(
+            cronJob, each -> MISSED.contains(each.getReason()) || STARTED.equals(each.getReason()))
+        .filter(each -> MISSED.contains(each.getReason()) && timeOf(each).compareTo(last) > 0)
+        .map(JobReader::text);
+  }
+
+  private Optional<Event> lastEvent(HasMetadata object, Predicate<Event> counts) {
     return client
         .v1()
         .events()
@@ -132,12 +196,16 @@ public final class JobReader {
         .list()
         .getItems()
         .stream()
-        // A pod that is still unschedulable says so itself.
-        .filter(
-            each ->
-                "Warning".equals(each.getType()) && !"FailedScheduling".equals(each.getReason()))
-        .max(Comparator.comparing(each -> Objects.requireNonNullElse(each.getLastTimestamp(), "")))
-        .map(each -> each.getReason() + ": " + each.getMessage());
+        .filter(counts)
+        .max(Comparator.comparing(JobReader::timeOf));
+  }
+
+  private static String timeOf(Event event) {
+    return Objects.requireNonNullElse(event.getLastTimestamp(), "");
+  }
+
+  private static String text(Event event) {
+    return event.getReason() + ": " + event.getMessage();
   }
 
   private static Optional<JobCondition> condition(Job job, String type) {

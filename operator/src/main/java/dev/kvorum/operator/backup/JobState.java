@@ -14,6 +14,9 @@ public sealed interface JobState {
   /** Its pod can't be created or started. Kubernetes keeps trying. */
   record Stuck(String cause) implements JobState {}
 
+  /** Its last pod is on a machine that doesn't confirm the pod's end, so it may still run. */
+  record Lost(String cause) implements JobState {}
+
   /**
    * An attempt runs, or the next one is about to.
    *

@@ -71,6 +71,7 @@ public final class BackupObjects {
         .endMetadata()
         .withNewSpec()
         .withSchedule(backup.schedule())
+        .withTimeZone(backup.timeZone())
         .withSuspend(backup.suspend() || cluster.getSpec().hibernate())
         .withConcurrencyPolicy("Forbid")
         .withNewJobTemplate()

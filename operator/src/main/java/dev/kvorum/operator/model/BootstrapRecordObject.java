@@ -47,6 +47,12 @@ public final class BootstrapRecordObject {
     if (ZoneSpreading.isOn(cluster.getSpec())) {
       record.editMetadata().addToAnnotations(ObjectNames.ZONES_ANNOTATION, "true").endMetadata();
     }
+    if (cluster.getSpec().restoreFrom() != null) {
+      record
+          .editMetadata()
+          .addToAnnotations(ObjectNames.AWAITS_RESTORE_ANNOTATION, "true")
+          .endMetadata();
+    }
     return record.build();
   }
 
@@ -65,6 +71,9 @@ public final class BootstrapRecordObject {
     json.put("shards", cluster.getSpec().shards());
     json.put("replicationFactor", cluster.getSpec().replicationFactor());
     json.put("engine", cluster.getSpec().engine().text());
+    if (cluster.getSpec().restoreFrom() != null) {
+      json.put("awaitedRestore", ObjectNames.initialRestore(cluster.getMetadata().getName()));
+    }
     return json.toString();
   }
 }

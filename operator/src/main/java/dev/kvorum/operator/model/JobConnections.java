@@ -22,7 +22,9 @@ final class JobConnections {
 
   JobConnections(JobPod pod) {
     mount("tmp", "/tmp", new VolumeBuilder().withNewEmptyDir().endEmptyDir());
-    connectToNodes(pod.cluster(), pod.user());
+    if (!pod.user().isEmpty()) {
+      connectToNodes(pod.cluster(), pod.user());
+    }
     connectToBackups(pod.location(), pod.purpose());
   }
 

@@ -14,20 +14,25 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The pod of a Job that runs {@code kv backup} against a cluster.
  *
- * @param user the user whose token the pod gets if {@link #needsUser}
+ * @param user the user whose token the pod gets if {@link #needsUser}; empty for a pod that reads
+ *     only the backups
  */
 public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location, String user) {
 
   public static final String CONTAINER = "backup";
 
+  private static final long LOST_MACHINE_SECONDS = 30;
   private static final String IMAGE = "docker.io/kvorum/backup:" + OperatorVersion.NUMBER;
 
   private static final ResourceRequirements RESOURCES =
@@ -74,6 +79,17 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
   }
 
   /**
+   * The option {@code --in}. The author of a restore can name any Secret of the namespace, and must
+   * not see it. Kubernetes would replace {@code $(KEY)} in the URL by a value of the Secret, which
+   * an error then shows.
+   *
+   * @param isLiteral false for the target of {@code spec.backup}, where such a reference works
+   */
+  public String in(boolean isLiteral) {
+    return "--in=" + (isLiteral ? place().replace("$", "$$") : place());
+  }
+
+  /**
    * @param arguments of {@code kv}
    */
   public PodTemplateSpec template(List<String> arguments) {
@@ -91,6 +107,7 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
             .withImagePullSecrets(pullSecrets())
+            .withTolerations(tolerations())
             .withInitContainers(volumePermissions(container))
             .withContainers(container)
             .withVolumes(connections.volumes())
@@ -111,6 +128,22 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
         .withResources(backup().map(BackupSpec::resources).orElse(RESOURCES))
         .withVolumeMounts(connections.mounts())
         .build();
+  }
+
+  /** Kubernetes would leave the pod on a lost machine for five minutes. The spec may set others. */
+  private List<Toleration> tolerations() {
+    List<Toleration> own = PodSettings.overrides(cluster.getSpec()).tolerations();
+    return Stream.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+        .filter(taint -> own.stream().noneMatch(each -> taint.equals(each.getKey())))
+        .map(
+            taint ->
+                new TolerationBuilder()
+                    .withKey(taint)
+                    .withOperator("Exists")
+                    .withEffect("NoExecute")
+                    .withTolerationSeconds(LOST_MACHINE_SECONDS)
+                    .build())
+        .toList();
   }
 
   /** Those that the cluster's pods don't have anyway. The API server refuses one twice. */

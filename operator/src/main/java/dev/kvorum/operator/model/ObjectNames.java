@@ -27,6 +27,15 @@ public final class ObjectNames {
   /** At the bootstrap record of a cluster that was created to spread over zones. */
   public static final String ZONES_ANNOTATION = "kvorum.dev/zones";
 
+  /** The journal at the bootstrap record: the id of the backup that the cluster begins with. */
+  public static final String BACKUP_ANNOTATION = "kvorum.dev/initial-backup";
+
+  /** The journal at the bootstrap record: the part of the spec for which that backup was chosen. */
+  public static final String SOURCE_ANNOTATION = "kvorum.dev/initial-source";
+
+  /** The journal at the bootstrap record: present until that backup is restored. */
+  public static final String AWAITS_RESTORE_ANNOTATION = "kvorum.dev/awaits-restore";
+
   public static final String RECORD_KEY = "cluster.json";
   public static final int CLIENT_PORT = 8080;
   public static final int ADMIN_PORT = 9080;
@@ -58,6 +67,11 @@ public final class ObjectNames {
 
   public static String record(String cluster) {
     return cluster + "-bootstrap";
+  }
+
+  /** The KVRestore of {@code spec.restoreFrom}, and the name of its record in the cluster. */
+  public static String initialRestore(String cluster) {
+    return cluster + "-initial";
   }
 
   public static String view(String cluster) {

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads whether a pod's process runs, and what Kubernetes reports as the reason if it doesn't. */
@@ -19,6 +20,14 @@ public final class PodState {
 
   /** Waiting reasons of every new pod. */
   private static final Set<String> USUAL = Set.of("ContainerCreating", "PodInitializing");
+
+  /** The scheduler's words before Kubernetes 1.33, and from then on. */
+  private static final Pattern BOUND_VOLUME =
+      Pattern.compile(
+          "volume node affinity conflict|didn't match PersistentVolume's node affinity");
+
+  private static final String BOUND_VOLUME_ADVICE =
+      " Its volume ties it to one machine or zone: uncordon that, or bring it back. To move a node, delete its claim and its pod";
 
   private PodState() {}
 
@@ -55,7 +64,8 @@ public final class PodState {
     Optional<String> unscheduled =
         condition(pod, "PodScheduled")
             .filter(scheduled -> scheduled.getStatus().equals("False"))
-            .map(scheduled -> scheduled.getReason() + ": " + scheduled.getMessage());
+            .map(scheduled -> scheduled.getReason() + ": " + scheduled.getMessage())
+            .map(why -> BOUND_VOLUME.matcher(why).find() ? why + BOUND_VOLUME_ADVICE : why);
     return unscheduled.or(
         () ->
             Stream.concat(initContainers(pod).stream(), containers(pod).stream())

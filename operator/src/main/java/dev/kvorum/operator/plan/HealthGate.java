@@ -2,8 +2,10 @@ package dev.kvorum.operator.plan;
 
 import dev.kvorum.operator.plan.ObservedState.Member;
 import dev.kvorum.operator.plan.ObservedState.Pod;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -46,16 +48,24 @@ final class HealthGate {
 
   private static Optional<Step.Wait> disturbedNode(
       ClusterHealth clusterHealth, OptionalInt except) {
-    for (int ordinal = 0; ordinal < clusterHealth.nodes(); ordinal++) {
-      boolean counts = except.isEmpty() || except.getAsInt() != ordinal;
-      if (counts && !clusterHealth.seen().isSpare(ordinal)) {
-        Optional<Step.Wait> wait = node(clusterHealth, ordinal);
-        if (wait.isPresent()) {
-          return wait;
-        }
-      }
-    }
-    return permit(clusterHealth, except);
+    List<Step.Wait> all =
+        IntStream.range(0, clusterHealth.nodes())
+            .filter(
+                ordinal ->
+                    !except.equals(OptionalInt.of(ordinal))
+                        && !clusterHealth.seen().isSpare(ordinal))
+            .boxed()
+            .flatMap(ordinal -> node(clusterHealth, ordinal).stream())
+            .toList();
+    // Nodes that are down come first, and together: they may be why others lack entries.
+    String down =
+        all.stream()
+            .filter(each -> each.reason() == Reason.NODE_DOWN)
+            .map(Step.Wait::because)
+            .collect(Collectors.joining("; "));
+    return down.isEmpty()
+        ? all.stream().findFirst().or(() -> permit(clusterHealth, except))
+        : wait(Reason.NODE_DOWN, down);
   }
 
   private static Optional<Step.Wait> node(ClusterHealth clusterHealth, int ordinal) {
@@ -72,7 +82,7 @@ final class HealthGate {
                 .formatted(name, member.id(), member.replicas()));
       }
       if (!member.reachable()) {
-        return wait(Reason.NODE_DOWN, name + "  can't be reached by the other nodes");
+        return wait(Reason.NODE_DOWN, name + " can't be reached by the other nodes");
       }
       if (member.behind()) {
         return wait(Reason.CATCHING_UP, name + " lacks entries");

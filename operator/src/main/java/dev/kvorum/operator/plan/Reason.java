@@ -60,6 +60,12 @@ public enum Reason {
   APPLY_FAILED("ApplyFailed"),
   /** The KVUser that backups need is not accepted. */
   USER_REFUSED("UserRefused"),
+  /** A new cluster waits for the backup of {@code spec.restoreFrom}. */
+  RESTORING("Restoring"),
+
+  /** That backup can't be found or restored. The operator tries again. */
+  RESTORE_FAILED("RestoreFailed"),
+
   /** The chart has set {@code spec.backup}, and the resource lacks it. */
   FIELD_DROPPED("FieldDropped"),
   /** The nodes' certificate is missing, or no node could start with it. */

@@ -24,6 +24,14 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
             () ->
                 Optional.ofNullable(status.lastFailure()).map(why -> failure("BackupFailed", why)))
         .or(this::suspended)
+        .or(
+            () ->
+                history
+                    .jobs()
+                    .missedRun()
+                    .map(
+                        why ->
+                            failure("BackupMissed", "a scheduled backup has not started: " + why)))
         .or(() -> elsewhere(status))
         .orElseGet(
             () ->

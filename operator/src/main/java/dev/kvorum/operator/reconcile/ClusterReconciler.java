@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.Access;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.api.KVClusterStatus.ReceiptView;
@@ -69,6 +70,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
   private static final Duration IDLE = Duration.ofSeconds(15);
 
+  private final KubernetesClient client;
   private final Observer observer;
   private final ServerSideApply serverSideApply;
   private final OptionalObjects optionalObjects;
@@ -90,6 +92,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   public ClusterReconciler(
       KubernetesClient client, NodeAdminClient admin, String identity, OperatorMetrics metrics) {
     ExpansionRefusals refusals = new ExpansionRefusals(System::nanoTime);
+    this.client = client;
     this.observer = new Observer(client, admin, refusals);
     this.serverSideApply = new ServerSideApply(client);
     this.optionalObjects =
@@ -167,6 +170,9 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     StepSecurity stage = new StepSecurity(cluster, rollout, certificate);
     DesiredState desiredState = DesiredStates.of(stage.forPods());
     StepOutcome stepOutcome = conflict.orElseGet(() -> step(stage, desiredState, observation));
+    if (conflict.isEmpty() && !desiredState.pause()) {
+      stepOutcome = withInitialRestore(stage.forJobs(), observation, stepOutcome);
+    }
     BackupReport backups = scheduledBackups.reconcile(stage.forJobs(), observation, Instant.now());
     stepOutcome =
         stepOutcome.withUnmet(
@@ -186,9 +192,29 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     Optional<ReceiptView> receipt = rests ? lastOperation.last(observation) : Optional.empty();
     KVClusterStatus status =
         StatusView.of(security, desiredState, stepOutcome, receipt, backups, Instant.now());
+    HasConditions.find(status, "Degraded")
+        .filter(found -> found.getReason().equals(Reason.NODE_DOWN.word()))
+        .filter(_ -> observation.observed().cluster().isPresent())
+        .filter(found -> !ConditionMetadata.of(cluster, Instant.now()).before().contains(found))
+        .ifPresent(
+            found ->
+                eventPublisher.publish(cluster, Level.WARNING, "Degraded", found.getMessage()));
     return UpdateControl.patchStatus(
             StatusPatch.of(cluster, KVCluster::new, crd.withKnownFields(status)))
         .rescheduleAfter(nextDelay(stepOutcome));
+  }
+
+  /** The restore goes on beside other steps, and its outcome is shown where there is none. */
+  private StepOutcome withInitialRestore(
+      KVCluster cluster, Observation observation, StepOutcome other) {
+    if (!InitialRestore.isAwaited(cluster, observation) || observation.record().isEmpty()) {
+      return other;
+    }
+    StepOutcome restore =
+        new InitialRestore(client, eventPublisher, cluster, observation.record().get()).advance();
+    return other.phase() == StepOutcome.Phase.IDLE || restore.phase() != StepOutcome.Phase.WAITING
+        ? restore.withUnmet(other.unmet())
+        : other;
   }
 
   /** Reports a failure: otherwise the status of the last successful reconciliation would stay. */

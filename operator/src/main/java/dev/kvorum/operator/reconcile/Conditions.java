@@ -10,7 +10,10 @@ import io.fabric8.kubernetes.api.model.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The five conditions, from an observation and the outcome of its step. {@link SecurityConditions}
@@ -36,12 +39,18 @@ final class Conditions {
   private final ObservedState seen;
   private final StepOutcome stepOutcome;
   private final ConditionMetadata conditionMetadata;
+  private final IntFunction<String> names;
 
+  /**
+   * @param names of the nodes by ordinal, with their places
+   */
   Conditions(
       DesiredState desiredState,
       ObservedState seen,
       StepOutcome stepOutcome,
-      ConditionMetadata conditionMetadata) {
+      ConditionMetadata conditionMetadata,
+      IntFunction<String> names) {
+    this.names = names;
     this.desiredState = desiredState;
     this.seen = seen;
     this.stepOutcome = stepOutcome;
@@ -58,6 +67,20 @@ final class Conditions {
     return conditions;
   }
 
+  /** A cluster that waits for its backup isn't ready, though its nodes are. */
+  static Condition whileRestoring(
+      Condition condition, StepOutcome stepOutcome, ConditionMetadata metadata) {
+    if (!condition.getType().equals("Ready") || !condition.getStatus().equals("True")) {
+      return condition;
+    }
+    boolean hasFailed = stepOutcome.reason().equals(Reason.RESTORE_FAILED.word());
+    return metadata.condition(
+        "Ready",
+        false,
+        (hasFailed ? Reason.RESTORE_FAILED : Reason.RESTORING).word(),
+        "clients get 503 until the backup is restored: " + stepOutcome.message());
+  }
+
   List<Condition> all() {
     List<Condition> conditions = new ArrayList<>();
     conditions.add(ready());
@@ -71,13 +94,29 @@ final class Conditions {
   /** How many of the desired nodes serve. A node that has to leave doesn't count. */
   static long serving(DesiredState desiredState, ObservedState seen) {
     boolean coordinatorHeard = seen.cluster().filter(Cluster::coordinatorHeard).isPresent();
-    return coordinatorHeard ? readyPods(desiredState, seen) : 0;
+    return coordinatorHeard
+        ? IntStream.range(0, desiredState.nodes())
+            .filter(ordinal -> isReady(seen, ordinal) && !isUnreachable(seen, ordinal))
+            .count()
+        : 0;
   }
 
   private static long readyPods(DesiredState desiredState, ObservedState seen) {
-    return seen.pods().headMap(desiredState.nodes()).values().stream()
-        .filter(pod -> pod.running() && pod.ready() && !pod.terminating())
+    return IntStream.range(0, desiredState.nodes())
+        .filter(ordinal -> isReady(seen, ordinal))
         .count();
+  }
+
+  private static boolean isReady(ObservedState seen, int ordinal) {
+    ObservedState.Pod pod = seen.pods().get(ordinal);
+    return pod != null && pod.running() && pod.ready() && !pod.terminating();
+  }
+
+  /** The other nodes notice a lost machine long before Kubernetes does. */
+  private static boolean isUnreachable(ObservedState seen, int ordinal) {
+    return seen.cluster().filter(Cluster::coordinatorHeard).stream()
+        .flatMap(cluster -> cluster.members().stream())
+        .anyMatch(member -> member.ordinal() == ordinal && !member.dead() && !member.reachable());
   }
 
   private Condition ready() {
@@ -92,7 +131,7 @@ final class Conditions {
             ? stepOutcome.reason()
             : "NodesMissing";
     if (!seen.isServingUnknown()) {
-      return condition("Ready", false, reason, nodes + ": " + stepOutcome.message());
+      return condition("Ready", false, reason, nodes + ": " + downOr(stepOutcome.message()));
     }
     long ready = readyPods(desiredState, seen);
     String message =
@@ -101,6 +140,13 @@ final class Conditions {
     return ready < desiredState.nodes()
         ? condition("Ready", false, reason, message)
         : conditionMetadata.unknown("Ready", Reason.UNREACHABLE.word(), message);
+  }
+
+  /** While the others serve, the step may wait for something else than the nodes that are down. */
+  private String downOr(String step) {
+    return serving(desiredState, seen) > 0 && stepOutcome.phase() != StepOutcome.Phase.REFUSED
+        ? missing().orElse(step)
+        : step;
   }
 
   private Condition progressing() {
@@ -123,22 +169,30 @@ final class Conditions {
     return condition(DEGRADED, false, "NodesServe", "no node is missing");
   }
 
+  /** Names all nodes that should serve and don't. */
   private Optional<String> missing() {
-    for (int ordinal = 0; ordinal < seen.statefulSetReplicas().orElse(0); ordinal++) {
-      String name = desiredState.name() + "-" + ordinal;
-      ObservedState.Pod pod = seen.pods().get(ordinal);
-      if (pod == null || !pod.running() || !pod.ready()) {
-        return Optional.of(
-            name + " doesn't serve" + seen.trouble(ordinal).map(why -> ": " + why).orElse(""));
-      }
+    Stream<String> down =
+        IntStream.range(0, seen.statefulSetReplicas().orElse(0))
+            .boxed()
+            .flatMap(ordinal -> trouble(ordinal).map(why -> names.apply(ordinal) + why).stream());
+    Stream<String> dead =
+        seen.cluster().map(Cluster::members).orElse(List.of()).stream()
+            .filter(Member::dead)
+            .map(
+                member ->
+                    "node %s of %s is dead".formatted(member.id(), names.apply(member.ordinal())));
+    return Optional.of(Stream.concat(down, dead).collect(Collectors.joining("; ")))
+        .filter(all -> !all.isEmpty());
+  }
+
+  private Optional<String> trouble(int ordinal) {
+    if (!isReady(seen, ordinal)) {
+      return Optional.of(
+          " doesn't serve" + seen.trouble(ordinal).map(why -> ": " + why).orElse(""));
     }
-    return seen.cluster().map(Cluster::members).orElse(List.of()).stream()
-        .filter(Member::dead)
-        .findFirst()
-        .map(
-            member ->
-                "node %s of %s-%d is dead"
-                    .formatted(member.id(), desiredState.name(), member.ordinal()));
+    return isUnreachable(seen, ordinal)
+        ? Optional.of(" can't be reached by the other nodes")
+        : Optional.empty();
   }
 
   /** False if the step was refused, or if some part of the spec can't be carried out. */

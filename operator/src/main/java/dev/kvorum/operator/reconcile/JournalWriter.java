@@ -34,20 +34,30 @@ final class JournalWriter {
         ordinal.isPresent() ? String.valueOf(ordinal.getAsInt()) : null);
   }
 
+  void initialBackup(ConfigMap record, String id, String source) {
+    annotate(
+        record, Map.of(ObjectNames.BACKUP_ANNOTATION, id, ObjectNames.SOURCE_ANNOTATION, source));
+  }
+
+  void restored(ConfigMap record) {
+    annotate(record, ObjectNames.AWAITS_RESTORE_ANNOTATION, null);
+  }
+
   /**
    * @param value null removes the annotation
    */
   private void annotate(ConfigMap record, String name, @Nullable String value) {
+    annotate(record, Collections.singletonMap(name, value));
+  }
+
+  private void annotate(ConfigMap record, Map<String, String> annotations) {
     var metadata = record.getMetadata();
     String patch =
         Serialization.asJson(
             Map.of(
                 "metadata",
                 Map.of(
-                    "resourceVersion",
-                    metadata.getResourceVersion(),
-                    "annotations",
-                    Collections.singletonMap(name, value))));
+                    "resourceVersion", metadata.getResourceVersion(), "annotations", annotations)));
     client
         .configMaps()
         .inNamespace(metadata.getNamespace())

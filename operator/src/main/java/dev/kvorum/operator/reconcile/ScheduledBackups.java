@@ -71,15 +71,21 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
         .map(KVClusterStatus::backup)
         .orElse(
             new BackupStatus(
-                now.truncatedTo(ChronoUnit.SECONDS).toString(), null, null, null, null, null));
+                now.truncatedTo(ChronoUnit.SECONDS).toString(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null));
   }
 
   private BackupReport keep(
       KVCluster cluster, BackupStatus before, Observation observation, ConditionMetadata metadata) {
     Optional<CronJob> found = new BackupCronJob(client, applier, cluster).read();
-    BackupJobs jobs = BackupJobs.read(client, cluster, BackupHistory.lastVerified(before));
+    BackupJobs jobs = BackupJobs.read(client, cluster, found, BackupHistory.lastVerified(before));
     BackupHistory history = new BackupHistory(before, found, jobs);
-    BackupStatus status = history.status();
+    BackupStatus status = history.status(cluster.getSpec().backup().keep());
     if (!Objects.equals(before.lastVerifiedTime(), status.lastVerifiedTime())) {
       announce(cluster, status, history.warnings());
     }
@@ -103,6 +109,9 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
   private Optional<Step.Refuse> apply(
       KVCluster cluster, BackupHistory history, Observation observation) {
     CronJob wanted = BackupObjects.cronJob(cluster);
+    if (InitialRestore.isAwaited(cluster, observation)) {
+      wanted.getSpec().setSuspend(true);
+    }
     // A CronJob that is resumed starts the run that it has missed at once.
     if (history.cronJob().filter(ScheduledBackups::isSuspended).isPresent()
         && observation
@@ -118,6 +127,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       return refused;
     }
     history.jobs().deleteOutdated(client, wanted);
+    history.jobs().deleteHeld(client);
     BackupUser user = new BackupUser(client, applier, cluster);
     if (JobPod.needsUser(cluster)) {
       return user.apply();

@@ -34,7 +34,8 @@ final class StatusView {
 
   private static final KVClusterStatus NOTHING =
       new KVClusterStatus(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+          null);
 
   private final KVCluster resource;
   private final DesiredState desiredState;
@@ -80,6 +81,7 @@ final class StatusView {
         before.version(),
         before.minStorageSize(),
         before.backup(),
+        before.initialBackup(),
         before.nodes(),
         before.shards(),
         before.operation());
@@ -96,7 +98,11 @@ final class StatusView {
     ObservedState seen = observation.observed();
     ConditionMetadata metadata = ConditionMetadata.of(resource, now);
     List<Condition> conditions =
-        new ArrayList<>(new Conditions(desiredState, seen, stepOutcome, metadata).all());
+        new ArrayList<>(
+            new Conditions(desiredState, seen, stepOutcome, metadata, this::placedName).all());
+    if (InitialRestore.isAwaited(resource, observation)) {
+      conditions.replaceAll(each -> Conditions.whileRestoring(each, stepOutcome, metadata));
+    }
     conditions.add(ComparisonCondition.of(desiredState.name(), observation.cluster(), metadata));
     conditions.addAll(security.all(metadata));
     backups.condition().ifPresent(conditions::add);
@@ -120,6 +126,7 @@ final class StatusView {
             .map(Quantity::toString)
             .orElse(null),
         backups.status().orElse(null),
+        observation.record().flatMap(InitialRestore::backup).orElse(null),
         nodes(),
         shards(),
         operation(stepOutcome, before, receipt, now));
@@ -127,6 +134,25 @@ final class StatusView {
 
   private List<Member> members() {
     return observation.observed().cluster().map(ObservedState.Cluster::members).orElse(List.of());
+  }
+
+  /** A node's name with its machine and zone, as far as they are known. */
+  private String placedName(int ordinal) {
+    Optional<String> machine =
+        Optional.ofNullable(observation.pods().get(ordinal))
+            .map(pod -> pod.getSpec().getNodeName());
+    Optional<String> zone =
+        members().stream()
+            .filter(member -> member.ordinal() == ordinal)
+            .flatMap(
+                member ->
+                    ZoneStatus.zoneOf(member.id(), observation.cluster().orElseThrow()).stream())
+            .findFirst();
+    return desiredState.name()
+        + "-"
+        + ordinal
+        + machine.map(name -> " on " + name).orElse("")
+        + zone.map(name -> " in zone " + name).orElse("");
   }
 
   private String selector() {

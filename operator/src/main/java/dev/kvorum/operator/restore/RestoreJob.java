@@ -92,21 +92,16 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
         .build();
   }
 
-  /**
-   * The author of a KVRestore can name any Secret of the namespace, and must not see it. Kubernetes
-   * would replace {@code $(KEY)} in the URL by a value of the Secret, which an error then shows.
-   */
   private PodTemplateSpec template() {
     var pod = new JobPod(cluster, JobPod.Purpose.RESTORE, target, name(restore));
-    boolean isOwn = restore.getSpec().target() != null;
-    return pod.template(arguments(isOwn ? pod.place().replace("$", "$$") : pod.place()));
+    return pod.template(arguments(pod.in(restore.getSpec().target() != null)));
   }
 
-  private List<String> arguments(String place) {
+  private List<String> arguments(String in) {
     KVRestoreSpec spec = restore.getSpec();
     List<String> arguments = new ArrayList<>(List.of("backup", "restore"));
     arguments.addAll(backupIds(restore));
-    arguments.add("--in=" + place);
+    arguments.add(in);
     arguments.add("--record=" + recordName(restore));
     arguments.add(spec.keyspace() == null ? "--all" : "--keyspace=" + spec.keyspace());
     if (spec.into() != null) {

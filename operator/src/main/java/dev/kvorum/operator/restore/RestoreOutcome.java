@@ -47,6 +47,8 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
       case JobState.Starting _ -> RestoreState.starting(restore);
       case JobState.Stuck(String cause) ->
           RestoreState.running(RestoreState.STUCK, name + " can't start: " + cause);
+      case JobState.Lost(String cause) ->
+          RestoreState.running(RestoreState.RETRYING, name + " is replaced: " + cause);
       // Kubernetes marks a Job as failed a moment after its pod has ended.
       case JobState.Running(Optional<String> failure, Set<Integer> exitCodes)
           when failure.isPresent()

@@ -3,6 +3,7 @@ package dev.kvorum.operator.restore;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.backup.JobReader;
+import dev.kvorum.operator.backup.JobState;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
@@ -129,7 +130,12 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
       boolean hasRun = job.isPresent() || RestorePhase.of(restore) == RestorePhase.RUNNING;
       state = hasRun ? outcome.restored() : outcome.restoredEarlier();
     } else if (job.isPresent()) {
-      state = outcome.of(new JobReader(client).state(job.get()));
+      JobState found = new JobReader(client).state(job.get());
+      if (found instanceof JobState.Lost) {
+        // Kubernetes would wait for the machine. The next Job's run takes over (safety rule B13).
+        client.resource(job.get()).delete();
+      }
+      state = outcome.of(found);
     } else {
       state = new RestoreStart(client).attempt(restore, cluster);
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.restore;
 
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.BackupSpec;
@@ -15,7 +16,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Creates a restore's Job once all that it needs is there: manifests are applied in any order. */
 final class RestoreStart {
@@ -39,8 +39,10 @@ final class RestoreStart {
     Optional<RestoreState> wait =
         new LocationCheck(client)
             .missing(restore.getMetadata().getNamespace(), location.get())
-            .map(why -> RestoreState.waiting("TargetMissing", why))
-            .or(() -> awaitCluster(cluster));
+            .map(why -> RestoreState.waiting("TargetMissing", why));
+    if (wait.isEmpty()) {
+      wait = awaitNodes(cluster, target.info());
+    }
     if (wait.isEmpty()) {
       wait = awaitKeyspaces(cluster, target.keyspaces()).or(() -> awaitUser(job));
     }
@@ -51,9 +53,25 @@ final class RestoreStart {
     return RestoreState.starting(restore);
   }
 
-  private static Optional<RestoreState> awaitCluster(KVCluster cluster) {
-    return awaitReady(
-        "ClusterNotReady", "KVCluster " + cluster.getMetadata().getName(), cluster.getStatus());
+  /** A new keyspace needs a node for each replica. Further nodes may be down. */
+  private static Optional<RestoreState> awaitNodes(KVCluster cluster, ClusterInfo info) {
+    int needed = cluster.getSpec().replicationFactor();
+    long usable =
+        info.nodes().stream()
+            .filter(
+                node ->
+                    info.conductorHeard()
+                        && node.reachable()
+                        && !node.isDead()
+                        && !node.isDraining())
+            .count();
+    return usable >= needed
+        ? Optional.empty()
+        : Optional.of(
+            RestoreState.waiting(
+                "ClusterNotReady",
+                "KVCluster %s is not ready: %d nodes can take replicas, and a new keyspace needs %d"
+                    .formatted(cluster.getMetadata().getName(), usable, needed)));
   }
 
   /**
@@ -91,16 +109,14 @@ final class RestoreStart {
     }
     var resource = client.resource(job.user());
     KVUser user = Optional.ofNullable(resource.get()).orElseGet(resource::create);
-    return awaitReady("UserNotReady", "KVUser " + user.getMetadata().getName(), user.getStatus());
-  }
-
-  private static Optional<RestoreState> awaitReady(
-      String reason, String what, @Nullable HasConditions status) {
-    Optional<Condition> ready = HasConditions.find(status, "Ready");
+    Optional<Condition> ready = HasConditions.find(user.getStatus(), "Ready");
     if (ready.filter(each -> each.getStatus().equals("True")).isPresent()) {
       return Optional.empty();
     }
     String why = ready.map(each -> ": " + each.getMessage()).orElse("");
-    return Optional.of(RestoreState.waiting(reason, what + " is not ready" + why));
+    return Optional.of(
+        RestoreState.waiting(
+            "UserNotReady",
+            "KVUser %s is not ready%s".formatted(user.getMetadata().getName(), why)));
   }
 }

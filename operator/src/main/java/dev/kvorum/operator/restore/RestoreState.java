@@ -1,6 +1,7 @@
 package dev.kvorum.operator.restore;
 
 import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
 import dev.kvorum.operator.api.KVRestoreStatus;
@@ -13,7 +14,7 @@ import java.util.Optional;
 /**
  * The observed state of a restore.
  *
- * @param reason of both conditions, a word
+ * @param reason of all conditions, a word
  * @param record the cluster's; without one, the progress in the status stays as it is
  * @param replace what a refused restore would have to name
  */
@@ -53,12 +54,12 @@ record RestoreState(
 
   /** Whether the resource's status doesn't say this yet. A wait's message may change often. */
   boolean isNewTo(KVRestore restore) {
-    return restore.getStatus() == null
-        || restore.getStatus().conditions().stream()
-            .noneMatch(
-                each ->
-                    each.getReason().equals(reason)
-                        && (!isWarning() || each.getMessage().equals(message)));
+    return HasConditions.find(restore.getStatus(), "Complete")
+        .filter(
+            each ->
+                each.getReason().equals(reason)
+                    && (!isWarning() || each.getMessage().equals(message)))
+        .isEmpty();
   }
 
   KVRestoreStatus asStatusOf(KVRestore restore, Instant now) {
@@ -74,7 +75,11 @@ record RestoreState(
         phase.text(),
         List.of(
             metadata.condition("Complete", phase == RestorePhase.COMPLETED, reason, message),
-            metadata.condition("Failed", phase.isFailure(), reason, message)),
+            metadata.condition("Failed", phase.isFailure(), reason, message),
+            // Helm, Flux and other users of kstatus go by these.
+            metadata.condition("Ready", phase == RestorePhase.COMPLETED, reason, message),
+            metadata.condition("Reconciling", !phase.hasEnded(), reason, message),
+            metadata.condition("Stalled", phase.isFailure(), reason, message)),
         phase == RestorePhase.RUNNING
             ? RestoreJob.name(restore)
             : before.map(KVRestoreStatus::jobName).orElse(null),

@@ -2,6 +2,7 @@ package dev.kvorum.operator.restore;
 
 import dev.kvorum.client.admin.AdminRoute;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.KVCluster;
@@ -25,6 +26,10 @@ record TargetCluster(KVCluster resource, ClusterNodes nodes) {
   Optional<RestoreInfo> recordOf(KVRestore restore) throws IOException {
     return get(AdminRoutes.RESTORES)
         .find(RestoreJob.recordName(restore), RestoreJob.backupIds(restore).getFirst());
+  }
+
+  ClusterInfo info() throws IOException {
+    return get(AdminRoutes.CLUSTER);
   }
 
   List<KeyspaceInfo> keyspaces() throws IOException {

@@ -125,6 +125,13 @@ class CrdTest {
       sizeIntegers(schema.at("/properties/spec"), spec);
       sizeIntegers(schema.at("/properties/status"), status);
       orderColumns((ObjectNode) version, type);
+      if (type == KVRestore.class) { // kstatus takes a resource without a status for done
+        ((ObjectNode) schema.at("/properties/status"))
+            .putObject("default")
+            .put("observedGeneration", -1)
+            .put("phase", "Waiting")
+            .putArray("conditions");
+      }
     }
     return Serialization.jsonMapper().treeToValue(tree, CustomResourceDefinition.class);
   }

@@ -1,7 +1,10 @@
 package dev.kvorum.operator.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.EventListBuilder;
@@ -12,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,25 @@ class JobReaderTest {
         new JobState.Failed("low on memory", Set.of()),
         state(FAILED, "{phase: Failed, message: low on memory}"));
     assertEquals(new JobState.Failed("DeadlineExceeded: too long", Set.of()), state(FAILED));
+  }
+
+  @Test
+  void aJobThatWaitsForAPodOnALostMachineHasItsResultAllTheSame() {
+    String held =
+        "{conditions: [{type: %s, status: 'True', reason: R, message: m, lastTransitionTime: '%s'}]}";
+    Instant longAgo = Instant.parse("2020-01-01T00:00:00Z");
+
+    assertEquals(
+        new JobState.Complete(longAgo, MissingNode.getInstance()),
+        state(held.formatted("SuccessCriteriaMet", longAgo)));
+    assertEquals(
+        new JobState.Failed("R: m", Set.of()), state(held.formatted("FailureTarget", longAgo)));
+    assertTrue(
+        JobReader.isHeld(object("job", held.formatted("FailureTarget", longAgo), Job.class)));
+    assertFalse(
+        JobReader.isHeld(
+            object("job", held.formatted("SuccessCriteriaMet", Instant.now()), Job.class)));
+    assertFalse(JobReader.isHeld(object("job", FAILED, Job.class)));
   }
 
   private static String ended(String members) {

@@ -63,7 +63,10 @@ record LiveRestore(LiveCluster cluster, String name) {
           seen[0] = resource().get();
           return Optional.ofNullable(seen[0].getStatus())
               .filter(status -> status.phase().equals(phase))
-              .filter(status -> status.conditions().getFirst().getReason().equals(reason))
+              .filter(
+                  status ->
+                      status.conditions().stream()
+                          .anyMatch(each -> each.getReason().equals(reason)))
               .isPresent();
         },
         () -> Serialization.asYaml(seen[0]));

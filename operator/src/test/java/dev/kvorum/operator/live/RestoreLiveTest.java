@@ -34,8 +34,10 @@ class RestoreLiveTest {
   void waitsForAllThatItNeedsAndShowsProgressAndResult(LiveCluster cluster, K3s.Server server)
       throws Exception {
     var restore = LiveRestore.create(cluster, "drill", "");
+    assertEquals(-1, restore.status().observedGeneration());
     try (LiveOperator _ = cluster.startOperator()) {
       restore.await("Waiting", "ClusterMissing");
+      assertEquals(List.of("Reconciling"), restore.trueConditions());
       cluster.deafen(true);
       cluster.create(3, STORAGE, "backup: {target: {url: 's3://backups/kv', secretName: s3}}");
       restore.await("Waiting", "ClusterNotReady");
@@ -64,7 +66,7 @@ class RestoreLiveTest {
 
       cluster.nodes().restores().completed("drill", BACKUP);
       restore.await("Completed", "Restored");
-      assertEquals(List.of("Complete"), restore.trueConditions());
+      assertEquals(List.of("Complete", "Ready"), restore.trueConditions());
       JsonNode row =
           TableRequests.of(
                   server,
@@ -125,7 +127,7 @@ class RestoreLiveTest {
           restore::events);
       restore.endPod(1, "{\"error\":\"there is no such backup\",\"advice\":\"\"}");
       assertHas("there is no such backup. No data was changed.", restore.await("Failed", "Failed"));
-      assertEquals(List.of("Failed"), restore.trueConditions());
+      assertEquals(List.of("Failed", "Stalled"), restore.trueConditions());
       cluster.client().resource(restore.jobs().getFirst()).delete();
     }
     try (LiveOperator _ = cluster.startOperator()) {

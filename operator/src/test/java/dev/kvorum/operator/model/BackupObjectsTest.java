@@ -28,7 +28,7 @@ class BackupObjectsTest {
                 + " imagePullSecrets: [one], labels: {team: a}},"
                 + " backup: {imagePullSecrets: [one, two], target: {url: 's3://b'}}");
     PodSpec pod = template.getSpec();
-    assertEquals("db", pod.getTolerations().getFirst().getKey());
+    assertEquals("db", pod.getTolerations().getLast().getKey());
     assertEquals(Map.of("pool", "a"), pod.getNodeSelector());
     assertEquals(
         List.of("two", "one"),

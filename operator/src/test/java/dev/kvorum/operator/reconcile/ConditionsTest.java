@@ -37,9 +37,45 @@ class ConditionsTest {
   void missingNodeIsNamedWithItsTrouble() {
     StepOutcome waits = StepOutcome.waiting(Reason.NODE_DOWN, "kv-2 does not run");
     List<Condition> conditions = conditions(seen(2, true), waits, List.of(), NOON);
-    assertEquals("False NodeDown 2 of 3 nodes serve: kv-2 does not run", text(conditions, "Ready"));
+    assertEquals(
+        "False NodeDown 2 of 3 nodes serve: kv-2 doesn't serve: ErrImagePull",
+        text(conditions, "Ready"));
     assertEquals("True NodeDown kv-2 doesn't serve: ErrImagePull", text(conditions, "Degraded"));
     assertEquals("True NodeDown kv-2 does not run", text(conditions, "Progressing"));
+  }
+
+  @Test
+  void allNodesThatAreDownAreNamedThoughTheStepWaitsForAnotherAndAPodIsStillReady() {
+    ObservedState pods = seen(2, true);
+    var cutOff = new ObservedState.Member("a", 1, false, false, false, 4, 0, true);
+    var cluster =
+        new Cluster(
+            List.of(cutOff),
+            4,
+            3,
+            0,
+            "rocksdb",
+            true,
+            false,
+            Optional.empty(),
+            List.of(),
+            false,
+            List.of());
+    var seen =
+        new ObservedState(
+            pods.journal(),
+            pods.statefulSetReplicas(),
+            pods.volumes(),
+            pods.pods(),
+            Optional.of(cluster));
+
+    List<Condition> conditions =
+        conditions(
+            seen, StepOutcome.waiting(Reason.NODE_DOWN, "kv-0 lacks entries"), List.of(), NOON);
+
+    String down = "kv-1 can't be reached by the other nodes; kv-2 doesn't serve: ErrImagePull";
+    assertEquals("False NodeDown 1 of 3 nodes serve: " + down, text(conditions, "Ready"));
+    assertEquals("True NodeDown " + down, text(conditions, "Degraded"));
   }
 
   @Test
@@ -153,7 +189,13 @@ class ConditionsTest {
 
   private static List<Condition> conditions(
       ObservedState seen, StepOutcome stepOutcome, List<Condition> before, Instant now) {
-    return new Conditions(DESIRED, seen, stepOutcome, new ConditionMetadata(7, before, now)).all();
+    return new Conditions(
+            DESIRED,
+            seen,
+            stepOutcome,
+            new ConditionMetadata(7, before, now),
+            ordinal -> "kv-" + ordinal)
+        .all();
   }
 
   private static ObservedState seen(int serving, boolean coordinatorHeard) {

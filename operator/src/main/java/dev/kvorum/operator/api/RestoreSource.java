@@ -1,0 +1,32 @@
+package dev.kvorum.operator.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+
+/** The backup that a new cluster begins with. Absent members are null. */
+@ValidationRule(
+    value = "self.backup.matches('^(latest|" + KVRestoreSpec.BACKUP_ID + ")$')",
+    message = "restoreFrom.backup must be latest or the id of a backup, as 20261229T020000Z-5f0c")
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record RestoreSource(
+    @JsonPropertyDescription("A backup's id, or latest for the newest verified one.")
+        @Default(RestoreSource.LATEST)
+        @Size(max = 32)
+        String backup,
+    @JsonPropertyDescription(
+            "For latest, if several clusters have backups there: the id of the one that has made it, or its first eight digits.")
+        @Size(min = 8, max = 36)
+        @Pattern("^[0-9a-f][-0-9a-f]*$")
+        String clusterId,
+    @JsonPropertyDescription("Where the backup is; without: spec.backup.target.")
+        BackupLocation target) {
+  public static final String LATEST = "latest";
+
+  public RestoreSource {
+    backup = backup == null ? LATEST : backup;
+  }
+}

@@ -1,0 +1,205 @@
+package dev.kvorum.operator.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.operator.api.BackupLocation;
+import dev.kvorum.operator.api.HasConditions;
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVRestore;
+import dev.kvorum.operator.api.KVRestoreSpec;
+import dev.kvorum.operator.api.KVRestoreStatus;
+import dev.kvorum.operator.api.RestoreSource;
+import dev.kvorum.operator.backup.JobState;
+import dev.kvorum.operator.backup.LatestBackupJob;
+import dev.kvorum.operator.backup.LocationCheck;
+import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.Observation;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.plan.Step;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Carries out {@code spec.restoreFrom} for a cluster that was formed with it: chooses the backup
+ * once, and keeps a KVRestore going until that is restored. The nodes refuse clients until then.
+ */
+final class InitialRestore {
+  /** The reasons of a KVRestore that hasn't ended, but may need a person. */
+  private static final Set<String> TROUBLE = Set.of("Stuck", "Retrying", "TargetMissing");
+
+  private final KubernetesClient client;
+  private final EventPublisher events;
+  private final KVCluster cluster;
+  private final ConfigMap record;
+
+  InitialRestore(
+      KubernetesClient client, EventPublisher events, KVCluster cluster, ConfigMap record) {
+    this.client = client;
+    this.events = events;
+    this.cluster = cluster;
+    this.record = record;
+  }
+
+  /** Whether a cluster refuses clients, or will once it is formed. */
+  static boolean isAwaited(KVCluster cluster, Observation observation) {
+    return observation
+        .record()
+        .map(found -> annotation(found, ObjectNames.AWAITS_RESTORE_ANNOTATION).isPresent())
+        .orElse(cluster.getSpec().restoreFrom() != null);
+  }
+
+  static Optional<String> backup(ConfigMap record) {
+    return annotation(record, ObjectNames.BACKUP_ANNOTATION);
+  }
+
+  private static Optional<String> annotation(ConfigMap record, String name) {
+    return Optional.ofNullable(record.getMetadata().getAnnotations().get(name));
+  }
+
+  /** Takes one step, and returns what the cluster waits for. */
+  StepOutcome advance() {
+    try {
+      return advance(Optional.ofNullable(resource().get()));
+    } catch (KubernetesClientException e) {
+      return ApiErrors.isRefusal(e) ? failure(ApiErrors.message(e)) : waiting(ApiErrors.message(e));
+    }
+  }
+
+  private StepOutcome advance(Optional<KVRestore> restore) {
+    if (restore
+        .filter(found -> !found.hasOwnerReferenceFor(cluster.getMetadata().getUid()))
+        .isPresent()) {
+      return failure("KVRestore %s belongs to something else: delete it".formatted(name()));
+    }
+    if (restore.flatMap(found -> ended(found, "Complete")).isPresent()) {
+      new JournalWriter(client).restored(record);
+      String message = "backup %s is restored".formatted(restore.get().getSpec().backup());
+      return new StepOutcome(StepOutcome.Phase.DONE, "Restored", message);
+    }
+    RestoreSource source = cluster.getSpec().restoreFrom();
+    if (source == null) {
+      return failure(
+          "the cluster was formed with spec.restoreFrom: set it again, or delete the cluster with its volumes and its bootstrap record");
+    }
+    BackupLocation target =
+        Optional.ofNullable(source.target()).orElseGet(() -> cluster.getSpec().backup().target());
+    boolean isChosen =
+        annotation(record, ObjectNames.SOURCE_ANNOTATION).equals(Optional.of(text(source, target)))
+            || restore.filter(InitialRestore::hasRestoredAny).isPresent();
+    Optional<String> backup = backup(record).filter(_ -> isChosen);
+    if (backup.isEmpty()) {
+      restore.ifPresent(_ -> resource().delete());
+      return choose(source, target);
+    }
+    var wanted =
+        new KVRestoreSpec(
+            cluster.getMetadata().getName(), backup.get(), source.target(), null, null, null, null);
+    return restore.map(found -> follow(found, wanted)).orElseGet(() -> create(wanted));
+  }
+
+  /** What the choice of the backup depends on. */
+  private static String text(RestoreSource source, BackupLocation target) {
+    return String.join(
+        " ",
+        Stream.of(source.backup(), source.clusterId(), target.url(), target.claimName())
+            .filter(Objects::nonNull)
+            .toList());
+  }
+
+  private static boolean hasRestoredAny(KVRestore restore) {
+    return Optional.ofNullable(restore.getStatus())
+        .map(KVRestoreStatus::keyspaces)
+        .filter(all -> all.stream().anyMatch(each -> each.phase().equals("restored")))
+        .isPresent();
+  }
+
+  private StepOutcome choose(RestoreSource source, BackupLocation target) {
+    if (!source.backup().equals(RestoreSource.LATEST)) {
+      return keep(source.backup(), text(source, target));
+    }
+    Optional<String> missing =
+        new LocationCheck(client).missing(cluster.getMetadata().getNamespace(), target);
+    if (missing.isPresent()) {
+      return failure(missing.get());
+    }
+    return switch (new LatestBackupJob(client, cluster, target).run()) {
+      case JobState.Complete(_, JsonNode result) when result.has("id") -> {
+        if (result.has("warning")) {
+          events.publish(cluster, Level.WARNING, "NewerBackup", result.path("warning").asText());
+        }
+        yield keep(result.path("id").asText(), text(source, target));
+      }
+      case JobState.Stuck(String cause) ->
+          failure("the latest backup can't be looked for: " + cause);
+      case JobState.Failed(String cause, _) ->
+          failure(cause.replace("Name the id of one", "Set restoreFrom.clusterId to one"));
+      default -> waiting("a Job looks for the latest backup");
+    };
+  }
+
+  private StepOutcome keep(String backup, String source) {
+    new JournalWriter(client).initialBackup(record, backup, source);
+    return new StepOutcome(
+        StepOutcome.Phase.DONE, "BackupChosen", "the cluster begins with backup " + backup);
+  }
+
+  private StepOutcome create(KVRestoreSpec wanted) {
+    var restore = new KVRestore();
+    restore.setMetadata(ObjectNames.owned(cluster, name()));
+    restore.setSpec(wanted);
+    client.resource(restore).create();
+    return waiting("KVRestore %s starts".formatted(name()));
+  }
+
+  /** The cluster's record lets the next KVRestore go on where this one has stopped. */
+  private StepOutcome follow(KVRestore restore, KVRestoreSpec wanted) {
+    Optional<Condition> failed = ended(restore, "Failed");
+    boolean isDue =
+        failed
+            .map(found -> Instant.parse(found.getLastTransitionTime()).plus(LatestBackupJob.PAUSE))
+            .filter(Instant.now()::isAfter)
+            .isPresent();
+    if (isDue || !restore.getSpec().equals(wanted)) {
+      resource().delete();
+    }
+    Optional<Condition> state = HasConditions.find(restore.getStatus(), "Complete");
+    String message =
+        "KVRestore %s: %s".formatted(name(), state.map(Condition::getMessage).orElse("it starts"));
+    return failed.isPresent()
+            || state.filter(found -> TROUBLE.contains(found.getReason())).isPresent()
+        ? failure(message.replaceFirst(" To try again, .*", ""))
+        : waiting(message);
+  }
+
+  private static Optional<Condition> ended(KVRestore restore, String type) {
+    return HasConditions.find(restore.getStatus(), type)
+        .filter(found -> found.getStatus().equals("True"));
+  }
+
+  private static StepOutcome waiting(String message) {
+    return StepOutcome.waiting(Reason.RESTORING, message);
+  }
+
+  private static StepOutcome failure(String message) {
+    return StepOutcome.refused(new Step.Refuse(Reason.RESTORE_FAILED, message));
+  }
+
+  private String name() {
+    return ObjectNames.initialRestore(cluster.getMetadata().getName());
+  }
+
+  private Resource<KVRestore> resource() {
+    return client
+        .resources(KVRestore.class)
+        .inNamespace(cluster.getMetadata().getNamespace())
+        .withName(name());
+  }
+}

@@ -78,6 +78,11 @@ class AnnouncedTest {
     }
 
     @Override
+    public Set<String> ending() {
+      return Set.of();
+    }
+
+    @Override
     public boolean isBack(Node killed, AdminApi admin) {
       throw new AssertionError("no node was killed");
     }

@@ -7,6 +7,7 @@ import dev.kvorum.chaos.run.Target;
 import dev.kvorum.chaos.schedule.GracePeriod;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The pods of a {@code KVCluster}. */
 public final class KubernetesTarget implements Target {
@@ -143,6 +145,16 @@ public final class KubernetesTarget implements Target {
           }
           return nodes;
         });
+  }
+
+  /** A deleted pod serves on during its preStop sleep, and is gone once its node has ended. */
+  @Override
+  public Set<String> ending() throws IOException {
+    return pods().stream()
+        .map(Pod::getMetadata)
+        .filter(pod -> pod.getDeletionTimestamp() != null)
+        .map(ObjectMeta::getName)
+        .collect(Collectors.toSet());
   }
 
   /** The operator's current step, such as {@code scale} or {@code joining}. */

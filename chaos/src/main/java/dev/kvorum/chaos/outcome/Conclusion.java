@@ -58,7 +58,7 @@ public record Conclusion(Exit exit, String why) {
   private static List<String> lacking(RunRecord run, long successesMin) {
     var lacking = new ArrayList<String>();
     if (run.kills() == 0) {
-      lacking.add("nothing was killed");
+      lacking.add(whyNoKillCounts(run));
     }
     long successes =
         run.transactions()
@@ -78,5 +78,14 @@ public record Conclusion(Exit exit, String why) {
       lacking.add("the cluster did not come back: not all keys could be read in the end");
     }
     return lacking;
+  }
+
+  private static String whyNoKillCounts(RunRecord run) {
+    for (StrikeResult strike : run.strikes()) {
+      if (strike.result() instanceof StrikeResult.Unmet unmet) {
+        return "the clients met no kill: " + unmet.why();
+      }
+    }
+    return "nothing was killed";
   }
 }

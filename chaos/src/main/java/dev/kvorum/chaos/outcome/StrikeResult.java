@@ -20,6 +20,9 @@ public record StrikeResult(Strike strike, long atNanos, Result result) {
    */
   public record Killed(List<String> nodes, List<String> during) implements Result {}
 
+  /** Nodes were told to end, but the clients didn't run on without them. It counts as missed. */
+  public record Unmet(Killed kill, String why) implements Result {}
+
   /** No node was killed. */
   public record Missed(String why) implements Result {}
 
@@ -33,6 +36,8 @@ public record StrikeResult(Strike strike, long atNanos, Result result) {
           "killed "
               + String.join(", ", nodes)
               + (during.isEmpty() ? "" : " during " + String.join(", ", during));
+      case Unmet(Killed kill, String why) ->
+          "missed: told " + String.join(", ", kill.nodes()) + " to end, but " + why;
       case Missed(String why) -> "missed: " + why;
     };
   }

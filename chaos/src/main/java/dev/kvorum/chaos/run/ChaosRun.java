@@ -18,7 +18,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** One run from its schedule to its report. */
 public final class ChaosRun {
@@ -77,8 +76,7 @@ public final class ChaosRun {
     traffic.start();
     out.println("the store answers, its clients begin");
     List<StrikeResult> deeds = carryOutStrikes(schedule, admin, begun);
-    long end = begun + settings.plan().duration().toNanos();
-    TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
+    deeds = new Aftermath(target, settings, Timer.SYSTEM).await(deeds, begun);
     long ended = System.nanoTime();
     traffic.stop();
     Optional<Duration> comeback = traffic.readAll(settings.comeback());

@@ -55,6 +55,7 @@ public final class Processes implements Target {
   private final Commands commands;
   private final ConcurrentMap<String, Thread> starting = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, String> failures = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, ProcessHandle> signalled = new ConcurrentHashMap<>();
 
   /**
    * @param nodes admin ports by name
@@ -100,6 +101,13 @@ public final class Processes implements Target {
         starting.get(node.name()).start();
       }
     }
+  }
+
+  /** Only SIGTERM takes time: a command that kills has done its work when it returns. */
+  @Override
+  public Set<String> ending() {
+    signalled.values().removeIf(process -> !process.isAlive());
+    return Set.copyOf(signalled.keySet());
   }
 
   @Override
@@ -153,12 +161,13 @@ public final class Processes implements Target {
   private void signal(String node, GracePeriod gracePeriod) throws IOException {
     ProcessHandle process =
         process(node).orElseThrow(() -> new IOException(node + " does not run"));
-    boolean done =
-        gracePeriod.equals(new GracePeriod.Seconds(0))
-            ? process.destroyForcibly()
-            : process.destroy();
+    boolean isForced = gracePeriod.equals(new GracePeriod.Seconds(0));
+    boolean done = isForced ? process.destroyForcibly() : process.destroy();
     if (!done) {
       throw new IOException(node + ", process " + process.pid() + ", can't be killed");
+    }
+    if (!isForced) {
+      signalled.put(node, process);
     }
   }
 

@@ -27,6 +27,9 @@ public interface Target extends AutoCloseable {
   /** Tells all of them to end, one right after the other, and waits for none. */
   void kill(List<Node> nodes, GracePeriod gracePeriod) throws IOException;
 
+  /** The names of the nodes that were told to end and still run, so that they may still serve. */
+  Set<String> ending() throws IOException;
+
   /** Whether a node that was killed is ready again, or is no longer part of the cluster. */
   boolean isBack(Node killed, AdminApi admin) throws IOException;
 

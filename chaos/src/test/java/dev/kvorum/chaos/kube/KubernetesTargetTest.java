@@ -104,6 +104,18 @@ class KubernetesTargetTest {
     assertEquals(List.of(), cluster.nodes());
   }
 
+  @Test
+  void aDeletedPodIsEndingUntilItIsGone() throws IOException {
+    var pod = client.pods().inNamespace(HERE).withName("demo-0");
+    pod.edit(it -> new PodBuilder(it).editMetadata().withFinalizers("a/b").endMetadata().build());
+    assertEquals(Set.of(), cluster.ending());
+    cluster.kill(List.of(node("demo-0", "10.0.0.1")), new GracePeriod.Own());
+    assertEquals(Set.of("demo-0"), cluster.ending());
+    pod.edit(
+        it -> new PodBuilder(it).editMetadata().withFinalizers(List.of()).endMetadata().build());
+    assertEquals(Set.of(), cluster.ending());
+  }
+
   private String deletion() throws InterruptedException {
     while (true) {
       var request = server.takeRequest();

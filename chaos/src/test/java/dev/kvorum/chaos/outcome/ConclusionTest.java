@@ -58,6 +58,20 @@ class ConclusionTest {
   }
 
   @Test
+  void aRunWhoseClientsMetNoKillProvesNothing() {
+    var unmet =
+        new StrikeResult.Unmet(
+            new StrikeResult.Killed(List.of("kv-1"), List.of()),
+            "it came when the load had to end");
+    assertEquals(
+        new Conclusion(
+            Exit.PROVED_NOTHING, "the clients met no kill: it came when the load had to end"),
+        judge(Runs.of(GOOD, CAME_BACK, MISSED, unmet)));
+    assertEquals(Exit.LINEARIZABLE, judge(Runs.of(GOOD, CAME_BACK, KILLED, unmet)).exit());
+    assertEquals(Exit.VIOLATED, judge(Runs.of(STALE, CAME_BACK, unmet)).exit());
+  }
+
+  @Test
   void fewAnswersProveNothing() {
     RunRecord run = Runs.of(GOOD, CAME_BACK, KILLED);
     assertEquals(

@@ -12,11 +12,15 @@ final class Loads {
   private Loads() {}
 
   static Load with(ClusterCredentials credentials) {
+    return with(credentials, 1);
+  }
+
+  static Load with(ClusterCredentials credentials, int perSecond) {
     return new Load(
         List.of(URI.create("http://127.0.0.1:8080")),
         1,
         1,
-        1,
+        perSecond,
         Duration.ofSeconds(1),
         Load.Naming.NEVER,
         "chaos/",

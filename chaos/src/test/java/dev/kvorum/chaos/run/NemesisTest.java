@@ -145,6 +145,11 @@ class NemesisTest {
     }
 
     @Override
+    public Set<String> ending() {
+      return Set.of();
+    }
+
+    @Override
     public boolean isBack(Node killed, AdminApi admin) {
       return timer.seconds() >= backAtSecond;
     }

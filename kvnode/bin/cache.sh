@@ -30,11 +30,14 @@ esac
 
 can_write() { (umask 077 && mkdir -p "$1") 2>/dev/null && [ -w "$1" ]; }
 
-# It takes half a minute. With an installation only a 'kv local' that starts nodes does that: a client, or a node that is needed, may
-# start where nothing outlives it, and would make one each time.
+# It takes half a minute, so only a command that starts nodes does it, and a client never waits. In an installation 'kv serve' doesn't
+# either: a node that is needed may start where nothing outlives it, and would make one each time.
 may_take_time() {
-  [ "$program" = "$home" ] || return 0
-  [ "${1:-}" = local ] || return 1
+  case ${1:-} in
+    local) ;;
+    serve) [ "$program" != "$home" ] || return 1 ;;
+    *) return 1 ;;
+  esac
   case " $* " in *' -h '* | *' --help '* | *' stop '* | *' status '* | *' kill '* | *' pause '* | *' resume '*) return 1 ;; esac
 }
 

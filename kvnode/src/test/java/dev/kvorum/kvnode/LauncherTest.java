@@ -213,6 +213,27 @@ class LauncherTest {
   }
 
   @Test
+  void inACheckoutOnlyCommandsThatStartNodesMakeACache() throws Exception {
+    Files.createFile(home.resolve("pom.xml"));
+    Files.copy(Path.of("bin/build.sh"), home.resolve("bin/build.sh"));
+    Files.move(installation("built"), home.resolve("target"));
+    for (String command :
+        List.of("get a", "status", "console", "--help", "serve --help", "local status")) {
+      assertEquals("", kv(command.split(" ")).err(), command);
+    }
+    assertEquals(0, trainingRuns());
+    kv("serve");
+    assertEquals(1, trainingRuns());
+    assertTrue(kv("get", "a").out().contains("<-XX:AOTCache=" + home.resolve("target")));
+
+    await(() -> Files.writeString(home.resolve("target/kvnode.jar"), "new"));
+    assertFalse(kv("get", "a").out().contains("AOTCache"), "one of another build");
+    assertEquals(1, trainingRuns());
+    kv("local");
+    assertEquals(2, trainingRuns());
+  }
+
+  @Test
   void cachesOfDeletedInstallationsAreDeleted() throws Exception {
     kv("local");
     Path old = home;

@@ -1,12 +1,15 @@
-# The chaos job. From a checkout, with any builder:
-#   mvn -pl chaos -DskipTests package && podman build -t docker.io/kvorum/chaos:$(.ci/version) chaos
-FROM eclipse-temurin:25-jre AS program
+# The chaos job. kvnode/bin/images builds it from the jars that Maven has packaged.
+
+# The tag names the distribution too: without it, it moves to newer ones, with other tools.
+ARG BASE_IMAGE=eclipse-temurin:25-jre-noble
+
+FROM $BASE_IMAGE AS program
 WORKDIR /opt/kvorum
 COPY target/lib lib/
 COPY target/chaos.jar ./
 RUN chmod -R a+rX,go-w . # whatever the umask that it was built with
 
-FROM eclipse-temurin:25-jre
+FROM $BASE_IMAGE
 
 # Histories of ten minutes are judged in 768 MiB, three quarters of the pod's limit, which leaves 256 for the rest of the process.
 ENV JAVA_TOOL_OPTIONS="-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=75 -XX:+ExitOnOutOfMemoryError -Djdk.virtualThreadScheduler.parallelism=2"

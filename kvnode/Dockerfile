@@ -1,6 +1,9 @@
-# The node and its command line client. From a checkout, with any builder, for this machine's processor or another (--platform linux/arm64):
-#   mvn -DskipTests package && podman build -t docker.io/kvorum/kvnode:$(.ci/version) kvnode
-FROM eclipse-temurin:25-jre AS program
+# The node and its command line client. kvnode/bin/images builds it from the jars that Maven has packaged.
+
+# The tag names the distribution too: without it, it moves to newer ones, with other tools.
+ARG BASE_IMAGE=eclipse-temurin:25-jre-noble
+
+FROM $BASE_IMAGE AS program
 WORKDIR /opt/kvorum
 # Without the jars that have something for every platform, but for what of them is needed (.dockerignore).
 COPY target/lib/*.jar target/image/lib/*.jar lib/
@@ -13,7 +16,7 @@ RUN case $(uname -m) in aarch64) processor=-aarch64 ;; *) processor=64 ;; esac \
  && java -cp /tmp/image-tools.jar dev.kvorum.kvnode.image.NativeLibraryStripper "lib/librocksdbjni-linux$processor.so" \
  && chmod -R a+rX,go-w .
 
-FROM eclipse-temurin:25-jre
+FROM $BASE_IMAGE
 
 # "No space left on device" has to come in the words that the node knows.
 ENV LC_ALL=C.UTF-8

@@ -1,12 +1,15 @@
-# The operator. From a checkout, with any builder:
-#   mvn -pl operator -am -DskipTests package && podman build -t docker.io/kvorum/operator:$(.ci/version) operator
-FROM eclipse-temurin:25-jre AS program
+# The operator. kvnode/bin/images builds it from the jars that Maven has packaged.
+
+# The tag names the distribution too: without it, it moves to newer ones, with other tools.
+ARG BASE_IMAGE=eclipse-temurin:25-jre-noble
+
+FROM $BASE_IMAGE AS program
 WORKDIR /opt/kvorum
 COPY target/lib lib/
 COPY target/operator.jar ./
 RUN chmod -R a+rX,go-w . # independent of the umask of the build
 
-FROM eclipse-temurin:25-jre
+FROM $BASE_IMAGE
 
 # A small heap with the serial collector, since the operator holds only a few hundred objects. Metaspace and code are the rest of its memory.
 # A quarter of the container's limit is 64 MB by default. Both percentages are set, since the JVM uses the second one with little memory.

@@ -57,6 +57,36 @@ class AgreementTest {
   }
 
   @Test
+  void allImagesAreBuiltOnOneBaseThatNamesItsDistribution() throws IOException {
+    for (String file :
+        List.of(
+            "kvnode/Dockerfile",
+            "kvnode/Dockerfile.backup",
+            "operator/Dockerfile",
+            "chaos/Dockerfile")) {
+      String text = Yaml.text(file);
+      assertTrue(text.contains("\nARG BASE_IMAGE=eclipse-temurin:25-jre-noble\n"), file);
+      assertEquals(
+          List.of(), text.lines().filter(line -> line.matches("FROM [^$].*")).toList(), file);
+    }
+  }
+
+  @Test
+  void theReadmeNeedsFiveCommandsBeforeItsFirstPutOnKubernetes() throws IOException {
+    String readme = Yaml.text("README.md");
+    String section = readme.substring(readme.indexOf("\n## On Kubernetes\n"));
+    List<String> commands =
+        Pattern.compile("(?s)```sh\n(.*?)```")
+            .matcher(section)
+            .results()
+            .flatMap(block -> block.group(1).lines())
+            .filter(line -> !line.startsWith("microk8s enable "))
+            .takeWhile(line -> !line.contains(" -X PUT "))
+            .toList();
+    assertTrue(commands.size() <= 5, commands::toString);
+  }
+
+  @Test
   void operatorNodesAndChartAreOfTheBuildsVersion() throws IOException {
     String version = version();
     assertTrue(

@@ -373,6 +373,19 @@
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
+        <plugin>
+          <!-- The SBOM of a release. Only .ci/release calls it. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType>
+            <outputFormat>json</outputFormat>
+            <!-- Annotations for the compiler. The libraries for S3 are listed with their own module. -->
+            <includeProvidedScope>false</includeProvidedScope>
+            <skipAttach>true</skipAttach>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

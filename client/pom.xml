@@ -11,6 +11,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- When the jars of sources and javadoc are made. -->
+    <documentation.phase>verify</documentation.phase>
   </properties>
 
   <dependencies>
@@ -78,7 +80,7 @@
         <version>3.3.1</version>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -98,7 +100,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -107,4 +109,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For .ci/release, which stops at "package". -->
+      <id>release</id>
+      <properties>
+        <documentation.phase>package</documentation.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -78,7 +78,7 @@ class AnnouncedTest {
     }
 
     @Override
-    public Set<String> ending() {
+    public Set<String> ending(AdminApi admin) {
       return Set.of();
     }
 

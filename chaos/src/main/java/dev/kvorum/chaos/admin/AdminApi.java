@@ -56,6 +56,15 @@ public final class AdminApi implements AutoCloseable {
     }
   }
 
+  /** {@code curl http://HOST:9080/health/live}. */
+  public boolean isLive(URI admin) {
+    try {
+      return send("GET", admin, "/health/live", TIMEOUT).statusCode() == 200;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Such a node isn't ready, but votes, replicates and serves. */
   public boolean isWarmingUp(URI admin) {
     try {

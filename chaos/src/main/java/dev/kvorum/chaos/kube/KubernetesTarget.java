@@ -7,7 +7,6 @@ import dev.kvorum.chaos.run.Target;
 import dev.kvorum.chaos.schedule.GracePeriod;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** The pods of a {@code KVCluster}. */
 public final class KubernetesTarget implements Target {
@@ -59,6 +57,7 @@ public final class KubernetesTarget implements Target {
   private final String namespace;
   private final String name;
   private final boolean hasTls;
+  private List<Node> killedLast = List.of();
 
   KubernetesTarget(KubernetesClient client, String namespace, String name) {
     this(client, namespace, name, ClusterCredentials.NONE);
@@ -134,6 +133,7 @@ public final class KubernetesTarget implements Target {
 
   @Override
   public void kill(List<Node> nodes, GracePeriod gracePeriod) throws IOException {
+    killedLast = List.copyOf(nodes);
     asked(
         () -> {
           for (Node node : nodes) {
@@ -147,14 +147,30 @@ public final class KubernetesTarget implements Target {
         });
   }
 
-  /** A deleted pod serves on during its preStop sleep, and is gone once its node has ended. */
+  /**
+   * A deleted pod serves on during its preStop sleep. One without grace is gone from the API at
+   * once, but its node runs until the kubelet has killed it, so the last kill's addresses are asked
+   * too.
+   */
   @Override
-  public Set<String> ending() throws IOException {
-    return pods().stream()
-        .map(Pod::getMetadata)
-        .filter(pod -> pod.getDeletionTimestamp() != null)
-        .map(ObjectMeta::getName)
-        .collect(Collectors.toSet());
+  public Set<String> ending(AdminApi admin) throws IOException {
+    List<Pod> pods = pods();
+    var ending = new TreeSet<String>();
+    for (Pod pod : pods) {
+      if (pod.getMetadata().getDeletionTimestamp() != null) {
+        ending.add(pod.getMetadata().getName());
+      }
+    }
+    List<URI> reused =
+        pods.stream().filter(KubernetesTarget::runs).map(pod -> node(pod).admin()).toList();
+    for (Node killed : killedLast) {
+      if (!ending.contains(killed.name())
+          && !reused.contains(killed.admin())
+          && admin.isLive(killed.admin())) {
+        ending.add(killed.name());
+      }
+    }
+    return ending;
   }
 
   /** The operator's current step, such as {@code scale} or {@code joining}. */

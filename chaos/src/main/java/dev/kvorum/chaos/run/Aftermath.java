@@ -1,5 +1,6 @@
 package dev.kvorum.chaos.run;
 
+import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.outcome.StrikeResult;
 import dev.kvorum.chaos.outcome.StrikeResult.Killed;
 import dev.kvorum.chaos.outcome.StrikeResult.Unmet;
@@ -16,9 +17,7 @@ import java.util.TreeSet;
  */
 final class Aftermath {
 
-  /**
-   * Covers an election, and the two seconds that a kubelet may take to kill a pod without grace.
-   */
+  /** Covers an election, and requests after it. */
   private static final Duration EXPOSURE_MAX = Duration.ofSeconds(5);
 
   /** A pod's grace period. */
@@ -27,13 +26,15 @@ final class Aftermath {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final Target target;
+  private final AdminApi admin;
   private final Timer timer;
   private final long durationNanos;
   private final long exposureNanos;
   private final long longestNanos;
 
-  Aftermath(Target target, Settings settings, Timer timer) {
+  Aftermath(Target target, AdminApi admin, Settings settings, Timer timer) {
     this.target = target;
+    this.admin = admin;
     this.timer = timer;
     durationNanos = settings.plan().duration().toNanos();
     exposureNanos = Math.min(EXPOSURE_MAX.toNanos(), durationNanos / 4);
@@ -71,7 +72,7 @@ final class Aftermath {
     var running = new TreeSet<>(killed);
     while (true) {
       try {
-        running.retainAll(target.ending());
+        running.retainAll(target.ending(admin));
       } catch (IOException e) {
         // nothing was seen, so it is asked again
       }

@@ -76,7 +76,7 @@ public final class ChaosRun {
     traffic.start();
     out.println("the store answers, its clients begin");
     List<StrikeResult> deeds = carryOutStrikes(schedule, admin, begun);
-    deeds = new Aftermath(target, settings, Timer.SYSTEM).await(deeds, begun);
+    deeds = new Aftermath(target, admin, settings, Timer.SYSTEM).await(deeds, begun);
     long ended = System.nanoTime();
     traffic.stop();
     Optional<Duration> comeback = traffic.readAll(settings.comeback());

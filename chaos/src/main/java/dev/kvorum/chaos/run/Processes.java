@@ -105,7 +105,7 @@ public final class Processes implements Target {
 
   /** Only SIGTERM takes time: a command that kills has done its work when it returns. */
   @Override
-  public Set<String> ending() {
+  public Set<String> ending(AdminApi admin) {
     signalled.values().removeIf(process -> !process.isAlive());
     return Set.copyOf(signalled.keySet());
   }

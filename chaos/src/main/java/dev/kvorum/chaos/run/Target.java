@@ -28,7 +28,7 @@ public interface Target extends AutoCloseable {
   void kill(List<Node> nodes, GracePeriod gracePeriod) throws IOException;
 
   /** The names of the nodes that were told to end and still run, so that they may still serve. */
-  Set<String> ending() throws IOException;
+  Set<String> ending(AdminApi admin) throws IOException;
 
   /** Whether a node that was killed is ready again, or is no longer part of the cluster. */
   boolean isBack(Node killed, AdminApi admin) throws IOException;

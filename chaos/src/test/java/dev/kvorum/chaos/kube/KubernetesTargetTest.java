@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.chaos.outcome.Conclusion;
@@ -21,10 +22,13 @@ import io.fabric8.kubernetes.client.dsl.base.CustomResourceDefinitionContext;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,15 +109,33 @@ class KubernetesTargetTest {
   }
 
   @Test
-  void aDeletedPodIsEndingUntilItIsGone() throws IOException {
+  void aDeletedPodIsEndingUntilItIsGoneAndItsNodeIsSilent() throws IOException {
+    var live = new AtomicBoolean();
+    var port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    port.createContext(
+        "/health/live",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(live.get() ? 200 : 503, -1);
+          }
+        });
+    port.start();
     var pod = client.pods().inNamespace(HERE).withName("demo-0");
     pod.edit(it -> new PodBuilder(it).editMetadata().withFinalizers("a/b").endMetadata().build());
-    assertEquals(Set.of(), cluster.ending());
-    cluster.kill(List.of(node("demo-0", "10.0.0.1")), new GracePeriod.Own());
-    assertEquals(Set.of("demo-0"), cluster.ending());
-    pod.edit(
-        it -> new PodBuilder(it).editMetadata().withFinalizers(List.of()).endMetadata().build());
-    assertEquals(Set.of(), cluster.ending());
+    try (var admin = new AdminApi(ClusterCredentials.NONE)) {
+      assertEquals(Set.of(), cluster.ending(admin));
+      var node = new Node("demo-0", URI.create("http://127.0.0.1:" + port.getAddress().getPort()));
+      cluster.kill(List.of(node), new GracePeriod.Own());
+      assertEquals(Set.of("demo-0"), cluster.ending(admin), "its pod terminates");
+      pod.edit(
+          it -> new PodBuilder(it).editMetadata().withFinalizers(List.of()).endMetadata().build());
+      live.set(true);
+      assertEquals(Set.of("demo-0"), cluster.ending(admin), "its pod is gone, but it answers");
+      live.set(false);
+      assertEquals(Set.of(), cluster.ending(admin));
+    } finally {
+      port.stop(0);
+    }
   }
 
   private String deletion() throws InterruptedException {

@@ -118,14 +118,16 @@ class AftermathTest {
             0,
             Duration.ZERO,
             Path.of("unused"));
-    return new Aftermath(new EndingNode(), settings, timer)
-        .await(strikes, 0).stream().map(StrikeResult::description).toList();
+    try (var admin = new AdminApi(ClusterCredentials.NONE)) {
+      return new Aftermath(new EndingNode(), admin, settings, timer)
+          .await(strikes, 0).stream().map(StrikeResult::description).toList();
+    }
   }
 
   private final class EndingNode implements Target {
 
     @Override
-    public Set<String> ending() throws IOException {
+    public Set<String> ending(AdminApi admin) throws IOException {
       if (timer.seconds() < answersFromSecond) {
         throw new IOException("no answer");
       }

@@ -145,7 +145,7 @@ class NemesisTest {
     }
 
     @Override
-    public Set<String> ending() {
+    public Set<String> ending(AdminApi admin) {
       return Set.of();
     }
 

@@ -97,6 +97,25 @@
 
   <profiles>
     <profile>
+      <!-- The SBOM lists dependencies, and not what is unpacked above. An optional one reaches no other module. -->
+      <id>release</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>lit-html</artifactId>
+          <version>${lit-html.version}</version>
+          <scope>runtime</scope>
+          <optional>true</optional>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>test-modules</id>
       <activation>
         <property>

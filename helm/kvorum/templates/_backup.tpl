@@ -34,10 +34,12 @@
   {{- end }}
 {{- end }}
 {{- /* Helm 3 lets the API server drop a field that the CRD lacks, and never sends it again. */}}
-{{- if and .Values.cluster.enabled (not .Values.crd.install) (include "kvorum.cluster.spec" . | fromYaml).backup }}
-  {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kvclusters.kvorum.dev" | dig "spec" "versions" list) }}
-    {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "backup" "" .) }}
-      {{- fail "\n\nthe installed CRD of KVCluster has no spec.backup, and crd.install is false: apply manifests/00-*.yaml first" }}
+{{- if and .Values.cluster.enabled (not .Values.crd.install) }}
+  {{- range $field, $value := pick (include "kvorum.cluster.spec" . | fromYaml) "backup" "restoreFrom" }}
+    {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kvclusters.kvorum.dev" | dig "spec" "versions" list) }}
+      {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "" .) }}
+        {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
+      {{- end }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -86,7 +86,7 @@ public final class Main implements Callable<Integer> {
     var start =
         new OperatorStart(() -> operatorSetup.operator(client, new NodeAdminClient(), metrics));
     try {
-      HealthServer.start(port, start::isLive, () -> true, metrics);
+      HealthServer.start(port, start::isLive, start::isReady, metrics);
     } catch (IOException e) {
       throw new CommandLine.ExecutionException(
           new CommandLine(this), "port " + port + " can't be used: " + e.getMessage(), e);

@@ -55,6 +55,27 @@ public final class OperatorStart {
         .allMatch(OperatorStart::isRunning);
   }
 
+  /**
+   * Whether it has read the clusters of some namespace. Without their CRD or its role it hasn't.
+   */
+  public boolean isReady() {
+    return started.isPresent()
+        && started.flatMap(each -> each.getRegisteredController("kvcluster")).stream()
+            .flatMap(
+                controller ->
+                    controller
+                        .getControllerHealthInfo()
+                        .informerEventSourceHealthIndicators()
+                        .values()
+                        .stream())
+            .allMatch(OperatorStart::hasSynced);
+  }
+
+  private static boolean hasSynced(InformerWrappingEventSourceHealthIndicator<?> source) {
+    return source.informerHealthIndicators().values().stream()
+        .anyMatch(InformerHealthIndicator::hasSynced);
+  }
+
   private static boolean isRunning(InformerWrappingEventSourceHealthIndicator<?> source) {
     return source.informerHealthIndicators().values().stream()
         .allMatch(InformerHealthIndicator::isRunning);

@@ -8,10 +8,13 @@ import dev.kvorum.operator.backup.BackupHistory;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.util.Optional;
 
 /** The condition {@code BackedUp} of a cluster whose {@code spec.backup} can be carried out. */
 record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetadata metadata) {
+  private static final String MISSED = "BackupMissed";
 
   /**
    * @param missing an object of the target that doesn't exist
@@ -24,14 +27,7 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
             () ->
                 Optional.ofNullable(status.lastFailure()).map(why -> failure("BackupFailed", why)))
         .or(this::suspended)
-        .or(
-            () ->
-                history
-                    .jobs()
-                    .missedRun()
-                    .map(
-                        why ->
-                            failure("BackupMissed", "a scheduled backup has not started: " + why)))
+        .or(this::missed)
         .or(() -> elsewhere(status))
         .orElseGet(
             () ->
@@ -45,6 +41,36 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
         .formatted(
             status.lastVerifiedId() == null ? "a backup" : "backup " + status.lastVerifiedId(),
             status.lastVerifiedTime());
+  }
+
+  /** It stays while the Job before runs, though Kubernetes drops its Event after an hour. */
+  private Optional<Condition> missed() {
+    String lastRun =
+        history
+            .cronJob()
+            .map(CronJob::getStatus)
+            .map(CronJobStatus::getLastScheduleTime)
+            .orElse("");
+    return history
+        .jobs()
+        .missedRun()
+        .map(why -> "a scheduled backup has not started: " + why)
+        .or(
+            () ->
+                metadata.before().stream()
+                    .filter(
+                        _ -> history.cronJob().filter(BackupCondition::hasActiveJob).isPresent())
+                    .filter(
+                        each ->
+                            each.getReason().equals(MISSED)
+                                && each.getLastTransitionTime().compareTo(lastRun) > 0)
+                    .map(Condition::getMessage)
+                    .findFirst())
+        .map(message -> failure(MISSED, message));
+  }
+
+  private static boolean hasActiveJob(CronJob cronJob) {
+    return cronJob.getStatus() != null && !cronJob.getStatus().getActive().isEmpty();
   }
 
   private Optional<Condition> suspended() {

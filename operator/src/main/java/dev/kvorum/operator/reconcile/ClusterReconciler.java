@@ -71,6 +71,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private static final Duration IDLE = Duration.ofSeconds(15);
 
   private final KubernetesClient client;
+  private final NodeAdminClient admin;
   private final Observer observer;
   private final ServerSideApply serverSideApply;
   private final OptionalObjects optionalObjects;
@@ -93,6 +94,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       KubernetesClient client, NodeAdminClient admin, String identity, OperatorMetrics metrics) {
     ExpansionRefusals refusals = new ExpansionRefusals(System::nanoTime);
     this.client = client;
+    this.admin = admin;
     this.observer = new Observer(client, admin, refusals);
     this.serverSideApply = new ServerSideApply(client);
     this.optionalObjects =
@@ -207,11 +209,14 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   /** The restore goes on beside other steps, and its outcome is shown where there is none. */
   private StepOutcome withInitialRestore(
       KVCluster cluster, Observation observation, StepOutcome other) {
-    if (!InitialRestore.isAwaited(cluster, observation) || observation.record().isEmpty()) {
+    if (!InitialRestore.isAwaited(cluster, observation)
+        || observation.record().isEmpty()
+        || observation.contact().isEmpty()) {
       return other;
     }
     StepOutcome restore =
-        new InitialRestore(client, eventPublisher, cluster, observation.record().get()).advance();
+        new InitialRestore(client, admin, eventPublisher, cluster, observation.record().get())
+            .advance(observation.contact().get());
     return other.phase() == StepOutcome.Phase.IDLE || restore.phase() != StepOutcome.Phase.WAITING
         ? restore.withUnmet(other.unmet())
         : other;

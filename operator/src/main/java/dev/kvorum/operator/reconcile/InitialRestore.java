@@ -1,17 +1,22 @@
 package dev.kvorum.operator.reconcile;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.client.admin.RestoreList;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec;
-import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.RestoreSource;
 import dev.kvorum.operator.backup.JobState;
 import dev.kvorum.operator.backup.LatestBackupJob;
 import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.ObjectNames;
+import dev.kvorum.operator.observe.AdminEndpoint;
+import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
@@ -20,7 +25,9 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,13 +42,21 @@ final class InitialRestore {
   /** The reasons of a KVRestore that hasn't ended, but may need a person. */
   private static final Set<String> TROUBLE = Set.of("Stuck", "Retrying", "TargetMissing");
 
+  private static final Duration STUCK_MAX = Duration.ofMinutes(5);
+
   private final KubernetesClient client;
+  private final NodeAdminClient admin;
   private final EventPublisher events;
   private final KVCluster cluster;
   private final ConfigMap record;
 
   InitialRestore(
-      KubernetesClient client, EventPublisher events, KVCluster cluster, ConfigMap record) {
+      KubernetesClient client,
+      NodeAdminClient admin,
+      EventPublisher events,
+      KVCluster cluster,
+      ConfigMap record) {
+    this.admin = admin;
     this.client = client;
     this.events = events;
     this.cluster = cluster;
@@ -53,7 +68,7 @@ final class InitialRestore {
     return observation
         .record()
         .map(found -> annotation(found, ObjectNames.AWAITS_RESTORE_ANNOTATION).isPresent())
-        .orElse(cluster.getSpec().restoreFrom() != null);
+        .orElse(cluster.getSpec().restoreFrom() != null && observation.cluster().isEmpty());
   }
 
   static Optional<String> backup(ConfigMap record) {
@@ -65,15 +80,30 @@ final class InitialRestore {
   }
 
   /** Takes one step, and returns what the cluster waits for. */
-  StepOutcome advance() {
+  StepOutcome advance(AdminEndpoint node) {
     try {
-      return advance(Optional.ofNullable(resource().get()));
+      return advance(Optional.ofNullable(resource().get()), begunBackup(node));
+    } catch (IOException e) {
+      return waiting("the cluster's restores can't be read: " + e.getMessage());
     } catch (KubernetesClientException e) {
       return ApiErrors.isRefusal(e) ? failure(ApiErrors.message(e)) : waiting(ApiErrors.message(e));
     }
   }
 
-  private StepOutcome advance(Optional<KVRestore> restore) {
+  /** The backup of which the cluster has a keyspace. No other one can follow it. */
+  private Optional<String> begunBackup(AdminEndpoint node) throws IOException {
+    AdminResponse<RestoreList> answer = admin.send(node, AdminRoutes.RESTORES.of());
+    if (!answer.isSuccess()) {
+      throw new IOException(answer.why());
+    }
+    return answer.value().restores().stream()
+        .filter(each -> each.name().equals(name()))
+        .filter(each -> each.keyspaces().stream().anyMatch(part -> part.phase().equals("restored")))
+        .map(RestoreInfo::backup)
+        .findFirst();
+  }
+
+  private StepOutcome advance(Optional<KVRestore> restore, Optional<String> begun) {
     if (restore
         .filter(found -> !found.hasOwnerReferenceFor(cluster.getMetadata().getUid()))
         .isPresent()) {
@@ -91,9 +121,12 @@ final class InitialRestore {
     }
     BackupLocation target =
         Optional.ofNullable(source.target()).orElseGet(() -> cluster.getSpec().backup().target());
+    if (begun.isPresent() && !begun.equals(backup(record))) {
+      return keep(begun.get(), text(source, target));
+    }
     boolean isChosen =
         annotation(record, ObjectNames.SOURCE_ANNOTATION).equals(Optional.of(text(source, target)))
-            || restore.filter(InitialRestore::hasRestoredAny).isPresent();
+            || begun.isPresent();
     Optional<String> backup = backup(record).filter(_ -> isChosen);
     if (backup.isEmpty()) {
       restore.ifPresent(_ -> resource().delete());
@@ -112,13 +145,6 @@ final class InitialRestore {
         Stream.of(source.backup(), source.clusterId(), target.url(), target.claimName())
             .filter(Objects::nonNull)
             .toList());
-  }
-
-  private static boolean hasRestoredAny(KVRestore restore) {
-    return Optional.ofNullable(restore.getStatus())
-        .map(KVRestoreStatus::keyspaces)
-        .filter(all -> all.stream().anyMatch(each -> each.phase().equals("restored")))
-        .isPresent();
   }
 
   private StepOutcome choose(RestoreSource source, BackupLocation target) {
@@ -167,10 +193,16 @@ final class InitialRestore {
             .map(found -> Instant.parse(found.getLastTransitionTime()).plus(LatestBackupJob.PAUSE))
             .filter(Instant.now()::isAfter)
             .isPresent();
-    if (isDue || !restore.getSpec().equals(wanted)) {
+    Optional<Condition> state = HasConditions.find(restore.getStatus(), "Complete");
+    // Its Job doesn't follow the cluster's spec, whose image or resources may be corrected by now.
+    boolean isStuck =
+        state.filter(found -> found.getReason().equals("Stuck")).isPresent()
+            && Instant.parse(restore.getMetadata().getCreationTimestamp())
+                .plus(STUCK_MAX)
+                .isBefore(Instant.now());
+    if (isDue || isStuck || !restore.getSpec().equals(wanted)) {
       resource().delete();
     }
-    Optional<Condition> state = HasConditions.find(restore.getStatus(), "Complete");
     String message =
         "KVRestore %s: %s".formatted(name(), state.map(Condition::getMessage).orElse("it starts"));
     return failed.isPresent()

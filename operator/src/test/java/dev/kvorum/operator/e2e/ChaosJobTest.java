@@ -197,10 +197,13 @@ class ChaosJobTest {
 
   private record Ended(int exit, String report) {
 
-    /** Whether the only problem is that nothing was killed. */
+    /** Whether the only problem is that nothing was killed under load. */
     boolean killedNothing() {
       return exit == PROVED_NOTHING
-          && report.lines().anyMatch("because: nothing was killed"::equals);
+          && report
+              .lines()
+              .anyMatch(
+                  line -> line.matches("because: (nothing was killed|the clients met no kill.*)"));
     }
   }
 

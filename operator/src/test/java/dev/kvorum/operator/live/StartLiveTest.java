@@ -60,6 +60,7 @@ class StartLiveTest {
       Operator operator = started.get(2, TimeUnit.MINUTES);
       try {
         assertTrue(start.isLive());
+        assertFalse(start.isReady());
         cluster.create(3);
         var restore = LiveRestore.create(cluster, "drill", "");
         cluster.client().resource(rights).create();
@@ -67,7 +68,7 @@ class StartLiveTest {
         Eventually.that(
             "the cluster has its StatefulSet", () -> cluster.set() != null, cluster::status);
         restore.await("Waiting", "ClusterNotReady");
-        assertTrue(start.isLive());
+        Eventually.that("it is ready", start::isReady, cluster::status);
       } finally {
         operator.stop();
       }

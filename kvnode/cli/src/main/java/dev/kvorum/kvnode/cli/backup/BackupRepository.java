@@ -102,7 +102,10 @@ final class BackupRepository implements AutoCloseable {
                             + (clusterPrefix.isEmpty() ? "" : " of cluster " + clusterPrefix),
                         ""));
     if (found.readableManifest().filter(Manifest::isSalvage).isPresent()) {
-      checkOneSalvage();
+      throw CommandFailedException.usage(
+          "the latest backup, %s, is of a salvaged disk, which may lack writes"
+              .formatted(found.name().id()),
+          "Name the id of a backup.");
     }
     return found;
   }

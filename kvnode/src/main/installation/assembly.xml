@@ -11,6 +11,7 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>kv</include>
+        <include>kubectl-kv</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
@@ -20,6 +21,7 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>cache.sh</include>
+        <include>plugin/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

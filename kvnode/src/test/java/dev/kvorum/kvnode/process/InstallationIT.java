@@ -115,6 +115,8 @@ class InstallationIT {
     kv("bench", "put", "--duration=1s", "--connections=1");
     kv("serve", "--help");
     kv("--version");
+    String plugin = kv.resolveSibling("kubectl-kv").toString();
+    assertTrue(run(as(List.of(plugin, "--help")), work).contains("Usage: kubectl kv"));
     kv("local", "pause", "2");
     kv("local", "resume", "2");
     kv("local", "status");

@@ -21,7 +21,15 @@ import picocli.CommandLine;
 class AgreementTest {
 
   private static final List<String> READ =
-      List.of("README.md", "docs", "helm", "manifests", "rbac", ".ci", "kvnode/Dockerfile.backup");
+      List.of(
+          "README.md",
+          "docs",
+          "helm",
+          "manifests",
+          "rbac",
+          ".ci",
+          "kvnode/Dockerfile.backup",
+          "kvnode/bin");
 
   private static final Pattern IMAGE =
       Pattern.compile("kvorum/(?:kvnode|operator|chaos|backup):(\\d[\\w.-]*\\w)");

@@ -1,0 +1,122 @@
+# Separates the plugin's own options from the verb and the words for kv.
+
+kubectl=(kubectl) # with namespace, context and kubeconfig
+cluster='' pod='' verb=''
+
+# The words for kv, and the role of each: "option", "operand", "end" for --, or for an option's value the option's name.
+words=() roles=()
+
+# Every other long option of kv takes a value, which may look like an option of the plugin.
+switches=' --abort --all --count --dry-run --explain --filled --force --help --if-absent --json --keys-only --lost --no-open --no-quoting
+  --no-wait --none --quoting --replace --reverse --snapshot --watch --yes '
+
+parse_arguments() {
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --) add_word end --; shift; break ;;
+      -n | --namespace | --context | --kubeconfig | --cluster | --pod) own_option "$1" "${2:-}"; shift ;;
+      -n=* | --namespace=* | --context=* | --kubeconfig=* | --cluster=* | --pod=*) own_option "${1%%=*}" "${1#*=}" ;;
+      -n?*) own_option -n "${1#-n}" ;;
+      -V | --version) if [ -z "$verb" ]; then verb=--version; else add_word option "$1"; fi ;;
+      -h | --*=* | -o?*) add_word option "$1" ;;
+      -o | --*)
+        add_word option "$1"
+        if [[ $switches != *" $1"[[:space:]]* ]] && [ $# -gt 1 ]; then add_word "$1" "$2"; shift; fi
+        ;;
+      *) if [ -z "$verb" ]; then verb=$1; else add_word operand "$1"; fi ;;
+    esac
+    shift
+  done
+  while [ $# -gt 0 ]; do add_word operand "$1"; shift; done
+}
+
+add_word() {
+  roles[${#roles[@]}]=$1
+  words[${#words[@]}]=$2
+}
+
+# An unset variable must not lead to another cluster.
+own_option() {
+  [ -n "$2" ] || fail 2 "$1 needs a value"
+  case $1 in
+    --cluster) check_name "$1" "$2"; cluster=$2 ;;
+    --pod) check_name "$1" "$2"; pod=$2 ;;
+    -n) kubectl+=("--namespace=$2") ;;
+    *) kubectl+=("$1=$2") ;;
+  esac
+}
+
+check_name() {
+  case $2 in '' | [.-]* | *[!a-z0-9.-]*) fail 2 "$1 can't be '$2'" 'A name has lower-case letters, digits, dashes and dots.' ;; esac
+}
+
+# has OPTION...: whether one of them is given.
+has() {
+  local i name
+  for ((i = 0; i < ${#words[@]}; i++)); do
+    for name in "$@"; do
+      if [ "${roles[i]}" = option ]; then
+        case ${words[i]} in "$name" | "$name"=*) return 0 ;; -o?*) [ "$name" != -o ] || return 0 ;; esac
+      fi
+    done
+  done
+  return 1
+}
+
+# take OPTION...: removes the option of these names from the words, and sets $value. Fails if it isn't given.
+take() {
+  local i name count=0 all=(${words[@]+"${words[@]}"}) all_roles=(${roles[@]+"${roles[@]}"})
+  words=() roles=() value=''
+  for ((i = 0; i < ${#all[@]}; i++)); do
+    for name in "$@"; do
+      case ${all_roles[i]}:${all[i]} in
+        "$name":*) value=${all[i]}; continue 2 ;;
+        option:"$name") ;;
+        option:"$name"=*) value=${all[i]#*=} ;;
+        option:-o?*) [ "$name" = -o ] || continue; value=${all[i]#-o} ;;
+        *) continue ;;
+      esac
+      count=$((count + 1))
+      continue 2
+    done
+    add_word "${all_roles[i]}" "${all[i]}"
+  done
+  [ $count -le 1 ] || fail 2 "$1 is given more than once"
+  [ $count = 1 ] || return 1
+  [ -n "$value" ] || fail 2 "$1 needs a value"
+}
+
+# Puts an option before all words, and so before --.
+prepend_option() {
+  words=("$1" ${words[@]+"${words[@]}"})
+  roles=(option ${roles[@]+"${roles[@]}"})
+}
+
+# Prints the index in $words of the operand with this number, which counts from 0. Fails if there is none.
+operand_index() {
+  local i left=$1
+  for ((i = 0; i < ${#words[@]}; i++)); do
+    if [ "${roles[i]}" = operand ] && [ $((left--)) = 0 ]; then echo $i; return; fi
+  done
+  return 1
+}
+
+operand() {
+  local at
+  at=$(operand_index "$1") && printf '%s\n' "${words[at]}"
+}
+
+# refuse_words_except WORD...: for the verbs that the plugin carries out itself, after they have taken their options.
+refuse_words_except() {
+  local word
+  for word in ${words[@]+"${words[@]}"}; do
+    [[ " $* " == *" $word "* ]] || fail 2 "$verb takes no '$word'" "'kubectl kv $verb --help' lists its options."
+  done
+}
+
+# They would be addresses as the pod sees them, and would be shown the node's certificate.
+refuse_addresses() {
+  if has --endpoints --admin; then
+    fail 2 '--endpoints and --admin are not for the plugin' 'Choose with --context, -n, --cluster and --pod, or use kv itself.'
+  fi
+}

@@ -1,0 +1,192 @@
+# kubectl kv backup list: a pod of the backup image reads the target. It needs no cluster, operator or CRD.
+
+backup_usage() {
+  cat <<'USAGE'
+Usage: kubectl kv backup list [--in=URL | --claim=NAME] [--secret=NAME] [--json] [OPTION...]
+Show the backups, the oldest first. A short-lived pod in the namespace reads them.
+Without --in and --claim: those in the cluster's spec.backup.target.
+      --in=URL                 s3://bucket/prefix.
+      --claim=NAME             A PersistentVolumeClaim, whose folder backups has them.
+      --secret=NAME            A Secret with the variables for S3, and KV_BACKUP_KEY.
+      --ca-config-map=NAME     A ConfigMap with the store's private CA as ca.crt.
+      --service-account=NAME   In place of access keys: a ServiceAccount with an IAM role.
+      --image=IMAGE            Default: that of the cluster's backups, or of this version.
+      --pull-secret=NAME       A Secret for the image's registry.
+      --run-as=ID              The user who has written to the claim, or "platform" to leave the
+                                 choice to OpenShift. Default: that of the cluster, or 65532.
+      --json                   Print JSON.
+
+Examples:
+  kubectl kv backup list
+  kubectl kv backup list --in s3://backups/demo --secret demo-backup
+  kubectl kv backup list --claim demo-backups
+USAGE
+}
+
+default_image=docker.io/kvorum/backup:0.4.0
+listing_seconds_max=600
+listing_pod=
+
+backup() {
+  local url='' claim='' secret='' ca='' account='' image='' pull_policy=''
+  local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
+  if has -h --help; then backup_usage; return; fi
+  refuse_all_but_list
+  if take --in; then url=$value; fi
+  if take --claim; then check_name --claim "$value"; claim=$value; fi
+  [ -z "$url" ] || [ -z "$claim" ] || fail 2 '--in and --claim exclude each other'
+  case $url in '' | s3://?*) ;; *) fail 2 "a pod can't read $url" "--in takes s3://bucket/prefix. For a volume use --claim, and for a folder of this machine 'kv backup list'." ;; esac
+  begin
+  if [ -z "$url$claim" ]; then read_target; fi
+  if [ -n "$cluster" ]; then read_pod_settings; fi
+  take_pod_options
+  refuse_words_except list --json
+  list_in_pod
+}
+
+refuse_all_but_list() {
+  case $(operand 0) in
+    list) ! has --key-file || fail 2 "a pod can't read --key-file" 'Put the key into a Secret as KV_BACKUP_KEY, and name that with --secret.' ;;
+    create) fail 2 'a backup is made by a Job' 'Set spec.backup, and run: kubectl create job NAME --from=cronjob/CLUSTER-backup' ;;
+    restore) fail 2 'a backup is restored by a Job' 'Apply a KVRestore: docs/operate/kubernetes-restore.md' ;;
+    salvage) fail 2 'a volume is salvaged by a Job' 'See docs/operate/kubernetes-restore.md#salvage-volumes' ;;
+    cat | verify) fail 2 "the plugin has no 'backup $(operand 0)'" "Use 'kv backup $(operand 0)' on this machine: it needs no cluster." ;;
+    *) fail 2 "the plugin has only 'backup list'" "'kubectl kv backup --help' says more." ;;
+  esac
+}
+
+read_target() {
+  local fields at=.spec.backup.target advice='Name the place of the backups: --in s3://bucket/prefix --secret NAME, or --claim NAME'
+  find_cluster "$advice"
+  fields=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" \
+    -o "jsonpath={$at.claimName}|{$at.secretName}|{$at.caConfigMap}|{$at.serviceAccountName}|{$at.url}") ||
+    fail 3 "the KVCluster $cluster can't be read" "$advice"
+  IFS='|' read -r claim secret ca account url <<<"$fields"
+  [ -n "$url$claim" ] || fail 2 "$cluster has no spec.backup" "$advice"
+}
+
+# The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
+read_pod_settings() {
+  local at=.spec.jobTemplate.spec.template.spec field template='' name
+  for field in 'containers[0].image' 'containers[0].imagePullPolicy' securityContext imagePullSecrets tolerations nodeSelector affinity; do
+    template+="{$at.$field}{\"\\n\"}"
+  done
+  variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}') ||
+    fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
+  "${kubectl[@]}" get cronjob "$cluster-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
+  for name in image pull_policy context pull_secrets tolerations node_selector affinity; do IFS= read -r "${name?}"; done <"$work/settings"
+}
+
+take_pod_options() {
+  if take --secret; then check_name --secret "$value"; secret=$value; fi
+  if take --ca-config-map; then check_name --ca-config-map "$value"; ca=$value; fi
+  if take --service-account; then check_name --service-account "$value"; account=$value; fi
+  if take --pull-secret; then check_name --pull-secret "$value"; pull_secrets="[{name: $(quoted "$value")}]"; fi
+  if take --image; then image=$value; fi
+  if take --run-as || [ -z "$context" ]; then
+    case ${value:=65532} in
+      platform) context= ;;
+      0* | *[!0-9]*) fail 2 "--run-as can't be $value" 'It is a number above 0, or "platform".' ;;
+      *) context="runAsUser: $value, runAsGroup: $value, " ;;
+    esac
+    context="{${context}runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}"
+  fi
+}
+
+list_in_pod() {
+  local code
+  if [ -n "$claim" ] && "${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1 >/dev/null | grep NotFound >/dev/null; then
+    fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-restore.md"
+  fi
+  listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
+  pod_manifest | "${kubectl[@]}" create -f - >/dev/null || fail 3 "the pod that lists backups can't be created"
+  await_listing
+  "${kubectl[@]}" logs "$listing_pod" -c backup || fail 3 "the list can't be read from the pod's log"
+  "${kubectl[@]}" get pod "$listing_pod" -o "jsonpath={$listing_state.terminated.message}" >&2
+  [ "$code" -le 20 ] || fail 3 "the pod that lists backups ended with $code"
+  return "$code"
+}
+
+listing_state='.status.containerStatuses[?(@.name=="backup")].state'
+
+# Sets $code.
+await_listing() {
+  local fields phase reason message since=$SECONDS is_noted=''
+  while true; do
+    fields=$("${kubectl[@]}" get pod "$listing_pod" \
+      -o "jsonpath={$listing_state.terminated.exitCode}|{.status.phase}|{$listing_state.waiting.reason}|{$listing_state.waiting.message}") ||
+      fail 3 "the pod $listing_pod can't be read"
+    IFS='|' read -r code phase reason message <<<"$fields"
+    [ -z "$code" ] || return 0
+    case $reason in
+      *Image*) fail 3 "the image can't be pulled: $message" '--image names another one, and --pull-secret a Secret for its registry.' ;;
+      *Error) fail 3 "the pod that lists backups can't start: $message" ;;
+    esac
+    if [ "$phase" = Failed ] || [ $((SECONDS - since)) -ge $listing_seconds_max ]; then
+      listing_events
+      fail 3 'the pod that lists backups has not come to an end'
+    fi
+    if [ -z "$is_noted" ] && [ $((SECONDS - since)) -ge 30 ]; then
+      is_noted=yes
+      echo "Still waiting for the pod $listing_pod:" >&2
+      listing_events
+    fi
+    sleep 1
+  done
+}
+
+listing_events() { "${kubectl[@]}" get events --field-selector "involvedObject.name=$listing_pod" >&2; }
+
+delete_listing_pod() {
+  if [ -n "$listing_pod" ]; then "${kubectl[@]}" delete pod "$listing_pod" --ignore-not-found --wait=false --grace-period=1 >/dev/null; fi
+}
+
+# It meets the restricted Pod Security standard. A pod's log mixes both outputs, so errors go to its termination message.
+pod_manifest() {
+  local json='' sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
+  env=${env%]}
+  if has --json; then json=', --json'; fi
+  if [ -n "$secret" ]; then sources="{secretRef: {name: $(quoted "$secret")}}"; fi
+  if [ -n "$ca" ]; then
+    env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"
+    mounts+=', {name: store-ca, mountPath: /store-ca}'
+    volumes+=", {name: store-ca, configMap: {name: $(quoted "$ca"), optional: true}}"
+  fi
+  if [ -n "$claim" ]; then
+    mounts+=', {name: data, mountPath: /data, readOnly: true}'
+    volumes+=", {name: data, persistentVolumeClaim: {claimName: $(quoted "$claim"), readOnly: true}}"
+  fi
+  cat <<END
+apiVersion: v1
+kind: Pod
+metadata:
+  name: $listing_pod
+  labels: {app.kubernetes.io/name: kvorum-backup-list}
+spec:
+  restartPolicy: Never
+  activeDeadlineSeconds: $listing_seconds_max
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  serviceAccountName: $(quoted "$account")
+  securityContext: $context
+  imagePullSecrets: ${pull_secrets:-[]}
+  tolerations: ${tolerations:-[]}
+  nodeSelector: ${node_selector:-null}
+  affinity: ${affinity:-null}
+  containers:
+  - name: backup
+    image: $(quoted "${image:-$default_image}")
+    imagePullPolicy: ${pull_policy:-IfNotPresent}
+    command: [sh, -c, 'exec kv "\$@" 2>/dev/termination-log', kv]
+    args: [backup, list, --in, $(quoted "${url:-/data/backups}")$json]
+    env: [$env]
+    envFrom: [$sources]
+    resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+    securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+    volumeMounts: [$mounts]
+  volumes: [$volumes]
+END
+}
+
+# As a string of YAML, on one line.
+quoted() { printf "'%s'" "$(printf '%s\n' "$1" | sed "s/'/''/g" | tr -d '\r\n')"; }

@@ -1,0 +1,254 @@
+package dev.kvorum.kvnode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/kubectl-kv}, with scripts in place of kubectl and of kv in the pod. */
+@Timeout(120)
+class KubectlPluginTest {
+
+  private static final Path PLUGIN = Path.of("bin/kubectl-kv").toAbsolutePath();
+  private static final Path STUBS = Path.of("src/test/resources/plugin").toAbsolutePath();
+  private static final String BINARY = "a\0\r\nb";
+
+  @TempDir Path stub;
+  @TempDir Path home;
+
+  private final Map<String, String> environment = new HashMap<>();
+
+  private record Ended(int code, String out, String err) {}
+
+  @BeforeEach
+  void prepare() throws IOException {
+    Files.createDirectory(stub.resolve("pod"));
+    Files.createDirectory(stub.resolve("tmp"));
+    Files.createSymbolicLink(stub.resolve("link"), PLUGIN);
+    Files.writeString(stub.resolve("stdin"), BINARY);
+  }
+
+  @AfterEach
+  void noFileIsLeft() throws IOException {
+    Files.delete(stub.resolve("link")); // else JUnit warns of it
+    assertEquals(List.of(), names(stub.resolve("pod")));
+    assertEquals(List.of(), names(stub.resolve("tmp")));
+  }
+
+  @Test
+  void ownOptionsGoToKubectlAndAllOtherWordsToKv() throws Exception {
+    run("--context", "c", "scan", "--prefix", "-n", "--json", "-nshop", "", "$(a) *\n", "--", "-n");
+    assertEquals(
+        List.of("scan", "--prefix", "-n", "--json", "", "$(a) *\n", "--", "-n"), arguments());
+    assertTrue(noted("calls").contains("--context=c --namespace=shop exec -i demo-2 -c kvnode"));
+  }
+
+  @Test
+  void itKnowsEveryVerbAndSwitchOfKv() throws Exception {
+    String reference = Files.readString(Path.of("../docs/reference/kv.md"));
+    String main = Files.readString(PLUGIN);
+    String parser = Files.readString(PLUGIN.resolveSibling("plugin/arguments.sh"));
+    var usages = Pattern.compile("Usage: kv ([a-z]+)(.*(?:\n {8,}.*)*)").matcher(reference);
+    for (var usage : usages.results().toList()) {
+      String verb = usage.group(1);
+      assertTrue(Pattern.compile(" " + verb + "( \\||\\))").matcher(main).find(), verb);
+      if (!List.of("local", "serve", "lock", "backup").contains(verb)) {
+        Pattern.compile("[\\[( ](--[a-z-]+)[]) ]")
+            .matcher(usage.group(2))
+            .results()
+            .map(found -> found.group(1))
+            .forEach(name -> assertTrue(parser.matches("(?s).* " + name + "\\s.*"), name));
+      }
+    }
+  }
+
+  @Test
+  void exitCodeAndOutputAreThoseOfKv() throws Exception {
+    assertEquals(new Ended(0, BINARY, ""), run("get", "k"));
+    environment.put("CODE", "1");
+    assertEquals(new Ended(1, BINARY, ""), run("get", "k"));
+  }
+
+  @Test
+  void failureOfKubectlIsNoMissingKey() throws Exception {
+    environment.put("FAULT", "forbidden");
+    assertFails(3, "pods/exec", "put", "k", "v");
+    environment.put("FAULT", "lost");
+    assertFails(3, "connection", "get", "k");
+    assertFails(4, "may have been changed", "put", "k", "v");
+  }
+
+  @Test
+  void valueComesFromInputOrALocalFile() throws Exception {
+    run("put", "@key");
+    assertEquals(BINARY, noted("input"));
+    Files.writeString(home.resolve("a file"), "content");
+    run("put", "--ttl", "1m", "--key64=YQ==", "@a file");
+    assertEquals(List.of("put", "--ttl", "1m", "--key64=YQ==", "-"), arguments());
+    assertEquals("content", noted("input"));
+    run("put", "k", "text");
+    assertEquals("", noted("input"));
+    run("atomic", "a file");
+    assertEquals("content", noted("input"));
+  }
+
+  @Test
+  void halfAValueNeverReachesKv() throws Exception {
+    environment.put("FAULT", "cut");
+    assertFails(3, "nothing was written", "put", "k", "-");
+    assertFalse(Files.exists(stub.resolve("arguments")));
+  }
+
+  @Test
+  void importReadsALocalFileAndAddsToLocalRejects() throws Exception {
+    Files.writeString(home.resolve("users.csv"), "rows");
+    Files.writeString(home.resolve("left"), "old\n");
+    environment.put("CODE", "3");
+    assertEquals(
+        new Ended(3, "1 others are in left\n", ""),
+        run("import", "./users.csv", "--rejects", "left"));
+    assertEquals("rows", noted("input"));
+    assertEquals("old\nbad\n", Files.readString(home.resolve("left")));
+  }
+
+  @Test
+  void exportReplacesALocalFileOnlyIfForcedAndComplete() throws Exception {
+    Path file = home.resolve("all.CSV");
+    assertEquals(0, run("export", "-oall.CSV").code());
+    assertEquals(List.of("export", "--format=csv"), arguments());
+    assertEquals(BINARY, Files.readString(file));
+
+    Files.writeString(file, "old");
+    assertFails(2, "--force", "export", "--output=all.CSV");
+    environment.put("CODE", "3");
+    assertEquals(3, run("export", "-o", "all.CSV", "--force").code());
+    assertEquals("old", Files.readString(file));
+    assertEquals(List.of("all.CSV"), names(home));
+  }
+
+  @Test
+  void questionGetsItsAnswer() throws Exception {
+    Files.writeString(stub.resolve("stdin"), "orders\n");
+    assertEquals(new Ended(0, "", "Sure? "), run("keyspaces", "drop", "orders"));
+    assertEquals("orders\n", noted("input"));
+  }
+
+  @Test
+  void statusAsksAllNodes() throws Exception {
+    assertEquals(
+        "https://10.0.0.1:9443,https://10.0.0.2:9443,https://[fd00::3]:9443\n",
+        run("status").out());
+  }
+
+  @Test
+  void whatCannotBeLocalIsRefusedWithAdvice() throws Exception {
+    assertFails(2, "kv lock", "lock", "name", "--", "true");
+    assertFails(2, "KVCluster", "serve");
+    assertFails(2, "KVRestore", "backup", "restore", "latest");
+    assertFails(2, "--claim", "backup", "list", "--in", "/backups");
+    assertFails(2, "--secret", "backup", "list", "--claim=c", "--key-file=key");
+    assertFails(2, "--pod", "get", "k", "--endpoints=http://127.0.0.1:1");
+    assertFails(2, "--help", "gte");
+    assertFails(2, "needs a value", "get", "k", "-n", "");
+    assertFalse(Files.exists(stub.resolve("calls")));
+    assertFails(2, "on this machine", "put", "k", "@missing");
+  }
+
+  @Test
+  void oneOfSeveralClustersMustBeNamed() throws Exception {
+    environment.put("CLUSTERS", "demo other");
+    assertFails(2, "--cluster demo", "get", "k");
+    assertEquals(0, run("get", "k", "--cluster", "demo").code());
+    environment.put("CLUSTERS", "");
+    assertFails(3, "-n", "get", "k");
+  }
+
+  @Test
+  void consoleEndsWithAllItsProcesses() throws Exception {
+    Process console = command("console").start();
+    try (var out = console.inputReader(UTF_8)) {
+      assertEquals("http://127.0.0.1:4321/console/#secret=s", out.readLine());
+      List<ProcessHandle> started = console.descendants().toList();
+      assertTrue(console.toHandle().destroy());
+      assertEquals(143, console.waitFor());
+      assertEquals(List.of(), started.stream().filter(ProcessHandle::isAlive).toList());
+    } finally {
+      console.destroy();
+    }
+  }
+
+  @Test
+  void reportHidesWhatMayBeACredential() throws Exception {
+    String report = run("report", "-o", "-").out();
+    assertFalse(report.contains("hidden"), report);
+    for (String shown : List.of("journal", "name", "host", "image", "setting", "log")) {
+      assertTrue(report.contains("shown-" + shown), shown + " in " + report);
+    }
+    assertFalse(noted("calls").matches("(?si).*(secret|configmap).*"));
+  }
+
+  @Test
+  void podThatListsBackupsIsDeletedAlsoIfItCannotStart() throws Exception {
+    assertEquals(
+        new Ended(0, "the list\n", ""), run("backup", "list", "--in=s3://b/it's", "--secret=s3"));
+    assertTrue(noted("manifest").contains("[backup, list, --in, 's3://b/it''s']"));
+    assertTrue(noted("manifest").contains("{secretRef: {name: 's3'}}"));
+    Files.delete(stub.resolve("calls"));
+    environment.put("POD_STATE", "|Pending|CreateContainerConfigError|secret not found");
+    assertFails(3, "secret not found", "backup", "list", "--claim=c", "--secret=none");
+    assertTrue(noted("calls").contains("delete pod kvorum-backup-list-"));
+  }
+
+  private void assertFails(int code, String message, String... words) throws Exception {
+    Ended ended = run(words);
+    assertEquals(code, ended.code(), ended.err());
+    assertTrue(ended.err().contains(message), ended.err());
+  }
+
+  private Ended run(String... words) throws Exception {
+    int code = command(words).redirectOutput(stub.resolve("out").toFile()).start().waitFor();
+    return new Ended(code, noted("out"), noted("err"));
+  }
+
+  private ProcessBuilder command(String... words) {
+    List<String> line = new ArrayList<>(List.of(stub.resolve("link").toString()));
+    line.addAll(List.of(words));
+    var builder = new ProcessBuilder(line).directory(home.toFile());
+    builder.environment().putAll(environment);
+    builder.environment().put("PATH", STUBS + ":" + System.getenv("PATH"));
+    builder.environment().put("STUB", stub.toString());
+    builder.environment().put("TMPDIR", stub.resolve("tmp").toString());
+    builder.environment().put("KVORUM_ADMIN", "https://127.0.0.1:9443");
+    return builder
+        .redirectInput(stub.resolve("stdin").toFile())
+        .redirectError(stub.resolve("err").toFile());
+  }
+
+  private List<String> arguments() throws IOException {
+    return List.of(noted("arguments").split("\0"));
+  }
+
+  private String noted(String name) throws IOException {
+    return Files.readString(stub.resolve(name));
+  }
+
+  private static List<String> names(Path folder) throws IOException {
+    try (var files = Files.list(folder)) {
+      return files.map(file -> file.getFileName().toString()).toList();
+    }
+  }
+}

@@ -95,7 +95,7 @@ take_pod_options() {
 
 list_in_pod() {
   local code
-  if [ -n "$claim" ] && "${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1 >/dev/null | grep NotFound >/dev/null; then
+  if [ -n "$claim" ] && [[ $("${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1) == *'(NotFound)'* ]]; then
     fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-restore.md"
   fi
   listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')

@@ -40,7 +40,7 @@ kv=$!
   kill $kv
 } <&0 >"$answers" 2>/dev/null &
 guard=$!
-wait $kv
+wait $kv 2>/dev/null
 code=$?
 # The node is process 1, and would leave an orphan as a zombie.
 { kill -KILL $guard; wait $guard; } 2>/dev/null

@@ -207,6 +207,7 @@ class KubectlPluginTest {
         new Ended(0, "the list\n", ""), run("backup", "list", "--in=s3://b/it's", "--secret=s3"));
     assertTrue(noted("manifest").contains("[backup, list, --in, 's3://b/it''s']"));
     assertTrue(noted("manifest").contains("{secretRef: {name: 's3'}}"));
+    assertFails(3, "no claim none", "backup", "list", "--claim=none");
     Files.delete(stub.resolve("calls"));
     environment.put("POD_STATE", "|Pending|CreateContainerConfigError|secret not found");
     assertFails(3, "secret not found", "backup", "list", "--claim=c", "--secret=none");

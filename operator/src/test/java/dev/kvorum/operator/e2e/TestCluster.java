@@ -130,6 +130,12 @@ final class TestCluster implements AutoCloseable {
     made = Optional.of(new Spare(namespace, spec, created.getSpec()));
   }
 
+  /** Deletes the resource, and keeps the namespace. */
+  void delete() {
+    made = Optional.empty();
+    kubectl("delete", "kv", NAME);
+  }
+
   /** Merges this into the spec. */
   void change(String spec) {
     resource()

@@ -46,7 +46,7 @@ public final class EngineKeys {
   private static final byte DECISION = 7;
   private static final byte FENCE = 8;
   private static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
-  private static final int ATTEMPT_KEY_BYTES = 1 + 3 * Integer.BYTES + 3 * Long.BYTES;
+  private static final int ATTEMPT_KEY_BYTES = 1 + 4 * Integer.BYTES + 2 * Long.BYTES;
   private static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
 
   static final KeyRange ALL_DATA = KeyRange.prefix(new byte[] {DATA});

@@ -96,14 +96,14 @@ public final class StepCodec {
 
   public static WireBuffer attempt(AttemptId id, WireBuffer out) {
     return out.u64(id.node())
-        .u64(id.run())
+        .u32(id.run())
         .u64(id.number())
         .u32(id.homeHash())
         .u32(id.serialParts());
   }
 
   public static AttemptId attempt(ByteBuffer in) {
-    return new AttemptId(in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
+    return new AttemptId(in.getLong(), in.getInt(), in.getLong(), in.getInt(), in.getInt());
   }
 
   public static WireBuffer attempts(List<AttemptId> attempts, WireBuffer out) {

@@ -35,7 +35,7 @@ final class Attempts {
   private final NodeContext node;
   private final Router router;
   private final Executor threads;
-  private final long runId;
+  private final int run;
   private final AtomicLong lastNumber;
 
   /** When each open attempt has begun. */
@@ -48,14 +48,14 @@ final class Attempts {
     this.node = node;
     this.router = router;
     this.threads = threads;
-    this.runId = runId;
+    run = Long.hashCode(runId);
     // Most likely above the numbers of earlier starts; otherwise a fence tells where to go on.
     lastNumber = new AtomicLong(TimeUnit.MILLISECONDS.toMicros(node.clock().wallMillis()));
     nextForgetNanos = node.clock().nanos();
   }
 
   AttemptId begin(long keyspace, int homeHash, int serialParts) {
-    var id = new AttemptId(node.self(), runId, lastNumber.incrementAndGet(), homeHash, serialParts);
+    var id = new AttemptId(node.self(), run, lastNumber.incrementAndGet(), homeHash, serialParts);
     open.put(new Attempt(keyspace, id), node.clock().nanos());
     return id;
   }

@@ -85,7 +85,7 @@ public final class TransactionRecovery {
    * attempt that may wait at many parts gets longer, until the fence of a later one would abort it.
    */
   static long lockNanos(AttemptId attempt) {
-    return Math.min(LOCK_NANOS + (attempt.serialParts() - 1) * PART_NANOS, DECISION_NANOS);
+    return Math.clamp(attempt.serialParts() * PART_NANOS, LOCK_NANOS, DECISION_NANOS);
   }
 
   /** At every tick: a quiescent replica gets none of its own. */

@@ -247,7 +247,7 @@ class LockingTest {
           () -> machine.featureLevel(Arrays.copyOf(encoded, encoded.length - 1)));
       digest.update(encoded);
     }
-    assertEquals(2393220618L, digest.getValue());
+    assertEquals(428277295L, digest.getValue());
   }
 
   private static AttemptId attempt(long number) {

@@ -11,11 +11,11 @@ import java.util.Comparator;
  * @param homeHash the highest hash of the transaction. Its shard, the home, decides
  * @param serialParts how many parts it prepares one after the other; 1 if it prepares all at once
  */
-public record AttemptId(long node, long run, long number, int homeHash, int serialParts)
+public record AttemptId(long node, int run, long number, int homeHash, int serialParts)
     implements Comparable<AttemptId> {
   private static final Comparator<AttemptId> ORDER_OF_ONE_NUMBER =
       Comparator.comparingLong(AttemptId::node)
-          .thenComparingLong(AttemptId::run)
+          .thenComparingInt(AttemptId::run)
           .thenComparingInt(AttemptId::homeHash)
           .thenComparingInt(AttemptId::serialParts);
 

@@ -96,7 +96,7 @@ take_pod_options() {
 list_in_pod() {
   local code
   if [ -n "$claim" ] && [[ $("${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1) == *'(NotFound)'* ]]; then
-    fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-restore.md"
+    fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-recovery.md"
   fi
   listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
   pod_manifest | "${kubectl[@]}" create -f - >/dev/null || fail 3 "the pod that lists backups can't be created"

@@ -47,6 +47,7 @@ public final class OperatorStart {
   }
 
   /** False once a watch has ended for good. One that is refused or broken still tries again. */
+  @SuppressWarnings("rawtypes") // of the framework
   public boolean isLive() {
     return started.stream()
         .map(each -> each.getRuntimeInfo().unhealthyInformerWrappingEventSourceHealthIndicator())
@@ -58,6 +59,7 @@ public final class OperatorStart {
   /**
    * Whether it has read the clusters of some namespace. Without their CRD or its role it hasn't.
    */
+  @SuppressWarnings("rawtypes") // of the framework
   public boolean isReady() {
     return started.isPresent()
         && started.flatMap(each -> each.getRegisteredController("kvcluster")).stream()

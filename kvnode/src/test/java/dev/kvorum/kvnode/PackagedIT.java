@@ -81,7 +81,7 @@ class PackagedIT {
       String mode =
           line.endsWith("/")
               ? "drwxr-xr-x"
-              : line.endsWith("/bin/kv") ? "-rwxr-xr-x" : "-rw-r--r--";
+              : line.matches(".*/bin/(kubectl-)?kv") ? "-rwxr-xr-x" : "-rw-r--r--";
       if (!line.matches(mode + " root/root +\\d+ 2026-01-01 00:00 kvorum-.*")) {
         odd.add(line);
       }

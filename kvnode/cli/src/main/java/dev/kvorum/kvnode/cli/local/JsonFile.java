@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -22,6 +23,8 @@ record JsonFile<T>(Path path, Class<T> type) {
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+          // The default of a member that the bootstrap record leaves out.
+          .injectableValues(new InjectableValues.Std().addValue(String.class, ""))
           .build();
 
   Optional<T> read() throws IOException {

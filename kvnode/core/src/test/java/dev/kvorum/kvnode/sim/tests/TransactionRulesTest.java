@@ -148,14 +148,7 @@ class TransactionRulesTest {
 
   @Test
   void aCommitIsFinishedAboveTheQuotaWhichRefusesNewTransactions() {
-    cluster.raiseLevel();
-    cluster.write(putAll("first"));
-    cluster.until("it is finished", () -> attempts().isEmpty());
-    List<Outcome.OfWrite> answer =
-        cluster.begin(
-            cluster.node(0), (store, deadline) -> store.write(DEFAULT, putAll("second"), deadline));
-    cluster.until("it is decided", () -> !answer.isEmpty());
-    cluster.kill(cluster.node(0));
+    killTheCoordinatorAfterItsCommit();
     cluster.propose(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 1));
     cluster.until(
         "the keyspace is full",
@@ -167,14 +160,7 @@ class TransactionRulesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCommitIsFinishedWithAFullHeapOrDiskWhichRefusesNewTransactions(boolean isDisk) {
-    cluster.raiseLevel();
-    cluster.write(putAll("first"));
-    cluster.until("it is finished", () -> attempts().isEmpty());
-    List<Outcome.OfWrite> answer =
-        cluster.begin(
-            cluster.node(0), (store, deadline) -> store.write(DEFAULT, putAll("second"), deadline));
-    cluster.until("it is decided", () -> !answer.isEmpty());
-    cluster.kill(cluster.node(0));
+    killTheCoordinatorAfterItsCommit();
     assertNotEquals(Set.of(), attempts());
 
     for (SimNode node : cluster.others(cluster.node(0))) {
@@ -252,6 +238,17 @@ class TransactionRulesTest {
     assertEquals(
         new ScanResult.Refused(refusal),
         briefly((store, deadline) -> store.snapshot("carts").scan(scanOf(KeyRange.ALL), deadline)));
+  }
+
+  private void killTheCoordinatorAfterItsCommit() {
+    cluster.raiseLevel();
+    cluster.write(putAll("first"));
+    cluster.until("it is finished", () -> attempts().isEmpty());
+    List<Outcome.OfWrite> answer =
+        cluster.begin(
+            cluster.node(0), (store, deadline) -> store.write(DEFAULT, putAll("second"), deadline));
+    cluster.until("it is decided", () -> !answer.isEmpty());
+    cluster.kill(cluster.node(0));
   }
 
   private int putsInASecond(Consumer<SimNode> besideEach) {

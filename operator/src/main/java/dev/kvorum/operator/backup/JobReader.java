@@ -109,7 +109,7 @@ public final class JobReader {
   }
 
   private static boolean isLongAgo(String time) {
-    return Instant.parse(time).plus(KUBELET_TIME).isBefore(Instant.now());
+    return Timestamps.hasPassed(KUBELET_TIME, time);
   }
 
   private List<Pod> newestPodsFirst(Job job) {

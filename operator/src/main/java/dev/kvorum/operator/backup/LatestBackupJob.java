@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,10 +39,7 @@ public record LatestBackupJob(KubernetesClient client, KVCluster cluster, Backup
       return new JobState.Starting();
     }
     JobState state = new JobReader(client).state(found);
-    boolean isOld =
-        Instant.parse(found.getMetadata().getCreationTimestamp())
-            .plus(PAUSE)
-            .isBefore(Instant.now());
+    boolean isOld = Timestamps.hasPassed(PAUSE, found.getMetadata().getCreationTimestamp());
     if (state instanceof JobState.Complete
         || state instanceof JobState.Lost
         || state instanceof JobState.Failed && isOld) {

@@ -173,7 +173,7 @@ public record ObservedState(
       return awaitsRestart || !template.equals(desiredState.template());
     }
 
-    boolean serves() {
+    public boolean serves() {
       return running && ready && !terminating;
     }
 

@@ -109,7 +109,7 @@ final class Conditions {
 
   private static boolean isReady(ObservedState seen, int ordinal) {
     ObservedState.Pod pod = seen.pods().get(ordinal);
-    return pod != null && pod.running() && pod.ready() && !pod.terminating();
+    return pod != null && pod.serves();
   }
 
   /** The other nodes notice a lost machine long before Kubernetes does. */

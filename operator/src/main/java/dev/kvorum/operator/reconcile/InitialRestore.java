@@ -13,6 +13,7 @@ import dev.kvorum.operator.api.RestoreSource;
 import dev.kvorum.operator.backup.JobState;
 import dev.kvorum.operator.backup.LatestBackupJob;
 import dev.kvorum.operator.backup.LocationCheck;
+import dev.kvorum.operator.backup.Timestamps;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -28,7 +29,6 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,30 +38,16 @@ import java.util.stream.Stream;
  * Carries out {@code spec.restoreFrom} for a cluster that was formed with it: chooses the backup
  * once, and keeps a KVRestore going until that is restored. The nodes refuse clients until then.
  */
-final class InitialRestore {
+record InitialRestore(
+    KubernetesClient client,
+    NodeAdminClient admin,
+    EventPublisher events,
+    KVCluster cluster,
+    ConfigMap record) {
   /** The reasons of a KVRestore that hasn't ended, but may need a person. */
   private static final Set<String> TROUBLE = Set.of("Stuck", "Retrying", "TargetMissing");
 
   private static final Duration STUCK_MAX = Duration.ofMinutes(5);
-
-  private final KubernetesClient client;
-  private final NodeAdminClient admin;
-  private final EventPublisher events;
-  private final KVCluster cluster;
-  private final ConfigMap record;
-
-  InitialRestore(
-      KubernetesClient client,
-      NodeAdminClient admin,
-      EventPublisher events,
-      KVCluster cluster,
-      ConfigMap record) {
-    this.admin = admin;
-    this.client = client;
-    this.events = events;
-    this.cluster = cluster;
-    this.record = record;
-  }
 
   /** Whether a cluster refuses clients, or will once it is formed. */
   static boolean isAwaited(KVCluster cluster, Observation observation) {
@@ -190,16 +176,14 @@ final class InitialRestore {
     Optional<Condition> failed = ended(restore, "Failed");
     boolean isDue =
         failed
-            .map(found -> Instant.parse(found.getLastTransitionTime()).plus(LatestBackupJob.PAUSE))
-            .filter(Instant.now()::isAfter)
+            .filter(
+                found -> Timestamps.hasPassed(LatestBackupJob.PAUSE, found.getLastTransitionTime()))
             .isPresent();
     Optional<Condition> state = HasConditions.find(restore.getStatus(), "Complete");
     // Its Job doesn't follow the cluster's spec, whose image or resources may be corrected by now.
     boolean isStuck =
         state.filter(found -> found.getReason().equals("Stuck")).isPresent()
-            && Instant.parse(restore.getMetadata().getCreationTimestamp())
-                .plus(STUCK_MAX)
-                .isBefore(Instant.now());
+            && Timestamps.hasPassed(STUCK_MAX, restore.getMetadata().getCreationTimestamp());
     if (isDue || isStuck || !restore.getSpec().equals(wanted)) {
       resource().delete();
     }

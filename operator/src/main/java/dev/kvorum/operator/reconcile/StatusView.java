@@ -148,9 +148,7 @@ final class StatusView {
                 member ->
                     ZoneStatus.zoneOf(member.id(), observation.cluster().orElseThrow()).stream())
             .findFirst();
-    return desiredState.name()
-        + "-"
-        + ordinal
+    return ObjectNames.pod(desiredState.name(), ordinal)
         + machine.map(name -> " on " + name).orElse("")
         + zone.map(name -> " in zone " + name).orElse("");
   }

@@ -12,7 +12,7 @@ final class SickLeaders {
 
   static Optional<BalancerStep> next(BalancerContext cluster) {
     return cluster.state().shards().stream()
-        .filter(shard -> shard.phase().owns() && !cluster.state().isLeaderless(shard))
+        .filter(shard -> !cluster.state().isLeaderless(shard))
         .flatMap(
             shard ->
                 cluster.seenOf(shard).flatMap(seen -> next(cluster, shard, seen.leader())).stream())
@@ -23,7 +23,7 @@ final class SickLeaders {
       BalancerContext cluster, ShardDescriptor shard, long leader) {
     boolean isSick =
         cluster.health(leader).sickness().isPresent() || cluster.brokenLinks(leader) > 0;
-    if (!isSick || !cluster.leaderPreference(shard).isRuledOutByHealth(leader)) {
+    if (!isSick || !isNeeded(cluster, shard, leader) || !cluster.leaderPreference(shard).isRuledOutByHealth(leader)) {
       return Optional.empty();
     }
     return cluster.transferLeader(
@@ -34,5 +34,12 @@ final class SickLeaders {
                 && cluster.leaderPreference(shard).mayTakeOverAtOnce(node)
                 && cluster.state().permit().filter(permit -> permit.node() == node).isEmpty(),
         cluster.label(leader) + " is sick");
+  }
+
+
+  /** The receiver of a merge still reads its donor, whose damaged replica is rebuilt only as a follower. */
+  private static boolean isNeeded(BalancerContext cluster, ShardDescriptor shard, long leader) {
+    return shard.phase().owns()
+        || cluster.health(leader).damageOf(shard.replicaOn(leader).orElse(0)).isPresent();
   }
 }

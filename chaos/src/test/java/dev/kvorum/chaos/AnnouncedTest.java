@@ -3,12 +3,10 @@ package dev.kvorum.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.outcome.Conclusion;
 import dev.kvorum.chaos.outcome.Exit;
 import dev.kvorum.chaos.run.ChaosRun;
-import dev.kvorum.chaos.run.Target;
-import dev.kvorum.chaos.schedule.GracePeriod;
+import dev.kvorum.chaos.run.IdleTarget;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -16,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,44 +57,16 @@ class AnnouncedTest {
   }
 
   /** A cluster without nodes that records announcements. */
-  private record Listener(List<Conclusion> announced) implements Target {
+  private static final class Listener extends IdleTarget {
+    private final List<Conclusion> announced;
 
-    @Override
-    public String description() {
-      return "nothing";
-    }
-
-    @Override
-    public List<Node> nodes() {
-      return List.of();
-    }
-
-    @Override
-    public void kill(List<Node> nodes, GracePeriod gracePeriod) {
-      throw new AssertionError("no node may be killed");
-    }
-
-    @Override
-    public Set<String> ending(AdminApi admin) {
-      return Set.of();
-    }
-
-    @Override
-    public boolean isBack(Node killed, AdminApi admin) {
-      throw new AssertionError("no node was killed");
-    }
-
-    @Override
-    public Set<String> activities() {
-      return Set.of();
+    Listener(List<Conclusion> announced) {
+      this.announced = announced;
     }
 
     @Override
     public void announce(Conclusion conclusion, String words) {
       announced.add(conclusion);
     }
-
-    @Override
-    public void close() {}
   }
 }

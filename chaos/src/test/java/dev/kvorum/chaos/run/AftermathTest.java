@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.admin.ClusterCredentials;
-import dev.kvorum.chaos.outcome.Conclusion;
 import dev.kvorum.chaos.outcome.StrikeResult;
 import dev.kvorum.chaos.schedule.GracePeriod;
 import dev.kvorum.chaos.schedule.KillKind;
@@ -124,7 +123,7 @@ class AftermathTest {
     }
   }
 
-  private final class EndingNode implements Target {
+  private final class EndingNode extends IdleTarget {
 
     @Override
     public Set<String> ending(AdminApi admin) throws IOException {
@@ -133,36 +132,5 @@ class AftermathTest {
       }
       return timer.seconds() < endsAtSecond ? Set.of("a") : Set.of();
     }
-
-    @Override
-    public String description() {
-      return "one node";
-    }
-
-    @Override
-    public List<Node> nodes() {
-      return List.of();
-    }
-
-    @Override
-    public void kill(List<Node> nodes, GracePeriod gracePeriod) {
-      throw new AssertionError("the kills are over");
-    }
-
-    @Override
-    public boolean isBack(Node killed, AdminApi admin) {
-      return false;
-    }
-
-    @Override
-    public Set<String> activities() {
-      return Set.of();
-    }
-
-    @Override
-    public void announce(Conclusion conclusion, String words) {}
-
-    @Override
-    public void close() {}
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.chaos.admin.AdminApi;
 import dev.kvorum.chaos.admin.ClusterCredentials;
-import dev.kvorum.chaos.outcome.Conclusion;
 import dev.kvorum.chaos.schedule.GracePeriod;
 import dev.kvorum.chaos.schedule.KillKind;
 import dev.kvorum.chaos.schedule.Plan;
@@ -121,14 +120,9 @@ class NemesisTest {
     }
   }
 
-  private final class OneNode implements Target {
+  private final class OneNode extends IdleTarget {
 
     private long backAtSecond;
-
-    @Override
-    public String description() {
-      return "one node";
-    }
 
     @Override
     public List<Node> nodes() {
@@ -145,24 +139,8 @@ class NemesisTest {
     }
 
     @Override
-    public Set<String> ending(AdminApi admin) {
-      return Set.of();
-    }
-
-    @Override
     public boolean isBack(Node killed, AdminApi admin) {
       return timer.seconds() >= backAtSecond;
     }
-
-    @Override
-    public Set<String> activities() {
-      return Set.of();
-    }
-
-    @Override
-    public void announce(Conclusion conclusion, String words) {}
-
-    @Override
-    public void close() {}
   }
 }

@@ -16,7 +16,7 @@ describe_parts() {
   unit              those of the other modules
   java-17           the client's tests on Java 17
   try-it            the README's "Try it" where nothing was built
-  backup-drill      the commands of the pages on backup, restore and disaster recovery
+  backup-drill      the commands of the pages on backup, restore, increments and disaster recovery
   watch-clients     JavaScript clients of watches
   spring-boot       the Spring Boot example of docs/develop/clients.md, from its jar
   examples          tests that run examples of the docs, and the archive
@@ -62,7 +62,7 @@ inputs() {
 example_pages() {
   case $1 in
     try-it) echo 'README.md#Try it' ;;
-    backup-drill) printf '%s\n' docs/operate/{backup,restore,disaster-recovery}.md ;;
+    backup-drill) printf '%s\n' docs/operate/{backup,restore,increments,disaster-recovery}.md ;;
     spring-boot) echo docs/develop/clients.md ;;
     examples) printf '%s\n' README.md docs/develop/{java-client,locks,watch}.md docs/operate/proxies.md docs/reference/http.md ;;
     on-kubernetes) echo 'README.md#On Kubernetes' ;;
@@ -242,7 +242,7 @@ part_examples() {
 # These take minutes each. A line is a share.
 long_tests() {
   printf '%s\n' BackupProcessTest,JoinProcessTest ReshardProcessTest,PowerLossProcessTest LockAndWatchTest,RestoreProcessTest \
-    LeaderlessProcessTest,SickNodeProcessTest TlsProcessTest,LeaderlessBackupProcessTest
+    LeaderlessProcessTest,SickNodeProcessTest TlsProcessTest,LeaderlessBackupProcessTest,IncrementProcessTest
 }
 
 # Each share runs these with its engine, and with RocksDB.

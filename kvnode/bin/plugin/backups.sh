@@ -14,6 +14,7 @@ Without --in and --claim: those in the cluster's spec.backup.target.
       --pull-secret=NAME       A Secret for the image's registry.
       --run-as=ID              The user who has written to the claim, or "platform" to leave the
                                  choice to OpenShift. Default: that of the cluster, or 65532.
+      --increments             Also show each increment.
       --json                   Print JSON.
 
 Examples:
@@ -40,7 +41,7 @@ backup() {
   if [ -z "$url$claim" ]; then read_target; fi
   if [ -n "$cluster" ]; then read_pod_settings; fi
   take_pod_options
-  refuse_words_except list --json
+  refuse_words_except list --json --increments
   list_in_pod
 }
 
@@ -67,13 +68,13 @@ read_target() {
 
 # The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
 read_pod_settings() {
-  local at=.spec.jobTemplate.spec.template.spec field template='' name
+  local at=.spec.jobTemplate.spec.template.spec field template='' name prefix=${cluster:0:45}
   for field in 'containers[0].image' 'containers[0].imagePullPolicy' securityContext imagePullSecrets tolerations nodeSelector affinity; do
     template+="{$at.$field}{\"\\n\"}"
   done
   variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}') ||
     fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
-  "${kubectl[@]}" get cronjob "$cluster-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
+  "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
   for name in image pull_policy context pull_secrets tolerations node_selector affinity; do IFS= read -r "${name?}"; done <"$work/settings"
 }
 
@@ -143,9 +144,10 @@ delete_listing_pod() {
 
 # It meets the restricted Pod Security standard. A pod's log mixes both outputs, so errors go to its termination message.
 pod_manifest() {
-  local json='' sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
+  local flags='' sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
   env=${env%]}
-  if has --json; then json=', --json'; fi
+  if has --json; then flags=', --json'; fi
+  if has --increments; then flags+=', --increments'; fi
   if [ -n "$secret" ]; then sources="{secretRef: {name: $(quoted "$secret")}}"; fi
   if [ -n "$ca" ]; then
     env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"
@@ -178,7 +180,7 @@ spec:
     image: $(quoted "${image:-$default_image}")
     imagePullPolicy: ${pull_policy:-IfNotPresent}
     command: [sh, -c, 'exec kv "\$@" 2>/dev/termination-log', kv]
-    args: [backup, list, --in, $(quoted "${url:-/data/backups}")$json]
+    args: [backup, list, --in, $(quoted "${url:-/data/backups}")$flags]
     env: [$env]
     envFrom: [$sources]
     resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}

@@ -29,7 +29,7 @@ redacted_report() {
 }
 
 gather() {
-  local kind own="app.kubernetes.io/instance=$cluster,app.kubernetes.io/name in (kvorum,kvorum-backup,kvorum-restore)"
+  local kind own="app.kubernetes.io/instance=$cluster,app.kubernetes.io/name in (kvorum,kvorum-backup,kvorum-increment,kvorum-restore)"
   echo "Kvorum cluster $cluster, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
   section version
   section get nodes -o wide -L topology.kubernetes.io/zone

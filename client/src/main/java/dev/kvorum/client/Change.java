@@ -8,6 +8,7 @@ public final class Change {
   private final Type type;
   private final byte[] key;
   private final Optional<Entry> entry;
+  private final Optional<Version> version;
 
   /** The kinds of change. */
   public enum Type {
@@ -20,8 +21,9 @@ public final class Change {
   }
 
   /** Keeps the array. */
-  Change(Type type, byte[] key, Optional<Entry> entry) {
+  Change(Type type, byte[] key, Optional<Entry> entry, Optional<Version> version) {
     this.type = type;
+    this.version = version;
     this.key = key;
     this.entry = entry;
   }
@@ -44,6 +46,14 @@ public final class Change {
   /** Returns the value and version after a put, without the TTL; empty if the key is gone. */
   public Optional<Entry> entry() {
     return entry;
+  }
+
+  /**
+   * Returns the version of the change. Each change of {@link Keyspace#watchAll} has one, which is
+   * above those of the key's earlier changes; in other watches only puts have one.
+   */
+  public Optional<Version> version() {
+    return version;
   }
 
   @Override

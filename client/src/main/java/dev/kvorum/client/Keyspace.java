@@ -381,7 +381,22 @@ public final class Keyspace {
 
   /** As {@link #watch(String, From, WatchListener)}. */
   public Watch watch(byte[] prefix, From from, WatchListener listener) {
-    return Watch.begin(calls, prefix.clone(), from, listener);
+    return Watch.begin(calls, new WatchRequest(prefix.clone(), from, false), listener);
+  }
+
+  /**
+   * As {@link #watch(String, From, WatchListener)}, with each put, deletion and expiry of a key in
+   * their order. The keyspace's history must keep values. Changes may come again, older ones too:
+   * drop each whose {@link Change#version} isn't above the last one of its key. A watch that falls
+   * behind the history ends with the problem {@code history-gone}, wherever it has begun.
+   */
+  public Watch watchAll(String prefix, From from, WatchListener listener) {
+    return watchAll(utf8(prefix), from, listener);
+  }
+
+  /** As {@link #watchAll(String, From, WatchListener)}. */
+  public Watch watchAll(byte[] prefix, From from, WatchListener listener) {
+    return Watch.begin(calls, new WatchRequest(prefix.clone(), from, true), listener);
   }
 
   /**

@@ -35,7 +35,11 @@ public final class Mirror implements AutoCloseable {
 
   static Mirror begin(KeyspaceCalls calls, byte[] prefix, long bytesMax) {
     var entries = new MirrorEntries(bytesMax);
-    var mirror = new Mirror(calls, entries, Watch.begin(calls, prefix, From.START, entries));
+    var mirror =
+        new Mirror(
+            calls,
+            entries,
+            Watch.begin(calls, new WatchRequest(prefix, From.START, false), entries));
     try {
       if (!calls.transport().onClose(mirror.closeAction)) {
         mirror.close();

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A running {@link Keyspace#watch}. It has a daemon thread and a connection, and resumes at another
- * node after any break or 15 s of silence. It runs until it is closed, or until {@link
- * WatchListener#onError}. Thread-safe.
+ * A running {@link Keyspace#watch} or {@link Keyspace#watchAll}. It has a daemon thread and a
+ * connection, and resumes at another node after any break or 15 s of silence. It runs until it is
+ * closed, or until {@link WatchListener#onError}. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   /** So that the last attempt can end, and name the reason. */
@@ -27,9 +27,9 @@ public final class Watch implements AutoCloseable {
     this.loop = loop;
   }
 
-  static Watch begin(KeyspaceCalls calls, byte[] prefix, From from, WatchListener listener) {
+  static Watch begin(KeyspaceCalls calls, WatchRequest request, WatchListener listener) {
     var begun = new CompletableFuture<Boolean>();
-    var watch = new Watch(calls.transport(), new WatchLoop(calls, prefix, from, listener, begun));
+    var watch = new Watch(calls.transport(), new WatchLoop(calls, request, listener, begun));
     if (!calls.transport().onClose(watch.closeAction)) {
       throw WatchStream.notDone(calls, new CallFailedException(Transport.CLOSED));
     }

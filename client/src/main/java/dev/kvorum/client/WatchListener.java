@@ -10,9 +10,15 @@ import dev.kvorum.client.call.ClientLog;
 public interface WatchListener {
   /**
    * A key has changed, or is listed. The last state of each key always comes. Quick changes of a
-   * key may come as one, and a change may come twice.
+   * key may come as one, unless it is a {@link Keyspace#watchAll}. A change may come twice.
    */
   void onChange(Change change);
+
+  /**
+   * The {@link Watch#cursor} has moved behind the changes so far. Store it with their effects, for
+   * {@link From#cursor}.
+   */
+  default void onCursor(String cursor) {}
 
   /** With {@link From#START}: all keys have come, and only changes follow. */
   default void onListed() {}

@@ -15,7 +15,7 @@ final class WatchLoop {
   private static final long LASTING_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final KeyspaceCalls calls;
-  private final byte[] prefix;
+  private final WatchRequest request;
   private final From from;
   private final WatchListener listener;
   private final WatchRules rules;
@@ -30,16 +30,15 @@ final class WatchLoop {
 
   WatchLoop(
       KeyspaceCalls calls,
-      byte[] prefix,
-      From from,
+      WatchRequest request,
       WatchListener listener,
       CompletableFuture<Boolean> begun) {
     this.calls = calls;
-    this.prefix = prefix;
-    this.from = from;
+    this.request = request;
+    from = request.from();
     this.listener = Objects.requireNonNull(listener);
     this.begun = begun;
-    rules = new WatchRules(from);
+    rules = new WatchRules(request);
     cursor = from == From.NOW || from == From.START ? Optional.empty() : Optional.of(from.text);
   }
 
@@ -65,7 +64,7 @@ final class WatchLoop {
   private Optional<NotDoneException> connect() {
     WatchStream opened;
     try {
-      opened = new WatchStream(calls, prefix, cursor.orElse(from.text));
+      opened = new WatchStream(calls, request, cursor.orElse(from.text));
     } catch (NotDoneException refused) {
       if (!begun.isDone()) {
         throw refused;
@@ -109,8 +108,12 @@ final class WatchLoop {
         listener.onListed();
       }
       if (event.id().isPresent()) {
+        boolean hasMoved = !cursor.equals(event.id());
         cursor = event.id();
         begun.complete(true);
+        if (hasMoved && !isClosed) {
+          listener.onCursor(event.id().get());
+        }
       }
     }
     return Optional.empty();

@@ -13,7 +13,7 @@ final class WatchRules {
   private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
 
-  private final From from;
+  private final boolean listsAgain;
   private OptionalLong unauthenticatedSinceNanos = OptionalLong.empty();
 
   enum Step {
@@ -22,8 +22,8 @@ final class WatchRules {
     FAIL
   }
 
-  WatchRules(From from) {
-    this.from = from;
+  WatchRules(WatchRequest request) {
+    listsAgain = request.from() == From.START && !request.isOfAllChanges();
   }
 
   /**
@@ -36,7 +36,7 @@ final class WatchRules {
     String type = answer.get().type();
     int status = answer.get().status();
     if (type.equals("history-gone") || (status == WatchStream.GONE && type.equals("history-off"))) {
-      return from == From.START ? Step.LIST_AGAIN : Step.FAIL;
+      return listsAgain ? Step.LIST_AGAIN : Step.FAIL;
     }
     if (type.equals("unauthenticated")) {
       long since = unauthenticatedSinceNanos.orElse(nowNanos);

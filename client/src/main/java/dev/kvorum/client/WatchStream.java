@@ -30,12 +30,15 @@ final class WatchStream implements AutoCloseable {
   private final ServerEvents events;
 
   /** Sends no {@code Accept: text/event-stream}, with which nodes hide a 503 and a 410. */
-  WatchStream(KeyspaceCalls calls, byte[] prefix, String from) {
+  WatchStream(KeyspaceCalls calls, WatchRequest watch, String from) {
     this.calls = calls;
     Request request =
         Request.get("/watch/" + KeyTarget.queryValue(Operation.utf8(calls.keyspace())))
             .withParameter("from=" + KeyTarget.queryValue(Operation.utf8(from)))
-            .withParameter("prefix=" + KeyTarget.queryValue(prefix));
+            .withParameter("prefix=" + KeyTarget.queryValue(watch.prefix()));
+    if (watch.isOfAllChanges()) {
+      request = request.withParameter("changes=all");
+    }
     try {
       open = calls.transport().open(request, calls.settings().timeout(), SILENCE_MAX);
     } catch (CallFailedException failed) {
@@ -75,7 +78,8 @@ final class WatchStream implements AutoCloseable {
           key,
           type == Change.Type.PUT
               ? Optional.of(Entry.of(key, row.bytes("value"), row.version()))
-              : Optional.empty());
+              : Optional.empty(),
+          row.optional("etag").map(Version::parse));
     } catch (IllegalArgumentException unexpected) {
       throw unreadable();
     }

@@ -22,7 +22,11 @@ class MirrorTest {
 
   private static Change written(String key) {
     byte[] bytes = Operation.utf8(key);
-    return new Change(Change.Type.PUT, bytes, Optional.of(Entry.of(bytes, bytes, new Version(7))));
+    return new Change(
+        Change.Type.PUT,
+        bytes,
+        Optional.of(Entry.of(bytes, bytes, new Version(7))),
+        Optional.empty());
   }
 
   private static List<String> keys(MirrorEntries entries) {
@@ -62,7 +66,8 @@ class MirrorTest {
     var entries = new MirrorEntries(ENTRY_BYTES);
     entries.onChange(written("a"));
     entries.onChange(written("a"));
-    entries.onChange(new Change(Change.Type.EXPIRE, Operation.utf8("a"), Optional.empty()));
+    entries.onChange(
+        new Change(Change.Type.EXPIRE, Operation.utf8("a"), Optional.empty(), Optional.empty()));
     entries.onChange(written("b"));
     entries.onReset();
     entries.onChange(written("c"));

@@ -88,6 +88,32 @@ class WatchTest {
   }
 
   @Test
+  void aWatchOfAllChangesHasVersionsAndCursorsAndNeverSkipsAGap() throws Exception {
+    String deletion =
+        "id: two\ndata: {\"type\":\"delete\",\"key\":\"a\",\"etag\":\"\\\"8\\\"\"}\n\n";
+    var listener =
+        new Calls() {
+          @Override
+          public void onChange(Change change) {
+            all.add(change + " " + change.version().orElseThrow());
+          }
+
+          @Override
+          public void onCursor(String cursor) {
+            all.add("at " + cursor);
+          }
+        };
+    try (var node =
+        new ScriptedNode(stream(put("a", "1") + LISTED + deletion + "id: two\n\n" + GONE))) {
+      node.keyspace().watchAll("", From.START, listener);
+
+      assertEquals("history-gone", listener.problem());
+      assertEquals(List.of("PUT a 7", "listed", "at listed", "DELETE a 8", "at two"), listener.all);
+      assertEquals(List.of("all"), node.parameters("changes"));
+    }
+  }
+
+  @Test
   void itHasNotBegunWithoutAPosition() throws IOException {
     try (var node = new ScriptedNode(stream(""), problem(409, "history-off"))) {
       assertTrue(
@@ -177,7 +203,7 @@ class WatchTest {
 
   @Test
   void aRejectedTokenIsTriedForTwoMinutesOnEnd() {
-    var rules = new WatchRules(From.NOW);
+    var rules = new WatchRules(new WatchRequest(new byte[0], From.NOW, false));
     var rejected = Optional.of(new Problem(401, "unauthenticated", ""));
     long minute = Duration.ofMinutes(1).toNanos();
     assertEquals(WatchRules.Step.RESUME, rules.after(rejected, 0));

@@ -17,13 +17,14 @@ public final class AdminBodies {
       Optional<Integer> shards,
       Optional<String> defaultTtl,
       Optional<String> history,
+      Optional<String> historyKeeps,
       Optional<Long> quotaBytes,
       Optional<String> mode,
       Optional<String> engine,
       Optional<Integer> replicationFactor) {
     public static KeyspaceSettings ofSize(Optional<Integer> shards, Optional<Integer> replicas) {
       Optional<String> none = Optional.empty();
-      return new KeyspaceSettings(shards, none, none, Optional.empty(), none, none, replicas);
+      return new KeyspaceSettings(shards, none, none, none, Optional.empty(), none, none, replicas);
     }
   }
 
@@ -42,8 +43,10 @@ public final class AdminBodies {
 
   /**
    * @param keyspaces none for all
+   * @param incremental whether it is for an increment, which has no leaderless keyspaces
    */
-  public record CutScope(List<String> keyspaces, Optional<Boolean> leaderless) {}
+  public record CutScope(
+      List<String> keyspaces, Optional<Boolean> leaderless, Optional<Boolean> incremental) {}
 
   public record RestoreTarget(
       String name,

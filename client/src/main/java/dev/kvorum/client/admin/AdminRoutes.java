@@ -146,7 +146,7 @@ public final class AdminRoutes {
 
   public static final AdminRoute<Void, byte[]> CUT_ROWS =
       route("GET /admin/cuts/{cut}/rows", ALL, Void.class, byte[].class)
-          .withParameters("shard", "node", "page", "bytes", "sum-only");
+          .withParameters("shard", "node", "page", "bytes", "sum-only", "after");
   public static final AdminRoute<Void, byte[]> LEADERLESS_ROWS =
       route("GET /admin/cuts/leaderless/{id}/rows", ALL, Void.class, byte[].class)
           .withParameters("from64", "bytes", "sum-only");

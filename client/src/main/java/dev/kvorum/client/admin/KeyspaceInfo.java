@@ -7,6 +7,7 @@ import java.util.Optional;
  * 0.1.0 send only the first five members.
  *
  * @param defaultTtl as {@code 30m}; {@code 0s} for none, like {@code history}
+ * @param historyKeeps {@code keys}, {@code renewals} or {@code values}
  * @param quotaBytes 0 for none
  * @param deletedInHours of a dropped keyspace
  * @param replicationPending its shards that have more or fewer replicas than the factor
@@ -24,6 +25,7 @@ public record KeyspaceInfo(
     String defaultTtl,
     long quotaBytes,
     String history,
+    String historyKeeps,
     int replicationPending,
     Optional<Boolean> full,
     Optional<Long> deletedInHours,
@@ -32,6 +34,7 @@ public record KeyspaceInfo(
   public KeyspaceInfo {
     defaultTtl = defaultTtl.isEmpty() ? "0s" : defaultTtl;
     history = history.isEmpty() ? "0s" : history;
+    historyKeeps = historyKeeps.isEmpty() ? "keys" : historyKeeps;
   }
 
   KeyspaceInfo(JsonMembers json) {
@@ -47,6 +50,7 @@ public record KeyspaceInfo(
         json.text("defaultTtl"),
         json.longValue("quotaBytes"),
         json.text("history"),
+        json.text("historyKeeps"),
         json.intValue("replicationPending"),
         json.optionalFlag("full"),
         json.optionalLong("deletedInHours"),

@@ -1,5 +1,7 @@
 package dev.kvorum.client.admin;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,22 +10,30 @@ import java.util.Optional;
  *
  * @param phase {@code running}, also after it was killed; {@code completed}, which is final; or
  *     {@code failed}
+ * @param backupAtMillis the moment of the newest point that it loads; 0 from nodes of 0.3.0
  * @param failure why its last run has failed
  */
 public record RestoreInfo(
     String name,
     String backup,
     String phase,
+    long backupAtMillis,
     long startedAtMillis,
     long updatedAtMillis,
     Optional<String> failure,
     List<KeyspaceProgress> keyspaces) {
+
+  /** What stands for the backup in the record of a restore to a time. */
+  public static String backupBefore(Instant time) {
+    return "before-" + time.truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+  }
 
   RestoreInfo(JsonMembers json) {
     this(
         json.text("name"),
         json.text("backup"),
         json.text("phase"),
+        json.longValue("backupAtMillis"),
         json.longValue("startedAtMillis"),
         json.longValue("updatedAtMillis"),
         json.optionalText("failure"),

@@ -20,6 +20,9 @@ public interface BackupControl {
   /** As {@link #cut}, and it also lists leaderless keyspaces if the feature level allows it. */
   Cut cutWithLeaderless(List<String> keyspaces);
 
+  /** As {@link #cut}, of keyspaces whose history keeps renewals, and beside the cut of a backup. */
+  Cut cutForIncrement(List<String> keyspaces);
+
   /** Reads a page from the node that has the view. */
   CutReply read(long node, CutRequest.ReadPage page);
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -64,6 +65,16 @@ public final class BackupCoordinator implements BackupControl {
     return cut(keyspaces, KeyspaceSelection.Modes.ALL);
   }
 
+  @Override
+  public Cut cutForIncrement(List<String> keyspaces) {
+    if (!node.map().allows(FeatureLevel.FULL_HISTORIES)) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.LEVEL_TOO_LOW,
+          "increments need the upgrade to be finished: 'kv upgrade' shows what is missing");
+    }
+    return cut(keyspaces, KeyspaceSelection.Modes.INCREMENTAL);
+  }
+
   private Cut cut(List<String> keyspaces, KeyspaceSelection.Modes modes) {
     var random =
         new SplittableRandom(node.self() ^ node.clock().nanos() ^ node.clock().wallMillis());
@@ -75,7 +86,9 @@ public final class BackupCoordinator implements BackupControl {
         if (e.reason() != CutRefusedException.Reason.UNAVAILABLE || attempt == ATTEMPTS) {
           throw e;
         }
-        node.clock().sleepNanos(this, PAUSE_NANOS);
+        // A backup and an increment that have refused each other don't meet again.
+        node.clock()
+            .sleepNanos(this, purpose(modes) == Purpose.BACKUP ? PAUSE_NANOS : PAUSE_NANOS * 3 / 4);
       }
     }
   }
@@ -88,7 +101,11 @@ public final class BackupCoordinator implements BackupControl {
         names.isEmpty()
             ? KeyspaceSelection.all(state, modes)
             : KeyspaceSelection.named(state, names, modes);
-    return new CutAttempt(id, Purpose.BACKUP, node, calls).run(state, keyspaces);
+    return new CutAttempt(id, purpose(modes), node, calls).run(state, keyspaces);
+  }
+
+  private static Purpose purpose(KeyspaceSelection.Modes modes) {
+    return modes == KeyspaceSelection.Modes.INCREMENTAL ? Purpose.INCREMENT : Purpose.BACKUP;
   }
 
   @Override

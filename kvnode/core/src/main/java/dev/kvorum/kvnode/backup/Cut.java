@@ -20,7 +20,8 @@ public record Cut(
     List<LeftOut> leftOut) {
 
   /**
-   * @param reason {@code leaderless}, {@code dropped}, or {@code new} while it is made or restored
+   * @param reason {@code leaderless}, {@code dropped}, {@code new} while it is made or restored, or
+   *     {@code no-renewals} in an increment
    */
   public record LeftOut(String name, String reason) {}
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -152,6 +153,9 @@ public final class CutHandler implements RequestHandler {
     }
     var selection = new ShardView.Selection(state.range(), hold.atMillis() - held.stampMillis());
     CutShard shard = CutShard.of(view, host.self(), new LogPosition(view.index(), held.term()));
+    if (state.settings().keeps(HistoryKeeps.RENEWALS)) { // then all nodes know the longer reply
+      shard = shard.withWallAhead(selection.wallAheadMillis());
+    }
     return views.add(hold, new ShardViewPager(view, selection))
         ? new CutReply.Held(shard, state.frozen().isPresent(), view.openAttempts())
         : new CutReply.InUse();
@@ -182,7 +186,7 @@ public final class CutHandler implements RequestHandler {
   }
 
   private CutReply read(CutRequest.ReadPage request, int bytesMax) {
-    return read(request.cut(), request.shard(), pages -> read(pages, request, bytesMax));
+    return read(request.cut(), request.shard(), pages -> pages.read(request, bytesMax));
   }
 
   private CutReply scan(CutRequest.Scan scan, int bytesMax) {
@@ -207,13 +211,5 @@ public final class CutHandler implements RequestHandler {
       LOG.log(System.Logger.Level.WARNING, "shard " + shard + ": a backup can't read it", e);
       return new CutReply.Failed("its engine can't be read; the log of its node says why");
     }
-  }
-
-  private static CutReply read(ShardViewPager pages, CutRequest.ReadPage request, int bytesMax) {
-    return pages
-        .read(request.page(), bytesMax)
-        .map(page -> request.sumOnly() ? page.withoutRows() : page)
-        .<CutReply>map(page -> new CutReply.Page(page.encode()))
-        .orElseGet(CutReply.Gone::new);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import java.util.Locale;
  * A keyspace in a {@link Cut}: its settings, and the shards that have its rows.
  *
  * @param mode {@code raft} or {@code leaderless}
+ * @param historyKeeps {@code keys}, {@code renewals} or {@code values}
  * @param shardsWanted the number of shards that was asked for last
  * @param shards in the order of their hashes. They never overlap; those of a salvage may leave gaps
  */
@@ -21,6 +23,7 @@ public record CutKeyspace(
     int shardsWanted,
     long defaultTtlMillis,
     long historyMillis,
+    String historyKeeps,
     long quotaBytes,
     List<CutShard> shards) {
 
@@ -34,6 +37,7 @@ public record CutKeyspace(
         keyspace.shardsWanted(),
         keyspace.settings().defaultTtlMillis(),
         keyspace.settings().historyMillis(),
+        keyspace.settings().historyKeeps().name().toLowerCase(Locale.ROOT),
         keyspace.quotaBytes(),
         shards.stream().sorted(Comparator.comparingLong(CutShard::from)).toList());
   }
@@ -41,6 +45,21 @@ public record CutKeyspace(
   /** Its rows are read by quorum after the cut was made, and are not of the cut's moment. */
   public boolean isLeaderless() {
     return mode.equals("leaderless");
+  }
+
+  /**
+   * Whether an increment can follow it. Otherwise its shards may lack their {@code
+   * wallAheadMillis}.
+   */
+  public boolean keepsRenewals() {
+    return historyMillis > 0 && !historyKeeps.equals("keys");
+  }
+
+  /** How far each hash has come. */
+  public List<WatchPosition> positions() {
+    return shards.stream()
+        .map(shard -> new WatchPosition(shard.range(), shard.version(), shard.version()))
+        .toList();
   }
 
   public CutKeyspace with(List<CutShard> otherShards) {
@@ -53,6 +72,7 @@ public record CutKeyspace(
         shardsWanted,
         defaultTtlMillis,
         historyMillis,
+        historyKeeps,
         quotaBytes,
         otherShards);
   }

@@ -10,7 +10,10 @@ public final class CutRefusedException extends RuntimeException {
   public enum Reason {
     NO_SUCH_KEYSPACE,
     LEADERLESS,
-    /** The feature level allows no backup of a leaderless keyspace. */
+    /** An increment needs a history with renewals. */
+    NO_RENEWALS,
+
+    /** The feature level allows no increment, or no backup of a leaderless keyspace. */
     LEVEL_TOO_LOW,
     /** Another cut of one of the keyspaces is being read. */
     IN_USE,

@@ -60,6 +60,9 @@ public sealed interface CutReply {
   /** The node has no such view, or the page is out of turn. */
   record Gone() implements CutReply {}
 
+  /** The history in the view lacks changes after the positions of the request. */
+  record HistoryGone() implements CutReply {}
+
   /** The request was not carried out, or got no reply; it may be sent again. */
   record Failed(String why) implements CutReply {}
 
@@ -70,6 +73,9 @@ public sealed interface CutReply {
     return (switch (this) {
           case Done _ -> out.u8(1);
           case NotLeader(OptionalLong leader) -> out.u8(2).optional(leader);
+          case Held held when held.shard().wallAheadMillis() != 0 ->
+              StepCodec.attempts(
+                  held.openAttempts(), write(held, out.u8(11).u64(held.shard().wallAheadMillis())));
           case Held held when held.openAttempts().isEmpty() -> write(held, out.u8(3));
           case Held held -> StepCodec.attempts(held.openAttempts(), write(held, out.u8(9)));
           case Decisions decisions -> decisions.write(out.u8(10));
@@ -78,6 +84,7 @@ public sealed interface CutReply {
           case InUse _ -> out.u8(6);
           case Gone _ -> out.u8(7);
           case Failed(String why) -> out.u8(8).text(why);
+          case HistoryGone _ -> out.u8(12);
         })
         .done();
   }
@@ -101,6 +108,14 @@ public sealed interface CutReply {
       case 8 -> new Failed(WireBuffer.text(in));
       case 9 -> new Held(readShard(in), WireBuffer.flag(in), StepCodec.attempts(in));
       case 10 -> Decisions.read(in);
+      case 11 -> {
+        long wallAheadMillis = in.getLong();
+        yield new Held(
+            readShard(in).withWallAhead(wallAheadMillis),
+            WireBuffer.flag(in),
+            StepCodec.attempts(in));
+      }
+      case 12 -> new HistoryGone();
       default -> throw new IllegalArgumentException("cut reply " + kind + ": from a newer version");
     };
   }
@@ -124,6 +139,7 @@ public sealed interface CutReply {
         in.getLong(),
         in.getLong(),
         in.getLong(),
-        in.getLong());
+        in.getLong(),
+        0);
   }
 }

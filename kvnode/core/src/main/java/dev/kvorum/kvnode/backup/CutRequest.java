@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -38,8 +39,11 @@ public sealed interface CutRequest {
    * Asks for a page of a view.
    *
    * @param sumOnly whether the reply leaves the rows out
+   * @param after the positions in all hashes, for the keys that have changed since; none for all
+   *     keys
    */
-  record ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly)
+  record ReadPage(
+      long cut, long shard, int page, int bytesMax, boolean sumOnly, List<WatchPosition> after)
       implements CutRequest {}
 
   /** Asks for the rows of a range in a view. */
@@ -54,17 +58,20 @@ public sealed interface CutRequest {
   default PeerRequestKind kind() {
     return switch (this) {
       case FindLeader find ->
-          find.purpose() == Purpose.BACKUP
-              ? PeerRequestKind.CUT_LEADER
-              : PeerRequestKind.SNAPSHOT_LEADER;
+          find.purpose() == Purpose.SNAPSHOT
+              ? PeerRequestKind.SNAPSHOT_LEADER
+              : PeerRequestKind.CUT_LEADER;
       case Hold hold ->
-          hold.purpose() == Purpose.BACKUP
-              ? PeerRequestKind.CUT_HOLD
-              : PeerRequestKind.SNAPSHOT_HOLD;
+          switch (hold.purpose()) {
+            case BACKUP -> PeerRequestKind.CUT_HOLD;
+            case INCREMENT -> PeerRequestKind.INCREMENT_HOLD;
+            case SNAPSHOT -> PeerRequestKind.SNAPSHOT_HOLD;
+          };
       case Confirm _ -> PeerRequestKind.CUT_CONFIRM;
       case GetDecisions _ -> PeerRequestKind.CUT_DECISIONS;
       case SetCommits _ -> PeerRequestKind.CUT_COMMITS;
-      case ReadPage _ -> PeerRequestKind.CUT_PAGE;
+      case ReadPage page ->
+          page.after().isEmpty() ? PeerRequestKind.CUT_PAGE : PeerRequestKind.INCREMENT_PAGE;
       case Scan _ -> PeerRequestKind.SNAPSHOT_SCAN;
       case Renew _ -> PeerRequestKind.CUT_RENEW;
       case Release _ -> PeerRequestKind.CUT_RELEASE;
@@ -82,8 +89,16 @@ public sealed interface CutRequest {
               StepCodec.attempts(attempts, out.u64(cut).u64(shard));
           case SetCommits(long cut, long shard, CutReply.Decisions commits) ->
               commits.write(out.u64(cut).u64(shard));
-          case ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly) ->
-              out.u64(cut).u64(shard).u64(page).u64(bytesMax).u64(sumOnly ? 1 : 0);
+          case ReadPage(
+                  long cut,
+                  long shard,
+                  int page,
+                  int bytesMax,
+                  boolean sumOnly,
+                  List<WatchPosition> after) -> {
+            out.u64(cut).u64(shard).u64(page).u64(bytesMax).u64(sumOnly ? 1 : 0);
+            yield after.isEmpty() ? out : out.positions(after);
+          }
           case Scan(long cut, long shard, ScanRequest request) ->
               request.encode(out.u64(cut).u64(shard), true);
           case Renew(long cut) -> out.u64(cut);
@@ -101,17 +116,20 @@ public sealed interface CutRequest {
         case CUT_LEADER -> new FindLeader(in.getLong(), Purpose.BACKUP);
         case SNAPSHOT_LEADER -> new FindLeader(in.getLong(), Purpose.SNAPSHOT);
         case CUT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.BACKUP);
+        case INCREMENT_HOLD ->
+            new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.INCREMENT);
         case SNAPSHOT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.SNAPSHOT);
         case CUT_CONFIRM -> new Confirm(in.getLong(), in.getLong(), in.getLong());
         case CUT_DECISIONS -> new GetDecisions(in.getLong(), in.getLong(), StepCodec.attempts(in));
         case CUT_COMMITS -> new SetCommits(in.getLong(), in.getLong(), CutReply.Decisions.read(in));
-        case CUT_PAGE ->
+        case CUT_PAGE, INCREMENT_PAGE ->
             new ReadPage(
                 in.getLong(),
                 in.getLong(),
                 (int) in.getLong(),
                 Math.clamp(in.getLong(), 1, RowPage.BYTES_MAX),
-                in.getLong() != 0);
+                in.getLong() != 0,
+                kind == PeerRequestKind.CUT_PAGE ? List.of() : WireBuffer.positions(in));
         case SNAPSHOT_SCAN -> new Scan(in.getLong(), in.getLong(), ScanRequest.decode(in, true));
         case CUT_RENEW -> new Renew(in.getLong());
         case CUT_RELEASE -> new Release(in.getLong());

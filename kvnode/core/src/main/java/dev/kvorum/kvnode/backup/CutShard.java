@@ -14,6 +14,8 @@ import dev.kvorum.kvnode.shard.machine.ShardView;
  * @param index of that entry
  * @param version the last one that it has given to a write
  * @param stampMillis of its last write, by the shard's clock; 0 if it had none
+ * @param wallAheadMillis what was added to its deadlines to get those of its rows; 0 unless its
+ *     history keeps renewals
  */
 public record CutShard(
     String id,
@@ -23,7 +25,8 @@ public record CutShard(
     long term,
     long index,
     long version,
-    long stampMillis) {
+    long stampMillis,
+    long wallAheadMillis) {
 
   public static CutShard of(ShardView view, long node, LogPosition last) {
     return new CutShard(
@@ -34,7 +37,8 @@ public record CutShard(
         last.term(),
         last.index(),
         view.counters().version(),
-        view.counters().stampMillis());
+        view.counters().stampMillis(),
+        0);
   }
 
   /**
@@ -44,7 +48,7 @@ public record CutShard(
    * @param version the highest of its rows, once they are read
    */
   public static CutShard ofLeaderless(String keyspace, long version) {
-    return new CutShard(keyspace, "0", 0, HashRange.END, 0, 0, version, 0);
+    return new CutShard(keyspace, "0", 0, HashRange.END, 0, 0, version, 0, 0);
   }
 
   public HashRange range() {
@@ -53,6 +57,11 @@ public record CutShard(
 
   /** The same with a part of its hashes. */
   public CutShard within(HashRange part) {
-    return new CutShard(id, node, part.from(), part.to(), term, index, version, stampMillis);
+    return new CutShard(
+        id, node, part.from(), part.to(), term, index, version, stampMillis, wallAheadMillis);
+  }
+
+  CutShard withWallAhead(long millis) {
+    return new CutShard(id, node, from, to, term, index, version, stampMillis, millis);
   }
 }

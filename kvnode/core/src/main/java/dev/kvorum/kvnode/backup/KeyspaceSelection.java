@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
   /** The keyspaces that the caller can read. */
   public enum Modes {
     RAFT,
+
+    /** Those whose history keeps renewals. */
+    INCREMENTAL,
+
     ALL
   }
 
@@ -49,13 +54,20 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
   /** A drop may wait for ever for a shard without a majority, and must not block backups. */
   private static Optional<String> reasonToLeaveOut(
       Keyspace keyspace, ClusterState state, Modes modes) {
-    if (keyspace.isLeaderless() && (modes == Modes.RAFT || !allowsLeaderless(state))) {
+    if (keyspace.isLeaderless() && (modes != Modes.ALL || !allowsLeaderless(state))) {
       return Optional.of("leaderless");
     }
     if (keyspace.settings().closed() && state.successor(keyspace.name()).isEmpty()) {
       return Optional.of("dropped");
     }
-    return state.hasNeverServed(keyspace.name()) ? Optional.of("new") : Optional.empty();
+    if (state.hasNeverServed(keyspace.name())) {
+      return Optional.of("new");
+    }
+    return lacksRenewals(keyspace, modes) ? Optional.of("no-renewals") : Optional.empty();
+  }
+
+  private static boolean lacksRenewals(Keyspace keyspace, Modes modes) {
+    return modes == Modes.INCREMENTAL && !keyspace.settings().keeps(HistoryKeeps.RENEWALS);
   }
 
   private static boolean allowsLeaderless(ClusterState state) {
@@ -81,6 +93,15 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
                     new CutRefusedException(
                         CutRefusedException.Reason.NO_SUCH_KEYSPACE,
                         KeyspaceValidation.unknown(state, name).why()));
+    if (lacksRenewals(keyspace, modes)) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.NO_RENEWALS,
+          keyspace.isLeaderless()
+              ? "keyspace %s is leaderless, and has no increments: make a full backup of it"
+                  .formatted(name)
+              : "increments need a history with renewals: 'kv keyspaces set %s --history 1h --history-keeps renewals' turns it on"
+                  .formatted(name));
+    }
     if (keyspace.isLeaderless() && modes == Modes.RAFT) {
       throw new CutRefusedException(
           CutRefusedException.Reason.LEADERLESS,

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The views that this node keeps for cuts: of each shard one for a backup and a few for snapshots,
- * as each pins files or memory. A view is closed when its lease ends, so a client that has died
- * blocks no later cut. Thread-safe.
+ * The views that this node keeps for cuts: of each shard one for a backup, one for an increment and
+ * a few for snapshots, as each pins files or memory. A view is closed when its lease ends, so a
+ * client that has died blocks no later cut. Thread-safe.
  */
 public final class PinnedViews {
   /** How long the view of a backup is kept after the last request for its cut. */
@@ -51,7 +51,7 @@ public final class PinnedViews {
     return hold.purpose() == Purpose.SNAPSHOT
         ? hasRoomForSnapshot(hold.shard())
         : views.stream()
-            .noneMatch(kept -> kept.isOf(hold.shard(), Purpose.BACKUP) && !isReplaced(kept, hold));
+            .noneMatch(kept -> kept.isOf(hold.shard(), hold.purpose()) && !isReplaced(kept, hold));
   }
 
   synchronized boolean hasRoomForSnapshot(long shard) {
@@ -87,7 +87,7 @@ public final class PinnedViews {
   }
 
   private Kept renewed(Kept kept) {
-    Duration lease = kept.hold().purpose() == Purpose.BACKUP ? LEASE : SNAPSHOT_LEASE;
+    Duration lease = kept.hold().purpose() == Purpose.SNAPSHOT ? SNAPSHOT_LEASE : LEASE;
     return new Kept(kept.hold(), kept.pages(), clock.nanos() + lease.toNanos());
   }
 

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,13 +17,15 @@ import java.util.Optional;
 public final class ShardViewPager implements AutoCloseable {
 
   /** The begin of a page. */
-  private record Position(int page, byte[] key, RowChecksum sumBefore) {}
-
-  private static final Position FIRST = new Position(0, new byte[0], RowChecksum.ZERO);
+  private record Position(int page, List<WatchPosition> after, byte[] key, RowChecksum sumBefore) {}
 
   private final ShardView view;
   private final ShardView.Selection selection;
-  private List<Position> readable = List.of(FIRST);
+
+  /** Besides the first page. */
+  private List<Position> readable = List.of();
+
+  private boolean isClosed;
 
   public ShardViewPager(ShardView view, ShardView.Selection selection) {
     this.view = view;
@@ -30,21 +33,38 @@ public final class ShardViewPager implements AutoCloseable {
   }
 
   /**
-   * Empty for a page that is out of turn, before the commits are set, and after the view was
-   * closed.
+   * A page of all keys; empty if it is out of turn, before the commits are set, and after the view
+   * was closed.
    */
   public synchronized Optional<RowPage> read(int page, int bytesMax) {
-    return readable.stream()
-        .filter(position -> position.page() == page && view.isReadable())
-        .findFirst()
-        .map(position -> read(position, bytesMax));
+    return position(page, List.of()).flatMap(position -> read(position, bytesMax));
+  }
+
+  synchronized CutReply read(CutRequest.ReadPage request, int bytesMax) {
+    Optional<Position> position = position(request.page(), request.after());
+    if (position.isEmpty()) {
+      return new CutReply.Gone();
+    }
+    return read(position.get(), bytesMax)
+        .map(page -> request.sumOnly() ? page.withoutRows() : page)
+        .<CutReply>map(page -> new CutReply.Page(page.encode()))
+        .orElseGet(CutReply.HistoryGone::new);
+  }
+
+  private Optional<Position> position(int page, List<WatchPosition> after) {
+    if (isClosed || !view.isReadable()) {
+      return Optional.empty();
+    }
+    return page == 0
+        ? Optional.of(new Position(0, after, new byte[0], RowChecksum.ZERO))
+        : readable.stream()
+            .filter(each -> each.page() == page && each.after().equals(after))
+            .findFirst();
   }
 
   /** Empty before the commits are set, and after the view was closed. */
   synchronized Optional<ShardScan> scan(ScanRequest request) {
-    return readable.isEmpty() || !view.isReadable()
-        ? Optional.empty()
-        : Optional.of(view.scan(request));
+    return isClosed || !view.isReadable() ? Optional.empty() : Optional.of(view.scan(request));
   }
 
   Map<AttemptId, Tickets> decisionsOf(List<AttemptId> attempts) {
@@ -55,21 +75,32 @@ public final class ShardViewPager implements AutoCloseable {
     view.setCommits(commits);
   }
 
-  private RowPage read(Position position, int bytesMax) {
-    ShardView.Rows found = view.read(selection, position.key(), bytesMax);
+  /** Empty if the history lacks changes that the page is to have. */
+  private Optional<RowPage> read(Position position, int bytesMax) {
+    Optional<ShardView.Rows> rows =
+        position.after().isEmpty()
+            ? Optional.of(view.read(selection, position.key(), bytesMax))
+            : view.readChanges(selection, position.after(), position.key(), bytesMax);
+    return rows.map(found -> page(position, found));
+  }
+
+  private RowPage page(Position position, ShardView.Rows found) {
     RowChecksum sum = position.sumBefore().plus(RowChecksum.of(found.rows()));
     readable =
         found
             .next()
-            .map(key -> List.of(FIRST, position, new Position(position.page() + 1, key, sum)))
-            .orElseGet(() -> List.of(FIRST, position));
+            .map(
+                key ->
+                    List.of(
+                        position, new Position(position.page() + 1, position.after(), key, sum)))
+            .orElseGet(() -> List.of(position));
     return new RowPage(found.rows(), sum, found.next().isPresent());
   }
 
   @Override
   public synchronized void close() {
-    if (!readable.isEmpty()) {
-      readable = List.of();
+    if (!isClosed) {
+      isClosed = true;
       view.close();
     }
   }

@@ -35,7 +35,8 @@ record KeyspaceCreation(
         plan.historyMillis(),
         plan.quotaBytes(),
         atMillis,
-        plan.mode());
+        plan.mode(),
+        plan.historyKeeps());
   }
 
   private InitialPlacement nodes(ClusterState state) {

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceCommand.Create;
@@ -44,6 +45,7 @@ public final class KeyspaceRequests {
       int shards,
       long defaultTtlMillis,
       long historyMillis,
+      HistoryKeeps historyKeeps,
       long quotaBytes,
       KeyspaceMode mode) {}
 
@@ -105,6 +107,14 @@ public final class KeyspaceRequests {
         keyspace,
         new SetHistory(keyspace, millis),
         found -> found.settings().historyMillis() == millis);
+  }
+
+  /** Changes what the history has, and waits for a moment until all shards know it. */
+  public AdminRequestOutcome setHistoryKeeps(long keyspace, HistoryKeeps keeps) {
+    return configure(
+        keyspace,
+        new KeyspaceCommand.SetHistoryKeeps(keyspace, keeps),
+        found -> found.settings().historyKeeps() == keeps);
   }
 
   private AdminRequestOutcome configure(

@@ -114,6 +114,9 @@ public final class FeatureLevel {
   /** Atomic batches with keys of several partitions, and scans of snapshots. */
   public static final int CROSS_SHARD_TRANSACTIONS = 4;
 
+  /** Histories with renewals or values, watches of all changes, and incremental backups. */
+  public static final int FULL_HISTORIES = 4;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 4;
 

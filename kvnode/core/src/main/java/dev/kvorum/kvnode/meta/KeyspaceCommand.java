@@ -45,7 +45,8 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
       long historyMillis,
       long quotaBytes,
       long atMillis,
-      @OmittedIfDefault KeyspaceMode mode)
+      @OmittedIfDefault KeyspaceMode mode,
+      @OmittedIfDefault HistoryKeeps historyKeeps)
       implements KeyspaceCommand {
     public Create {
       shards = List.copyOf(shards);
@@ -68,7 +69,15 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
           historyMillis,
           quotaBytes,
           atMillis,
-          KeyspaceMode.RAFT);
+          KeyspaceMode.RAFT,
+          HistoryKeeps.KEYS);
+    }
+
+    @Override
+    public int featureLevel() {
+      return historyKeeps == HistoryKeeps.KEYS
+          ? FeatureLevel.KEYSPACES
+          : FeatureLevel.FULL_HISTORIES;
     }
 
     @Override
@@ -102,7 +111,8 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
                   shards.size(),
                   next.keyspaces(),
                   atMillis,
-                  new ShardSettings(defaultTtlMillis, false, next.version(), historyMillis),
+                  new ShardSettings(
+                      defaultTtlMillis, false, next.version(), historyMillis, historyKeeps, false),
                   quotaBytes,
                   false,
                   0,
@@ -144,7 +154,27 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changeOpen(
-          before, keyspace, found -> found.with(found.settings().withHistory(millis)));
+          before,
+          keyspace,
+          found ->
+              found.with(found.settings().withHistory(millis, found.settings().historyKeeps())));
+    }
+  }
+
+  /** Changes what the history has. */
+  record SetHistoryKeeps(long keyspace, HistoryKeeps keeps) implements KeyspaceCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.FULL_HISTORIES;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return changeOpen(
+          before,
+          keyspace,
+          found ->
+              found.with(found.settings().withHistory(found.settings().historyMillis(), keeps)));
     }
   }
 

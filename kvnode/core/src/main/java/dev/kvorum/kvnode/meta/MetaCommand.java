@@ -50,6 +50,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = KeyspaceCommand.Create.class, name = "create-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceCommand.SetDefaultTtl.class, name = "set-default-ttl"),
   @JsonSubTypes.Type(value = KeyspaceCommand.SetHistory.class, name = "set-history"),
+  @JsonSubTypes.Type(value = KeyspaceCommand.SetHistoryKeeps.class, name = "set-history-keeps"),
   @JsonSubTypes.Type(value = KeyspaceCommand.SetQuota.class, name = "set-quota"),
   @JsonSubTypes.Type(
       value = KeyspaceCommand.SetReplicationFactor.class,

@@ -45,6 +45,7 @@ public final class MetaJson {
                   .addValue(boolean.class, false)
                   .addValue(ShardSettings.class, ShardSettings.INITIAL)
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
+                  .addValue(HistoryKeeps.class, HistoryKeeps.KEYS)
                   .addValue(Restores.class, Restores.NONE)
                   .addValue(DeletionBounds.class, DeletionBounds.NONE)
                   .addValue(ShardComparison.class, ShardComparison.NONE)
@@ -89,6 +90,7 @@ public final class MetaJson {
             false,
             ShardSettings.INITIAL,
             KeyspaceMode.RAFT,
+            HistoryKeeps.KEYS,
             Restores.NONE,
             DeletionBounds.NONE,
             ShardComparison.NONE,

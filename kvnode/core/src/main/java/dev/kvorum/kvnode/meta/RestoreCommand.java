@@ -25,7 +25,9 @@ public sealed interface RestoreCommand extends MetaCommand.StateChange {
 
     @Override
     public int featureLevel() {
-      return keyspace.mode() == KeyspaceMode.RAFT ? FeatureLevel.RESTORES : FeatureLevel.FILLS;
+      return Math.max(
+          keyspace.featureLevel(),
+          keyspace.mode() == KeyspaceMode.RAFT ? FeatureLevel.RESTORES : FeatureLevel.FILLS);
     }
 
     @Override

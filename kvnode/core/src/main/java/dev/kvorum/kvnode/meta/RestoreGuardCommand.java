@@ -22,6 +22,11 @@ public sealed interface RestoreGuardCommand extends MetaCommand.StateChange {
       implements RestoreGuardCommand {
 
     @Override
+    public int featureLevel() {
+      return Math.max(FeatureLevel.FILLS, keyspace.featureLevel());
+    }
+
+    @Override
     public ClusterState applyUnversioned(ClusterState before) {
       if (conditions.refusalToBegin(before, keyspace.name()).isPresent()) {
         return before;

@@ -8,6 +8,7 @@ package dev.kvorum.kvnode.meta;
  * @param versionsAbove versions of later writes are higher than this: the keyspace's name may have
  *     had other keys before (safety rule A5)
  * @param historyMillis how long changes are kept for watches; 0: none are
+ * @param historyKeeps what the history has; it counts only while there is one
  * @param loading whether the shard takes the rows of a backup, and serves nothing else
  */
 public record ShardSettings(
@@ -15,15 +16,15 @@ public record ShardSettings(
     boolean closed,
     long versionsAbove,
     @OmittedIfDefault long historyMillis,
+    @OmittedIfDefault HistoryKeeps historyKeeps,
     @OmittedIfDefault boolean loading) {
-
   /** Those of a shard that was never asked for others. */
   public static final ShardSettings INITIAL = new ShardSettings(0, false, 0, 0);
 
-  /** Those of a shard that is not being restored. */
+  /** Those of a shard that is not being restored, and keeps only keys in a history. */
   public ShardSettings(
       long defaultTtlMillis, boolean closed, long versionsAbove, long historyMillis) {
-    this(defaultTtlMillis, closed, versionsAbove, historyMillis, false);
+    this(defaultTtlMillis, closed, versionsAbove, historyMillis, HistoryKeeps.KEYS, false);
   }
 
   /** Whether the shard serves clients. Only then its keys expire (safety rule B9). */
@@ -31,23 +32,35 @@ public record ShardSettings(
     return !closed && !loading;
   }
 
-  ShardSettings withDefaultTtl(long millis) {
-    return new ShardSettings(millis, closed, versionsAbove, historyMillis, loading);
+  /** Whether there is a history, and it has at least so much. */
+  public boolean keeps(HistoryKeeps wanted) {
+    return historyMillis > 0 && historyKeeps.compareTo(wanted) >= 0;
   }
 
-  ShardSettings withHistory(long millis) {
-    return new ShardSettings(defaultTtlMillis, closed, versionsAbove, millis, loading);
+  /** Whether the history has something that it lacks with other settings. */
+  public boolean keepsMoreThan(ShardSettings other) {
+    return historyMillis > 0 && !other.keeps(historyKeeps);
+  }
+
+  ShardSettings withDefaultTtl(long millis) {
+    return new ShardSettings(millis, closed, versionsAbove, historyMillis, historyKeeps, loading);
+  }
+
+  ShardSettings withHistory(long millis, HistoryKeeps keeps) {
+    return new ShardSettings(defaultTtlMillis, closed, versionsAbove, millis, keeps, loading);
   }
 
   ShardSettings close() {
-    return new ShardSettings(defaultTtlMillis, true, versionsAbove, historyMillis);
+    return new ShardSettings(
+        defaultTtlMillis, true, versionsAbove, historyMillis, historyKeeps, false);
   }
 
   ShardSettings asLoading() {
-    return new ShardSettings(defaultTtlMillis, false, versionsAbove, historyMillis, true);
+    return new ShardSettings(
+        defaultTtlMillis, false, versionsAbove, historyMillis, historyKeeps, true);
   }
 
   ShardSettings openAbove(long version) {
-    return new ShardSettings(defaultTtlMillis, false, version, historyMillis);
+    return new ShardSettings(defaultTtlMillis, false, version, historyMillis, historyKeeps, false);
   }
 }

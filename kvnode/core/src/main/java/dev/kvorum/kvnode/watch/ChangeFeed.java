@@ -23,6 +23,7 @@ final class ChangeFeed {
   private static final int WIDENINGS_MAX = 2;
 
   private final WatchContext context;
+  private final WatchContext.Format format;
   private final MemoryQueue memory;
   private final PrefixIndex<Subscription> subscriptions = new PrefixIndex<>();
 
@@ -43,8 +44,9 @@ final class ChangeFeed {
   /** The keys that one reader reads. */
   record Assignment(long number, KeyRange keys) {}
 
-  ChangeFeed(WatchContext context, MemoryQueue memory, byte[] prefix, WatchCursor start) {
-    this.context = context;
+  ChangeFeed(WatchedKeyspace keyspace, MemoryQueue memory, byte[] prefix, WatchCursor start) {
+    context = keyspace.context();
+    format = context.formats().apply(keyspace.changes());
     this.memory = memory;
     commonPrefix = prefix;
     head = new Subscription.Next.UpToDate(start, Optional.empty());
@@ -123,7 +125,7 @@ final class ChangeFeed {
   private void deliver(
       List<KeyChange> changes, SharedPage.Cursors cursors, Set<Subscription> receivers) {
     Supplier<Optional<SharedPage>> encode =
-        () -> SharedPage.encode(changes, cursors, receivers.size(), context.format(), memory);
+        () -> SharedPage.encode(changes, cursors, receivers.size(), format, memory);
     Optional<SharedPage> page = encode.get();
     if (page.isEmpty()) { // slow clients lose their pages first
       subscriptions.all().stream().filter(Subscription::hasPages).forEach(Subscription::drop);

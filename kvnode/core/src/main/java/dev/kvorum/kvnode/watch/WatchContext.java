@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * What the watches of a node work with.
@@ -14,7 +16,11 @@ import java.util.concurrent.Executor;
  * @param threads runs each task on a thread of its own
  */
 public record WatchContext(
-    KeyValueStore store, Executor threads, Clock clock, Format format, Limits limits) {
+    KeyValueStore store,
+    Executor threads,
+    Clock clock,
+    Function<WatchedChanges, Format> formats,
+    Limits limits) {
 
   /** Encodes a change for clients, the same way each time. Any thread. */
   public interface Format {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The reads of watches in one keyspace. Another keyspace may get its name, but not its id. */
-record WatchedKeyspace(WatchContext context, String name, long id) {
+record WatchedKeyspace(WatchContext context, String name, long id, WatchedChanges changes) {
   static final long REQUEST_NANOS = Duration.ofSeconds(5).toNanos();
   static final long REFUSED_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -51,7 +52,7 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
     WatchCursor cursor = from;
     HashRange rest = range;
     while (true) {
-      var request = new ChangesRequest(from.in(rest), KeyRange.ALL, 0, 1);
+      var request = new ChangesRequest(from.in(rest), KeyRange.ALL, changes, 0, 1);
       ChangesResult result = context.store().changes(name, request, deadlineNanos);
       if (!(result instanceof ChangesResult.Page page)) {
         return new Probe(result, from);
@@ -97,7 +98,8 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
    */
   ChangesResult awaitChanges(List<WatchPosition> positions, KeyRange keys, long silentNanos) {
     int rows = Math.min(SMALL_ROWS_MAX, context.limits().rowsMax());
-    var request = new ChangesRequest(positions, keys, rows, ChangesRequest.SMALL_PAGE_BYTES);
+    var request =
+        new ChangesRequest(positions, keys, changes, rows, ChangesRequest.SMALL_PAGE_BYTES);
     boolean mayWait = silentNanos + POLL_NANOS < SILENCE_NANOS_MAX;
     return context
         .store()
@@ -107,7 +109,8 @@ record WatchedKeyspace(WatchContext context, String name, long id) {
   /** The changes that are there. The caller has reserved {@link WatchMemory#READ_BYTES}. */
   ChangesResult readChanges(List<WatchPosition> positions, KeyRange keys) {
     var request =
-        new ChangesRequest(positions, keys, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX);
+        new ChangesRequest(
+            positions, keys, changes, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX);
     return context.store().changes(name, request, after(ChangesRequest.CONFIRM_NANOS));
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,11 @@ public final class Watches {
    *
    * @param isOver ends the stream soon after it returns true
    */
-  public Optional<ChangeStream> open(String name, byte[] prefix, BooleanSupplier isOver) {
+  public Optional<ChangeStream> open(
+      String name, byte[] prefix, WatchedChanges changes, BooleanSupplier isOver) {
     KeyspaceLayout layout =
         context.store().layout(name).orElseGet(() -> new KeyspaceLayout(0, List.of()));
-    var keyspace = new WatchedKeyspace(context, name, layout.id());
+    var keyspace = new WatchedKeyspace(context, name, layout.id(), changes);
     long shards = layout.shards().size();
     long bytes = WatchMemory.WATCH_BYTES + (long) PREFIX_COPIES * prefix.length;
     long laterBytes =
@@ -56,7 +58,7 @@ public final class Watches {
    */
   Subscription subscribe(WatchedKeyspace keyspace, byte[] prefix, WatchCursor start) {
     while (true) {
-      var fresh = new ChangeFeed(context, memory.queuedPages(), prefix, start);
+      var fresh = new ChangeFeed(keyspace, memory.queuedPages(), prefix, start);
       ChangeFeed feed = Objects.requireNonNullElse(feeds.putIfAbsent(keyspace, fresh), fresh);
       Optional<Subscription> subscription = feed.subscribe(prefix);
       if (feed.equals(fresh)) {

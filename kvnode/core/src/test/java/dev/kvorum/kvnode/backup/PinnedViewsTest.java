@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.util.ArrayList;
@@ -138,7 +139,10 @@ class PinnedViewsTest {
             new CutRequest.GetDecisions(-1, 2, List.of(attempt)),
             new CutRequest.SetCommits(-1, 2, decisions),
             new CutRequest.Confirm(-1, 2, 3),
-            new CutRequest.ReadPage(-1, 2, 3, 4, true),
+            new CutRequest.ReadPage(-1, 2, 3, 4, true, List.of()),
+            new CutRequest.ReadPage(
+                -1, 2, 3, 4, true, List.of(new WatchPosition(HashRange.ALL, 5, 6))),
+            new CutRequest.Hold(-1, 2, 3, Purpose.INCREMENT),
             new CutRequest.Renew(-1),
             new CutRequest.Release(-1))) {
       assertEquals(request, CutRequest.decode(request.encode()));
@@ -147,8 +151,10 @@ class PinnedViewsTest {
         List.of(
             new CutReply.Done(),
             new CutReply.NotLeader(OptionalLong.of(-1)),
-            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), true, List.of()),
-            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8), false, List.of(attempt)),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8, 0), true, List.of()),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8, 0), false, List.of(attempt)),
+            new CutReply.Held(new CutShard("1", "2", 3, 4, 5, 6, 7, 8, -9), true, List.of(attempt)),
+            new CutReply.HistoryGone(),
             decisions,
             new CutReply.Confirmed(1),
             new CutReply.InUse(),

@@ -106,7 +106,8 @@ class MetaJsonTest {
             0,
             0,
             AT,
-            KeyspaceMode.LEADERLESS));
+            KeyspaceMode.LEADERLESS,
+            HistoryKeeps.KEYS));
     cluster.reaches(2);
     var bounds = new DeletionBounds(1 << 20, 0);
     long epoch = cluster.epoch(2);
@@ -217,6 +218,7 @@ class MetaJsonTest {
             AT),
         new KeyspaceCommand.SetDefaultTtl(1, 60_000),
         new KeyspaceCommand.SetHistory(1, 3_600_000),
+        new KeyspaceCommand.SetHistoryKeeps(1, HistoryKeeps.VALUES),
         new KeyspaceCommand.SetQuota(1, 1 << 20),
         new KeyspaceCommand.Drop(1, 168, AT),
         new KeyspaceCommand.Undrop(1, AT),

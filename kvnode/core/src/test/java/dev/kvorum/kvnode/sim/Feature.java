@@ -21,8 +21,14 @@ public enum Feature {
   WATCHES(10),
   /** Applications add to counters as writers, and delete ranges. */
   WRITERS(16),
-  /** Clients use transactions across shards, and snapshots. Only the kind turns this on. */
+  /** Clients use transactions across shards, and snapshots. Only two kinds turn this on. */
   TRANSACTIONS(0),
+  /**
+   * The history keeps values, for watches of all changes and for increments. Only the kind turns
+   * this on.
+   */
+  FULL_HISTORY(0),
+
   /** Clients use a leaderless keyspace. */
   LEADERLESS(6),
   /** That keyspace is backed up. */

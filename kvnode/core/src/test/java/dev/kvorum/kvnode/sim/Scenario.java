@@ -60,7 +60,9 @@ public record Scenario(
     COUNTED(Feature.ADMINISTRATOR, Feature.WRITERS),
     COMPARED(Feature.ADMINISTRATOR, Feature.COMPARISONS),
     ZONED(Feature.ADMINISTRATOR, Feature.ZONES),
-    TRANSACTED(Feature.ADMINISTRATOR, Feature.TRANSACTIONS, Feature.BACKUPS, Feature.WATCHES);
+    TRANSACTED(Feature.ADMINISTRATOR, Feature.TRANSACTIONS, Feature.BACKUPS, Feature.WATCHES),
+    /** Half of its seeds have transactions. */
+    RECORDED(Feature.ADMINISTRATOR, Feature.WATCHES, Feature.FULL_HISTORY);
 
     private final Set<Feature> features;
 

@@ -29,7 +29,10 @@ final class ScenarioGenerator {
   /** So small that leaders change while a snapshot is sent. */
   private static final int CHUNK_BYTES_MIN = 8;
 
-  /** Each chunk takes a round trip, and snapshots must arrive within a run. */
+  /**
+   * Each chunk takes a round trip, and snapshots must arrive within a run, also with a history of
+   * values.
+   */
   private static final int CHUNK_BYTES_MIN_WITH_DISTANCES = 128;
 
   /** The keyspaces of restores make meta so large that smaller chunks take half a minute. */
@@ -51,6 +54,9 @@ final class ScenarioGenerator {
         features.add(feature);
       }
     }
+    if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
+      features.add(Feature.TRANSACTIONS);
+    }
   }
 
   Scenario generate(long seconds) {
@@ -62,7 +68,9 @@ final class ScenarioGenerator {
         features,
         shape,
         seconds * SECOND,
-        kind == Kind.LEADERLESS ? 0 : load.nextInt(3, kind == Kind.TRANSACTED ? 4 : 11),
+        kind == Kind.LEADERLESS
+            ? 0
+            : load.nextInt(3, kind == Kind.TRANSACTED || kind == Kind.RECORDED ? 4 : 11),
         kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9),
         limits(wal),
         wal,
@@ -128,7 +136,7 @@ final class ScenarioGenerator {
   }
 
   private int chunkBytesMin() {
-    if (features.contains(Feature.DISTANCES)) {
+    if (features.contains(Feature.DISTANCES) || features.contains(Feature.FULL_HISTORY)) {
       return CHUNK_BYTES_MIN_WITH_DISTANCES;
     }
     return features.contains(Feature.BACKUPS) || features.contains(Feature.FILLS)
@@ -183,7 +191,7 @@ final class ScenarioGenerator {
       case DECEIVED -> Stream.of(Fault.IMPOSTOR);
       case LEADERLESS -> coin ? Stream.of(Fault.HELD_BACK) : Stream.empty();
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
-      case TRANSACTED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
+      case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED -> Stream.empty();
     };
   }

@@ -7,6 +7,7 @@ import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.sim.checkers.ChangeSequences;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.checkers.RunChecker;
 import dev.kvorum.kvnode.sim.clients.BatchClient;
@@ -14,12 +15,15 @@ import dev.kvorum.kvnode.sim.clients.ComparisonClient;
 import dev.kvorum.kvnode.sim.clients.CutClient;
 import dev.kvorum.kvnode.sim.clients.FillClient;
 import dev.kvorum.kvnode.sim.clients.HistoryClient;
+import dev.kvorum.kvnode.sim.clients.HistoryKeepsClient;
+import dev.kvorum.kvnode.sim.clients.IncrementClient;
 import dev.kvorum.kvnode.sim.clients.KeyspaceClient;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClients;
 import dev.kvorum.kvnode.sim.clients.LockClient;
 import dev.kvorum.kvnode.sim.clients.LockReader;
 import dev.kvorum.kvnode.sim.clients.MetaClient;
 import dev.kvorum.kvnode.sim.clients.RangeClient;
+import dev.kvorum.kvnode.sim.clients.RenewingClient;
 import dev.kvorum.kvnode.sim.clients.RestoreClient;
 import dev.kvorum.kvnode.sim.clients.SimAdministrator;
 import dev.kvorum.kvnode.sim.clients.SimClient;
@@ -101,8 +105,18 @@ public final class Simulation {
     if (has(Feature.WATCHES)) {
       new HistoryClient(context, nodes, random("history")).begin();
       for (int i = 0; i < WATCHING_CLIENTS; i++) {
-        watchingClients.add(new WatchingClient(context, nodes, random("watch " + i)));
+        watchingClients.add(
+            new WatchingClient(context, nodes, random("watch " + i), Optional.empty()));
       }
+    }
+    if (has(Feature.FULL_HISTORY)) {
+      var sequences = new ChangeSequences(context);
+      watchingClients.add(
+          new WatchingClient(context, nodes, random("all changes"), Optional.of(sequences)));
+      new HistoryKeepsClient(context, nodes, random("history keeps")).begin();
+      new RenewingClient(context, sender("renewals", random("renewal sender")), random("renewals"))
+          .begin();
+      new IncrementClient(context, nodes, sequences, random("increments")).begin();
     }
     if (has(Feature.LEADERLESS)) {
       leaderlessClients = Optional.of(new LeaderlessClients(context, nodes, random("leaderless")));

@@ -158,7 +158,13 @@ class SimulationTest {
           Scenario.Kind.COMPARED,
           List.of("shards compared", "replacement done", "suspects replaced"),
           Scenario.Kind.ZONED,
-          List.of("zones lost", "forwarded writes that left a lost leader"));
+          List.of("zones lost", "forwarded writes that left a lost leader"),
+          Scenario.Kind.RECORDED,
+          List.of(
+              "changes in sequence",
+              "repeated changes dropped",
+              "increments checked",
+              "increments across a split or merge"));
 
   /** Only some seeds have these, so a few seeds may have none. */
   private static final Map<Scenario.Kind, List<String>> RARE_CHANGES =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class WatchesTest {
               store,
               threads,
               Clock.SYSTEM,
-              (_, _) -> encodings.incrementAndGet(),
+              _ -> (_, _) -> encodings.incrementAndGet(),
               new WatchContext.Limits(256, 10_000)),
           account);
   private final List<Client> clients = new ArrayList<>();
@@ -156,7 +157,7 @@ class WatchesTest {
   void withoutRoomNewWatchesAreRefusedAndOthersGoOn() throws Exception {
     Client client = fromNow("");
     account.add(account.limitBytes());
-    assertTrue(watches.open("default", new byte[0], () -> false).isEmpty());
+    assertTrue(watches.open("default", new byte[0], WatchedChanges.LATEST, () -> false).isEmpty());
     client.expect("a " + store.put("a", 1));
     assertEquals(0, store.ownReads.get(), "small pages are still shared");
     client.expect("a " + store.put("a", 1 << 20));
@@ -181,7 +182,11 @@ class WatchesTest {
         () -> {
           try (var stream =
               watches
-                  .open("default", prefix.getBytes(StandardCharsets.UTF_8), () -> false)
+                  .open(
+                      "default",
+                      prefix.getBytes(StandardCharsets.UTF_8),
+                      WatchedChanges.LATEST,
+                      () -> false)
                   .orElseThrow()) {
             stream.beginNow();
             run.of(stream, client);

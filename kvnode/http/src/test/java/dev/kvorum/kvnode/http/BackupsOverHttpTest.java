@@ -13,8 +13,11 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -63,8 +66,8 @@ class BackupsOverHttpTest {
         """
         {"id":"5f0c2a9be1d47c01","cluster":"00000000-0000-0001-0000-000000000002","atMillis":1700000000000,"pauseMicros":1500,\
         "keyspaces":[{"name":"default","id":"0","mode":"raft","engine":"rocksdb","replicationFactor":3,"shardsWanted":1,"defaultTtlMillis":0,\
-        "historyMillis":0,"quotaBytes":0,"shards":[{"id":"1","node":"7","from":0,"to":4294967296,"term":2,"index":30,"version":17,\
-        "stampMillis":1700000000000}]}],"leftOut":[{"name":"carts","reason":"leaderless"}]}
+        "historyMillis":0,"historyKeeps":"keys","quotaBytes":0,"shards":[{"id":"1","node":"7","from":0,"to":4294967296,"term":2,"index":30,"version":17,\
+        "stampMillis":1700000000000,"wallAheadMillis":0}]}],"leftOut":[{"name":"carts","reason":"leaderless"}]}
         """,
         "POST /admin/cuts",
         "");
@@ -75,6 +78,20 @@ class BackupsOverHttpTest {
     assertAnswer(201, "\"mode\":\"leaderless\"", "POST /admin/cuts", "{\"leaderless\":true}");
     assertAnswer(201, "\"reason\":\"leaderless\"", "POST /admin/cuts", "{\"leaderless\":false}");
     assertAnswer(400, "bad-body", "POST /admin/cuts", "{\"leaderless\":\"yes\"}");
+  }
+
+  @Test
+  void anIncrementIsReadAfterACursorOrGetsAReason() throws IOException {
+    assertAnswer(201, "\"reason\":\"no-renewals\"", "POST /admin/cuts", "{\"incremental\":true}");
+    assertAnswer(400, "bad-body", "POST /admin/cuts", "{\"incremental\":1}");
+    List<WatchPosition> positions = List.of(new WatchPosition(HashRange.ALL, 9, 9));
+    String changes = ROWS + "&page=0&after=" + new WatchCursor(0, positions).text();
+
+    assertAnswer(200, "", changes, "");
+    assertEquals(positions, servers.cluster.backups.pageRequests.getFirst().after());
+    assertAnswer(400, "after takes the cursor", changes + "x", "");
+    servers.cluster.backups.page = new CutReply.HistoryGone();
+    assertAnswer(410, "history-gone", changes, "");
   }
 
   @Test

@@ -24,6 +24,7 @@ final class FakeBackups implements BackupControl {
 
   final List<BackupRow> loaded = new CopyOnWriteArrayList<>();
   final List<LeaderlessPage.Request> leaderlessRequests = new CopyOnWriteArrayList<>();
+  final List<CutRequest.ReadPage> pageRequests = new CopyOnWriteArrayList<>();
   volatile Runnable duringPage = () -> {};
   volatile Optional<CutRefusedException> refusal = Optional.empty();
   volatile CutReply page =
@@ -34,9 +35,9 @@ final class FakeBackups implements BackupControl {
     if (refusal.isPresent()) {
       throw refusal.get();
     }
-    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, FakeCluster.NOW_MILLIS);
+    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, FakeCluster.NOW_MILLIS, 0);
     var keyspace =
-        new CutKeyspace("default", "0", "raft", "rocksdb", 3, 1, 0, 0, 0, List.of(shard));
+        new CutKeyspace("default", "0", "raft", "rocksdb", 3, 1, 0, 0, "keys", 0, List.of(shard));
     return new Cut(
         "5f0c2a9be1d47c01",
         new UUID(1, 2).toString(),
@@ -47,7 +48,20 @@ final class FakeBackups implements BackupControl {
   }
 
   @Override
+  public Cut cutForIncrement(List<String> keyspaces) {
+    Cut all = cut(keyspaces);
+    return new Cut(
+        all.id(),
+        all.cluster(),
+        all.atMillis(),
+        all.pauseMicros(),
+        all.keyspaces(),
+        List.of(new Cut.LeftOut("orders", "no-renewals")));
+  }
+
+  @Override
   public CutReply read(long node, CutRequest.ReadPage request) {
+    pageRequests.add(request);
     duringPage.run();
     return page;
   }
@@ -65,6 +79,7 @@ final class FakeBackups implements BackupControl {
             16,
             0,
             0,
+            "keys",
             0,
             List.of(CutShard.ofLeaderless("3", 0)));
     return new Cut(

@@ -103,6 +103,7 @@ public final class FakeNode implements NodeControl {
                 false,
                 12,
                 1_500,
+                90_000,
                 Optional.empty())),
         Map.of(7L, 0L, BIG_ID, 31L),
         OptionalInt.of(0),

@@ -110,7 +110,7 @@ class GuardedRestoresOverHttpTest {
     assertAnswer(200, "", "POST /admin/restores/failure", run("one", "'failure':'no part'"));
     assertAnswer(
         200,
-        "{'restores':[{'name':'drill','backup':'b-1','phase':'failed','startedAtMillis':1700000000000,"
+        "{'restores':[{'name':'drill','backup':'b-1','phase':'failed','backupAtMillis':5,'startedAtMillis':1700000000000,"
             + "'updatedAtMillis':1700000000000,'failure':'no part','keyspaces':[{'name':'orders',"
             + "'phase':'loading','rows':9,'rowsLoaded':4,'id':'1'}]}]}",
         "GET /admin/restores",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -74,12 +75,24 @@ class WatchOverHttpTest {
     "/watch/default?from=yesterday, 400, bad-cursor",
     "/watch/default?from=, 400, bad-cursor",
     "/watch/default?form=start, 400, bad-parameter",
+    "/watch/default?changes=all, 409, history-off",
+    "/watch/default?changes=every, 400, bad-parameter",
     "/watch/default?prefix=a&prefix64=YQ, 400, bad-parameter"
   })
   void invalidWatchRequestsAreRejected(String target, int status, String type) throws IOException {
     Response response = get(target);
     assertEquals(status, response.status(), response::text);
     assertTrue(response.text().contains("urn:kvorum:problem:" + type + "\""), response::text);
+  }
+
+  @Test
+  void withAllChangesARemovalHasAnEtag() throws IOException {
+    serve(page(102, change(KeyChange.Type.DELETE, "a", "", 102)), new ChangesResult.Gone());
+
+    String text = get("/watch/default?changes=all").text();
+
+    assertTrue(text.contains("{\"type\":\"delete\",\"key\":\"a\",\"etag\":\"\\\"102\\\"\"}"), text);
+    assertEquals(WatchedChanges.ALL, requests.remove().changes());
   }
 
   @Test

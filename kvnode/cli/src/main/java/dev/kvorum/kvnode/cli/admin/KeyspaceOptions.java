@@ -26,6 +26,13 @@ final class KeyspaceOptions {
   private Optional<String> history = Optional.empty();
 
   @Option(
+      names = "--history-keeps",
+      paramLabel = "WHAT",
+      description =
+          "keys; renewals, also for incremental backups; or values, also for 'kv watch --changes all'.")
+  private Optional<String> historyKeeps = Optional.empty();
+
+  @Option(
       names = "--quota",
       paramLabel = "SIZE",
       converter = Size.class,
@@ -46,6 +53,6 @@ final class KeyspaceOptions {
 
   KeyspaceSettings with(
       Optional<String> mode, Optional<String> engine, Optional<Integer> replicas) {
-    return new KeyspaceSettings(shards, ttl, history, quota, mode, engine, replicas);
+    return new KeyspaceSettings(shards, ttl, history, historyKeeps, quota, mode, engine, replicas);
   }
 }

@@ -73,7 +73,7 @@ final class KeyspacesList implements Callable<Integer> {
           replicas(keyspace),
           keyspace.engine(),
           time(keyspace.defaultTtl()),
-          time(keyspace.history()),
+          history(keyspace),
           quota == 0 ? "-" : StatusTables.bytes(quota),
           keyspace.bytes().map(StatusTables::bytes).orElse("-"),
           keyspace.mode().orElse("raft"));
@@ -85,6 +85,12 @@ final class KeyspacesList implements Callable<Integer> {
     return keyspace.replicationPending() == 0
         ? String.valueOf(keyspace.replicationFactor())
         : "%d (%d pending)".formatted(keyspace.replicationFactor(), keyspace.replicationPending());
+  }
+
+  private static String history(KeyspaceInfo keyspace) {
+    return keyspace.history().equals("0s") || keyspace.historyKeeps().equals("keys")
+        ? time(keyspace.history())
+        : keyspace.history() + "," + keyspace.historyKeeps();
   }
 
   private static String time(String text) {

@@ -54,7 +54,8 @@ final class KeyspacesSet implements Callable<Integer> {
     KeyspaceSettings body = options.with(Optional.empty(), Optional.empty(), replicas);
     if (AdminJson.write(body).isEmpty()) {
       throw CommandFailedException.usage(
-          "there is nothing to set", "Give --shards, --replicas, --ttl, --history or --quota.");
+          "there is nothing to set",
+          "Give --shards, --replicas, --ttl, --history, --history-keeps or --quota.");
     }
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();

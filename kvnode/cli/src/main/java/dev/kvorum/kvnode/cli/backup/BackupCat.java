@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +21,8 @@ import picocli.CommandLine.Parameters;
       "  kv backup cat latest --in /backups | head",
       "  kv backup cat latest --in /backups --keyspace orders | jq -r .key",
       "",
-      "It needs no cluster. A key with a TTL has expiresAtMillis."
+      "It needs no cluster. A key with a TTL has expiresAtMillis. For an increment it prints all keys",
+      "as they were at that point, in no order."
     })
 final class BackupCat implements Callable<Integer> {
 
@@ -46,24 +48,33 @@ final class BackupCat implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return location.use(commandEnvironment, repository -> print(repository.find(id)));
+    return location.use(commandEnvironment, repository -> print(chain(repository)));
   }
 
-  private void print(BackupFolder backup) throws IOException, DamagedBackupException {
-    Manifest.Contents contents = backup.readManifest().manifest().contents(keyspace);
+  private KeyspaceChain chain(BackupRepository repository)
+      throws IOException, DamagedBackupException {
+    BackupFolder backup = repository.find(id);
+    var manifests = new ManifestCache();
+    return backup.name().isIncrement()
+        ? new RestorePoints(repository, backup, commandEnvironment.err()).requireChainOf(keyspace)
+        : KeyspaceChain.of(manifests.open(backup), keyspace, manifests);
+  }
+
+  private void print(KeyspaceChain chain) throws IOException, DamagedBackupException {
     PrintStream out = commandEnvironment.out();
+    var printed = new AtomicLong();
     try (var lines = new PartFormat.LineWriter(out)) {
-      new BackupReader(backup, commandEnvironment.err())
-          .read(
-              contents,
-              rows -> {
-                for (BackupRow row : rows) {
-                  lines.write(row);
-                }
-                if (out.checkError()) {
-                  throw new OutputClosedException();
-                }
-              });
+      chain.read(
+          rows -> {
+            for (BackupRow row : rows) {
+              lines.write(row);
+            }
+            printed.addAndGet(rows.size());
+            if (out.checkError()) {
+              throw new OutputClosedException();
+            }
+          },
+          commandEnvironment.err());
     } catch (OutputClosedException e) {
       // As after "| head". Kv reports any other reason.
     }
@@ -71,9 +82,9 @@ final class BackupCat implements Callable<Integer> {
         commandEnvironment,
         Manifest.JSON
             .createObjectNode()
-            .put("id", backup.name().id())
+            .put("id", chain.manifest().id())
             .put("keyspace", keyspace)
-            .put("rows", contents.rows()));
+            .put("rows", chain.manifest().isIncrement() ? printed.get() : chain.rows()));
   }
 
   private static final class OutputClosedException extends IOException {

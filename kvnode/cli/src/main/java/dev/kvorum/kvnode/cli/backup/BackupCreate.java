@@ -31,8 +31,10 @@ import picocli.CommandLine.TypeConversionException;
     footer = {
       "  kv backup create --to /backups",
       "  kv backup create --to s3://backups/demo --keep 14 --key-file backup.key",
+      "  kv backup create --to s3://backups/demo --incremental",
       "",
-      "It exits with 0 only if the backup is verified. Writes wait about as long as one put takes.",
+      "It exits with 0 only if the backup is verified, or if an increment finds another under way.",
+      "Writes wait about as long as one put takes.",
       "Leaderless keyspaces are read by quorum while writes go on: they are not of one moment."
     })
 final class BackupCreate implements Callable<Integer> {
@@ -59,6 +61,12 @@ final class BackupCreate implements Callable<Integer> {
   private Optional<Integer> keep = Optional.empty();
 
   @Option(
+      names = "--incremental",
+      description =
+          "Only what has changed since the last backup or increment there; a full backup if there is none. Keyspaces need --history-keeps renewals.")
+  private boolean isIncremental;
+
+  @Option(
       names = "--bandwidth",
       paramLabel = "SIZE",
       defaultValue = "50Mi",
@@ -81,11 +89,16 @@ final class BackupCreate implements Callable<Integer> {
       throw CommandFailedException.usage(
           "--keep takes 1 or more", "Without it no backup is deleted.");
     }
+    if (keep.isPresent() && isIncremental) {
+      throw CommandFailedException.usage(
+          "--keep doesn't go with --incremental",
+          "Give it to the full backups: increments are deleted with theirs.");
+    }
     if (keyspaces.stream().anyMatch(name -> !Keyspace.isName(name))) {
       throw CommandFailedException.usage(
           "--keyspace takes a name", "A keyspace's name " + Keyspace.NAME_FORM);
     }
-    return location.use(commandEnvironment, this::create);
+    return location.use(commandEnvironment, isIncremental ? this::createIncrement : this::create);
   }
 
   private void create(BackupRepository repository) throws IOException, DamagedBackupException {
@@ -94,7 +107,7 @@ final class BackupCreate implements Callable<Integer> {
     Manifest manifest;
     try (var admin = new BackupClient(target, commandEnvironment)) {
       manifest =
-          new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err)
+          writer(repository)
               .make(
                   checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
                   Manifest.CUT);
@@ -111,6 +124,31 @@ final class BackupCreate implements Callable<Integer> {
       result.put("warning", warning);
     }
     BackupSummary.printVerified(manifest, output, commandEnvironment.out());
+    TerminationMessage.write(commandEnvironment, result);
+  }
+
+  private VerifiedBackupWriter writer(BackupRepository repository) {
+    return new VerifiedBackupWriter(
+        repository, version, BackupWriter.PART_BYTES, commandEnvironment.err());
+  }
+
+  private void createIncrement(BackupRepository repository)
+      throws IOException, DamagedBackupException {
+    Optional<Manifest> made;
+    try (var admin = new BackupClient(target, commandEnvironment)) {
+      made = new IncrementWriter(writer(repository), admin, bandwidth).make(keyspaces);
+    }
+    made.ifPresent(
+        manifest -> BackupSummary.printVerified(manifest, output, commandEnvironment.out()));
+    String skipped = "another run is under way, or was killed less than a minute ago";
+    ObjectNode result =
+        made.map(BackupSummary::verifiedJson)
+            .orElseGet(() -> Manifest.JSON.createObjectNode().put("skipped", skipped));
+    if (made.isEmpty()) {
+      commandEnvironment
+          .out()
+          .println(output.isJson() ? result.toString() : "no increment was made: " + skipped);
+    }
     TerminationMessage.write(commandEnvironment, result);
   }
 

@@ -44,6 +44,11 @@ final class BackupFolder {
     return name;
   }
 
+  /** The same full backup, or one of its increments. */
+  BackupFolder withId(String id) {
+    return new BackupFolder(target, key, name.withId(id));
+  }
+
   Manifest.Part write(String file, byte[] plain) throws IOException {
     byte[] stored = key.map(found -> found.encrypt(name.path(file), plain)).orElse(plain);
     target.put(name.path(file), stored);
@@ -82,6 +87,11 @@ final class BackupFolder {
     } catch (DamagedBackupException | CommandFailedException unreadable) {
       return Optional.empty();
     }
+  }
+
+  /** Also empty if it isn't verified. */
+  Optional<Manifest> verifiedManifest() throws IOException {
+    return isVerified() ? readableManifest() : Optional.empty();
   }
 
   private void checkKey(Optional<String> needed) {

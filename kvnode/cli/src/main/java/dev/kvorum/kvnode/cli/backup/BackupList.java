@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  kv backup list --in /backups",
       "  kv backup list --in s3://backups/demo --json | jq -r '.[-1].id'",
+      "  kv backup list --in /backups --increments",
       "",
       "It needs no cluster. Without their key it shows only id and state of encrypted backups."
     })
@@ -40,8 +42,17 @@ final class BackupList implements Callable<Integer> {
       description = "Only those of the cluster whose id begins so.")
   private String cluster = "";
 
-  @Option(names = "--latest", description = "Only the newest verified one.")
+  @Option(names = "--latest", description = "Only the newest verified backup or increment.")
   private boolean isLatest;
+
+  @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      description = "Only the one that 'restore --before' begins with.")
+  private Optional<String> before = Optional.empty();
+
+  @Option(names = "--increments", description = "Also each increment.")
+  private boolean hasIncrements;
 
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -58,8 +69,12 @@ final class BackupList implements Callable<Integer> {
   private void list(BackupRepository repository) throws IOException {
     ArrayNode all = Manifest.JSON.createArrayNode();
     var table = new TextTable("ID", "CLUSTER", "STATE", "ROWS", "SIZE", "KEYSPACES", "LEFT OUT");
+    List<BackupFolder> full = repository.backups();
+    List<BackupFolder> points = isOne() ? List.of() : repository.points(cluster, full);
     List<BackupFolder> backups =
-        isLatest ? List.of(repository.latestOf(cluster)) : repository.backups(cluster);
+        isOne()
+            ? List.of(one(repository, full))
+            : points.stream().filter(each -> hasIncrements || !each.name().isIncrement()).toList();
     for (BackupFolder backup : backups) {
       String state = backup.state().name().toLowerCase(Locale.ROOT);
       try {
@@ -84,12 +99,28 @@ final class BackupList implements Callable<Integer> {
     commandEnvironment
         .out()
         .print(output.isJson() ? all + "\n" : all.isEmpty() ? "" : table.toString());
+    if (points.size() > backups.size()) {
+      commandEnvironment
+          .err()
+          .println(
+              "and %d increments, up to %s: --increments shows them"
+                  .formatted(
+                      points.size() - backups.size(),
+                      points.reversed().stream()
+                          .map(BackupFolder::name)
+                          .filter(BackupName::isIncrement)
+                          .findFirst()
+                          .orElseThrow()
+                          .time()));
+    }
     ObjectNode result = Manifest.JSON.createObjectNode().put("backups", all.size());
-    if (isLatest) {
+    if (isOne()) {
       BackupName chosen = backups.getFirst().name();
       result.put("id", chosen.id());
-      BackupName newest = repository.backups().getLast().name();
-      if (!newest.cluster().equals(chosen.cluster())) {
+      BackupName newest = full.getLast().name();
+      if (!newest.cluster().equals(chosen.cluster())
+          && newest.id().compareTo(chosen.id()) > 0
+          && before.isEmpty()) {
         String warning =
             "cluster %s has the newer backup %s".formatted(newest.cluster(), newest.id());
         commandEnvironment.err().println(warning);
@@ -99,12 +130,24 @@ final class BackupList implements Callable<Integer> {
     TerminationMessage.write(commandEnvironment, result);
   }
 
+  private boolean isOne() {
+    return isLatest || before.isPresent();
+  }
+
+  private BackupFolder one(BackupRepository repository, List<BackupFolder> full)
+      throws IOException {
+    return before.isPresent()
+        ? new PointInTime(location.url(), commandEnvironment.err())
+            .find(before.get(), repository.points(cluster, full), () -> "")
+        : repository.latestOf(cluster, full);
+  }
+
   private static void add(Manifest manifest, String state, ArrayNode all, TextTable table) {
     all.add(BackupSummary.json(manifest).put("state", state));
     table.row(
         manifest.id(),
         shortCluster(manifest.cluster()),
-        manifest.isSalvage() ? state + " salvage" : state,
+        manifest.source().equals(Manifest.CUT) ? state : state + " " + manifest.source(),
         Long.toString(manifest.rows()),
         StatusTables.bytes(manifest.bytes()),
         keyspaces(manifest),

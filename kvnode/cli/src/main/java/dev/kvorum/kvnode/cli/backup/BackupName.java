@@ -16,8 +16,11 @@ import java.util.regex.Pattern;
  * folder.
  *
  * @param id its moment in UTC and four more digits, as {@code 20261226T020000Z-5f0c}
+ * @param base the id of the full backup that an increment belongs to; for a full one its own
  */
-record BackupName(String cluster, String id) {
+record BackupName(String cluster, String id, String base) {
+  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
+  static final String INCREMENTS = "increments";
 
   private static final int IDS_PER_MILLI = 65;
   private static final String CLUSTER = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
@@ -30,8 +33,16 @@ record BackupName(String cluster, String id) {
 
   private static final Pattern FILE =
       Pattern.compile("(" + CLUSTER + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
+  private static final Pattern INCREMENT_FILE =
+      Pattern.compile(
+          INCREMENTS + "/(" + CLUSTER + ")/(" + ID + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** That of a full backup. */
+  BackupName(String cluster, String id) {
+    this(cluster, id, id);
+  }
 
   static BackupName of(Cut cut) {
     return of(cut.cluster(), cut.atMillis());
@@ -49,9 +60,26 @@ record BackupName(String cluster, String id) {
   /** Empty for a file that is no part of a backup, also if it lies in one's folder. */
   static Optional<BackupName> ofFile(String path) {
     Matcher parts = FILE.matcher(path);
+    if (parts.matches()) {
+      return Optional.of(new BackupName(parts.group(1), parts.group(2)));
+    }
+    parts = INCREMENT_FILE.matcher(path);
     return parts.matches()
-        ? Optional.of(new BackupName(parts.group(1), parts.group(2)))
+        ? Optional.of(new BackupName(parts.group(1), parts.group(3), parts.group(2)))
         : Optional.empty();
+  }
+
+  static boolean isId(String text) {
+    return text.matches(ID);
+  }
+
+  boolean isIncrement() {
+    return !base.equals(id);
+  }
+
+  /** That of the same full backup, or of one of its increments. */
+  BackupName withId(String other) {
+    return new BackupName(cluster, other, base);
   }
 
   static boolean isCluster(String folder) {
@@ -63,12 +91,21 @@ record BackupName(String cluster, String id) {
     return path.matches(CLUSTER + "(/" + ID + ")?");
   }
 
+  /** To the second. */
+  Instant time() {
+    return MOMENT.parse(id.substring(0, id.indexOf('-')), Instant::from);
+  }
+
   boolean isBefore(Instant time) {
     return id.compareTo(moment(time)) < 0;
   }
 
   String path(String file) {
-    return cluster + "/" + id + "/" + file;
+    return (isIncrement() ? INCREMENTS + "/" + cluster + "/" + base : cluster)
+        + "/"
+        + id
+        + "/"
+        + file;
   }
 
   private static String moment(Instant time) {

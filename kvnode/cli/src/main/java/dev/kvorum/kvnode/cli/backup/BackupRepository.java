@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +14,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The backups in one target. A folder without a manifest is no backup (safety rule B4). */
 final class BackupRepository implements AutoCloseable {
 
-  /** Stands for the id of the newest verified backup. */
+  /** Stands for the id of the newest verified backup or increment. */
   static final String LATEST = "latest";
 
   /** For a user who has named the folder of one backup, or has copied only that. */
@@ -73,15 +75,18 @@ final class BackupRepository implements AutoCloseable {
   }
 
   /** Those of the clusters whose ids begin with a text. */
-  List<BackupFolder> backups(String clusterPrefix) throws IOException {
-    return backups().stream()
-        .filter(each -> each.name().cluster().startsWith(clusterPrefix))
-        .toList();
+  private static List<BackupFolder> ofClusters(String prefix, List<BackupFolder> backups) {
+    return backups.stream().filter(each -> each.name().cluster().startsWith(prefix)).toList();
   }
 
-  /** The newest verified backup of the one cluster whose id begins with a text. */
-  BackupFolder latestOf(String clusterPrefix) throws IOException {
-    List<BackupFolder> some = backups(clusterPrefix);
+  /** The backups of those clusters and their increments, the oldest first. */
+  List<BackupFolder> points(String clusterPrefix, List<BackupFolder> all) throws IOException {
+    return withIncrements(ofClusters(clusterPrefix, all));
+  }
+
+  /** The newest verified point of the one cluster whose id begins with a text. */
+  BackupFolder latestOf(String clusterPrefix, List<BackupFolder> all) throws IOException {
+    List<BackupFolder> some = ofClusters(clusterPrefix, all);
     Map<String, String> newest = new TreeMap<>();
     some.forEach(each -> newest.put(each.name().cluster(), each.name().id()));
     if (newest.size() > 1) {
@@ -114,6 +119,37 @@ final class BackupRepository implements AutoCloseable {
     return folders(cluster + "/", true);
   }
 
+  /** The increments of a backup, or of the same one as an increment; the oldest first. */
+  List<BackupFolder> incrementsOf(BackupName backup) throws IOException {
+    return folders(incrementsFolder(backup.cluster()) + backup.base() + "/", true);
+  }
+
+  /** The backups of a cluster and their increments, the oldest first. */
+  List<BackupFolder> pointsOf(String cluster) throws IOException {
+    return withIncrements(backupsOf(cluster));
+  }
+
+  private List<BackupFolder> withIncrements(List<BackupFolder> backups) throws IOException {
+    Set<BackupName> names = backups.stream().map(BackupFolder::name).collect(Collectors.toSet());
+    List<BackupFolder> points = new ArrayList<>(backups);
+    for (String cluster : names.stream().map(BackupName::cluster).distinct().toList()) {
+      folders(incrementsFolder(cluster), true).stream()
+          .filter(each -> names.contains(each.name().withId(each.name().base())))
+          .forEach(points::add);
+    }
+    points.sort(Comparator.comparing(each -> each.name().id()));
+    return points;
+  }
+
+  /** The folders of a cluster's increments, also unfinished ones and those whose backup is gone. */
+  List<BackupFolder> incrementFolders(String cluster) throws IOException {
+    return folders(target.list(incrementsFolder(cluster)), _ -> true);
+  }
+
+  private static String incrementsFolder(String cluster) {
+    return BackupName.INCREMENTS + "/" + cluster + "/";
+  }
+
   /** The folders of a cluster that have no manifest. */
   List<BackupFolder> unfinishedOf(String cluster) throws IOException {
     return folders(cluster + "/", false);
@@ -121,10 +157,18 @@ final class BackupRepository implements AutoCloseable {
 
   private List<BackupFolder> folders(String below, boolean withManifest) throws IOException {
     Set<String> paths = Set.copyOf(target.list(below));
+    return folders(
+        paths,
+        name ->
+            name.isIncrement() == below.startsWith(BackupName.INCREMENTS)
+                && paths.contains(name.path(BackupFolder.MANIFEST)) == withManifest);
+  }
+
+  private List<BackupFolder> folders(Collection<String> paths, Predicate<BackupName> isWanted) {
     return paths.stream()
         .flatMap(path -> BackupName.ofFile(path).stream())
         .distinct()
-        .filter(name -> paths.contains(name.path(BackupFolder.MANIFEST)) == withManifest)
+        .filter(isWanted)
         .sorted(Comparator.comparing(BackupName::id))
         .map(this::folder)
         .toList();
@@ -135,10 +179,7 @@ final class BackupRepository implements AutoCloseable {
    */
   BackupFolder find(String id) throws IOException {
     List<BackupFolder> all = backups();
-    Optional<BackupFolder> found =
-        id.equals(LATEST)
-            ? latest(all)
-            : all.stream().filter(each -> each.name().id().equals(id)).findFirst();
+    Optional<BackupFolder> found = id.equals(LATEST) ? latest(all) : withId(id, all);
     return found.orElseThrow(
         () ->
             new CommandFailedException(
@@ -148,6 +189,27 @@ final class BackupRepository implements AutoCloseable {
                 all.isEmpty() ? LAYOUT : "'kv backup list' shows what it has."));
   }
 
+  boolean has(String id) throws IOException {
+    return withId(id, backups()).isPresent();
+  }
+
+  private Optional<BackupFolder> withId(String id, List<BackupFolder> backups) throws IOException {
+    Predicate<BackupFolder> hasId = each -> each.name().id().equals(id);
+    Optional<BackupFolder> backup = backups.stream().filter(hasId).findFirst();
+    return backup.isPresent()
+        ? backup
+        : folders(BackupName.INCREMENTS + "/", true).stream().filter(hasId).findFirst();
+  }
+
+  static Optional<BackupFolder> firstVerified(List<BackupFolder> points) throws IOException {
+    for (BackupFolder point : points) {
+      if (point.isVerified()) {
+        return Optional.of(point);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
   private Optional<BackupFolder> latest(List<BackupFolder> all) throws IOException {
     if (all.stream().map(each -> each.name().cluster()).distinct().count() > 1) {
@@ -155,13 +217,7 @@ final class BackupRepository implements AutoCloseable {
           url + " has backups of several clusters, so 'latest' may be the wrong one",
           "Name one of the ids that 'kv backup list' shows.");
     }
-    Optional<BackupFolder> found = Optional.empty();
-    for (BackupFolder backup : all.reversed()) {
-      if (backup.isVerified()) {
-        found = Optional.of(backup);
-        break;
-      }
-    }
+    Optional<BackupFolder> found = firstVerified(withIncrements(all).reversed());
     String id = found.map(backup -> backup.name().id()).orElse("");
     for (String link : brokenLinks()) {
       if (BackupName.isCluster(link) || link.substring(link.indexOf('/') + 1).compareTo(id) > 0) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -11,6 +12,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Parameters;
       "  kv backup restore latest --in /backups --keyspace orders --as orders-old",
       "  kv backup restore 20261226T020000Z-5f0c --in /backups --replace",
       "  kv backup restore latest --in /backups --all",
+      "  kv backup restore --before 2026-12-29T14:03:00Z --in /backups --keyspace orders --as orders-1402",
       "",
       "The name must be free, or that of a keyspace that was never written. With --replace the new",
       "keyspace takes the name in one step at the end; the old one counts as dropped and is kept for",
@@ -42,10 +45,17 @@ final class BackupRestore implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "ID",
-      arity = "1..*",
+      arity = "0..*",
       description =
           "As 'kv backup list' shows it, or latest. Several: the salvaged disks of one cluster.")
-  private List<String> ids;
+  private List<String> ids = new ArrayList<>();
+
+  @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      description =
+          "In place of an ID: the last backup or increment before " + PointInTime.FORM + ".")
+  private Optional<String> before = Optional.empty();
 
   @Mixin private BackupLocation.In location;
 
@@ -86,7 +96,8 @@ final class BackupRestore implements Callable<Integer> {
     var report = new RestoreReport(commandEnvironment, output);
     try (var admin = new BackupClient(target, commandEnvironment)) {
       Optional<RestoreRecorder> recorder =
-          record.map(name -> new RestoreRecorder(admin, name, Collections.min(ids)));
+          record.flatMap(
+              name -> recordedBackup().map(backup -> new RestoreRecorder(admin, name, backup)));
       // First, as the backup of a completed restore may be deleted by now.
       Optional<RestoreInfo> completed = recorder.flatMap(RestoreRecorder::completed);
       if (completed.isPresent()) {
@@ -95,8 +106,16 @@ final class BackupRestore implements Callable<Integer> {
         return ExitCode.OK.number();
       }
       var sequence = new RestoreSequence(admin, options, recorder, commandEnvironment.err());
-      return location.use(commandEnvironment, repository -> restore(repository, sequence, report));
+      return location.use(
+          commandEnvironment, repository -> restore(plans(repository, admin), sequence, report));
     }
+  }
+
+  /** Empty for a text that is no time: the target then says which times there are. */
+  private Optional<String> recordedBackup() {
+    return before.isPresent()
+        ? PointInTime.parse(before.get()).map(RestoreInfo::backupBefore)
+        : Optional.of(Collections.min(ids));
   }
 
   /** The keyspaces that a completed record must have. It doesn't say what was selected. */
@@ -104,21 +123,20 @@ final class BackupRestore implements Callable<Integer> {
     if (!isAll) {
       return List.of(options.name(oneKeyspace()));
     }
-    if (completed.keyspaces().size() > 1 && ids.size() == 1) {
+    if (completed.keyspaces().size() > 1 && ids.size() <= 1) {
       return List.of(); // only --all records several, so the backup need not be readable
     }
-    List<Opened> backups = new ArrayList<>();
+    List<RestorePoint> backups = new ArrayList<>();
     location.use(commandEnvironment, repository -> backups.addAll(openRemaining(repository)));
     return keyspaceNames(backups);
   }
 
-  private List<Opened> openRemaining(BackupRepository repository)
+  private List<RestorePoint> openRemaining(BackupRepository repository)
       throws IOException, DamagedBackupException {
-    List<String> stored = repository.backups().stream().map(each -> each.name().id()).toList();
-    List<Opened> backups = new ArrayList<>();
+    List<RestorePoint> backups = new ArrayList<>();
     for (String id : ids) {
-      if (stored.contains(id)) {
-        backups.add(open(id, repository));
+      if (repository.has(id)) {
+        backups.add(open(repository.find(id)));
       } else {
         commandEnvironment
             .err()
@@ -131,6 +149,11 @@ final class BackupRestore implements Callable<Integer> {
   }
 
   private void checkUsage() {
+    if (ids.isEmpty() == before.isEmpty()) {
+      throw CommandFailedException.usage(
+          "name either the ID of a backup or a time by --before",
+          "'kv backup list' shows the ids; 'latest' is the newest.");
+    }
     String name = options.name(oneKeyspace());
     if (!Keyspace.isName(name)) {
       throw CommandFailedException.usage(
@@ -156,11 +179,64 @@ final class BackupRestore implements Callable<Integer> {
     return keyspace.orElse(ClusterState.DEFAULT_KEYSPACE);
   }
 
-  private void restore(BackupRepository repository, RestoreSequence sequence, RestoreReport report)
+  private void restore(List<RestorePlan> plans, RestoreSequence sequence, RestoreReport report)
       throws IOException, DamagedBackupException {
-    List<Opened> backups = new ArrayList<>();
+    if (isAll || record.isPresent()) {
+      sequence.all(plans, report::add);
+      report.all(plans.stream().flatMap(plan -> plan.ids().stream()).distinct().toList());
+    } else {
+      report.only(sequence.one(plans.getFirst()));
+    }
+  }
+
+  private List<RestorePlan> plans(BackupRepository repository, BackupClient admin)
+      throws IOException, DamagedBackupException {
+    PrintStream err = commandEnvironment.err();
+    List<BackupFolder> folders = new ArrayList<>();
     for (String id : ids) {
-      backups.add(open(id, repository));
+      folders.add(repository.find(id));
+    }
+    if (before.isPresent()) {
+      folders.add(
+          new PointInTime(location.url(), err)
+              .find(
+                  before.get(),
+                  repository.points("", repository.backups()),
+                  () -> admin.read(AdminRoutes.CLUSTER.of()).clusterId()));
+    }
+    return before.isPresent() || folders.size() == 1 && folders.getFirst().name().isIncrement()
+        ? plans(new RestorePoints(repository, folders.getFirst(), err))
+        : plans(folders, repository);
+  }
+
+  private List<RestorePlan> plans(RestorePoints points) throws IOException, DamagedBackupException {
+    List<KeyspaceChain> chains = new ArrayList<>();
+    for (String name : isAll ? points.keyspaceNames() : List.<String>of()) {
+      points
+          .chainOf(name)
+          .ifPresentOrElse(
+              chains::add,
+              () ->
+                  commandEnvironment
+                      .err()
+                      .println("left out: keyspace %s is in no backup".formatted(name)));
+    }
+    if (!isAll) {
+      chains.add(points.requireChainOf(oneKeyspace()));
+    }
+    options.checkNames(chains.stream().map(chain -> options.name(chain.keyspace())).toList());
+    return chains.stream().map(chain -> RestorePlan.of(List.of(chain))).toList();
+  }
+
+  private List<RestorePlan> plans(List<BackupFolder> folders, BackupRepository repository)
+      throws IOException, DamagedBackupException {
+    List<RestorePoint> backups = new ArrayList<>();
+    for (BackupFolder folder : folders) {
+      backups.add(open(folder));
+    }
+    if (ids.contains(BackupRepository.LATEST)
+        && backups.get(ids.indexOf(BackupRepository.LATEST)).manifest().isSalvage()) {
+      repository.checkOneSalvage();
     }
     List<String> names = isAll ? keyspaceNames(backups) : List.of(oneKeyspace());
     options.checkNames(names.stream().map(options::name).toList());
@@ -168,15 +244,10 @@ final class BackupRestore implements Callable<Integer> {
     for (String name : names) {
       plans.add(plan(name, backups, repository));
     }
-    if (isAll || record.isPresent()) {
-      sequence.all(plans, report::add);
-      report.all(backups.stream().map(backup -> backup.manifest().id()).toList());
-    } else {
-      report.only(sequence.one(plans.getFirst()));
-    }
+    return plans;
   }
 
-  private static List<String> keyspaceNames(List<Opened> backups) {
+  private static List<String> keyspaceNames(List<RestorePoint> backups) {
     return backups.stream()
         .flatMap(backup -> backup.manifest().keyspaceNames().stream())
         .distinct()
@@ -184,40 +255,30 @@ final class BackupRestore implements Callable<Integer> {
         .toList();
   }
 
-  private record Opened(BackupFolder folder, Manifest manifest) {}
-
-  private Opened open(String id, BackupRepository repository)
-      throws IOException, DamagedBackupException {
-    BackupFolder backup = repository.find(id);
-    Manifest manifest = backup.readManifest().manifest();
-    if (id.equals(BackupRepository.LATEST) && manifest.isSalvage()) {
-      repository.checkOneSalvage();
-    }
+  private RestorePoint open(BackupFolder backup) throws IOException, DamagedBackupException {
+    var point = new RestorePoint(backup, backup.readManifest().manifest());
+    Manifest manifest = point.manifest();
     commandEnvironment
         .err()
         .println(
-            "backup %s is of %s, and has %s%s"
+            "%s, and has %s%s"
                 .formatted(
-                    manifest.id(),
-                    BackupSummary.time(manifest.atMillis()),
+                    point.describe(),
                     String.join(", ", manifest.keyspaceNames()),
                     isAll && !manifest.leftOut().isEmpty()
                         ? "; left out: " + BackupSummary.leftOut(manifest)
                         : ""));
-    return new Opened(backup, manifest);
+    return point;
   }
 
-  private RestorePlan plan(String name, List<Opened> backups, BackupRepository repository)
+  private RestorePlan plan(String name, List<RestorePoint> backups, BackupRepository repository)
       throws IOException {
     // A salvaged disk may have had no replica of some keyspace.
     RestorePlan plan =
         RestorePlan.of(
             backups.stream()
-                .filter(backup -> !isAll || backup.manifest().keyspaceNames().contains(name))
-                .map(
-                    backup ->
-                        new RestorePlan.Source(
-                            backup.folder(), backup.manifest(), backup.manifest().contents(name)))
+                .filter(backup -> !isAll || backup.has(name))
+                .map(backup -> new KeyspaceChain(name, List.of(backup)))
                 .toList());
     plan.describeSalvage().forEach(commandEnvironment.err()::println);
     compareWithNewestCut(plan, repository);

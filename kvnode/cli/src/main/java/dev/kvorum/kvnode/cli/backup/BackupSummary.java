@@ -30,13 +30,17 @@ final class BackupSummary {
     String pause =
         String.format(Locale.ROOT, "; writes waited %.1f ms", manifest.pauseMicros() / 1000.0);
     out.println(
-        "backup %s is verified: %s of %s, %s%s%s%s"
+        "%s %s is verified: %s of %s, %s%s%s%s%s"
             .formatted(
+                manifest.kind(),
                 manifest.id(),
                 rows(manifest.rows()),
                 String.join(", ", manifest.keyspaceNames()),
                 StatusTables.bytes(manifest.bytes()),
                 manifest.isSalvage() ? "" : pause,
+                manifest.isIncrement() && !manifest.wholeKeyspaces().isEmpty()
+                    ? "; whole: " + String.join(", ", manifest.wholeKeyspaces())
+                    : "",
                 manifest.notPointInTime().isEmpty()
                     ? ""
                     : "; not point-in-time: " + String.join(", ", manifest.notPointInTime()),
@@ -68,6 +72,9 @@ final class BackupSummary {
     json.set("leftOut", Manifest.JSON.valueToTree(manifest.leftOut()));
     json.put("allKeyspaces", manifest.allKeyspaces());
     json.set("notPointInTime", Manifest.JSON.valueToTree(manifest.notPointInTime()));
+    if (manifest.isIncrement()) {
+      json.set("whole", Manifest.JSON.valueToTree(manifest.wholeKeyspaces()));
+    }
     return json;
   }
 }

@@ -4,6 +4,11 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +23,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  kv backup verify latest --in /backups",
       "",
-      "It needs no cluster. A backup that is damaged no longer counts as verified."
+      "It needs no cluster. For an increment it also reads all that this builds on. A backup that is",
+      "damaged no longer counts as verified, nor do the increments that build on it."
     })
 final class BackupVerify implements Callable<Integer> {
 
@@ -39,29 +45,66 @@ final class BackupVerify implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return location.use(commandEnvironment, repository -> verify(repository.find(id)));
+    return location.use(commandEnvironment, repository -> verify(repository.find(id), repository));
   }
 
-  private void verify(BackupFolder backup) throws IOException, DamagedBackupException {
-    BackupFolder.StoredManifest stored;
+  private void verify(BackupFolder backup, BackupRepository repository)
+      throws IOException, DamagedBackupException {
+    List<RestorePoint> points;
     try {
-      stored = backup.readManifest();
-      new BackupReader(backup, commandEnvironment.err()).verify(stored.manifest());
+      points = withAncestors(backup);
+      for (RestorePoint point : points) {
+        new BackupReader(point.folder(), commandEnvironment.err()).verify(point.manifest());
+      }
     } catch (DamagedBackupException e) {
-      markDamaged(backup);
+      markDamaged(backup.withId(e.id()), repository);
       throw e;
     }
-    if (!backup.isVerified()) {
-      backup.markVerified(stored, version);
+    for (RestorePoint point : points) {
+      if (!point.folder().isVerified()) {
+        point.folder().markVerified(point.folder().readManifest(), version);
+      }
     }
-    BackupSummary.printVerified(stored.manifest(), output, commandEnvironment.out());
-    TerminationMessage.write(commandEnvironment, BackupSummary.verifiedJson(stored.manifest()));
+    Manifest manifest = points.getFirst().manifest();
+    if (points.size() > 1) {
+      commandEnvironment
+          .err()
+          .println(
+              "the %d earlier points that it builds on are whole".formatted(points.size() - 1));
+    }
+    BackupSummary.printVerified(manifest, output, commandEnvironment.out());
+    TerminationMessage.write(commandEnvironment, BackupSummary.verifiedJson(manifest));
   }
 
-  /** Otherwise {@code --keep} counts it, and deletes a good one. */
-  private void markDamaged(BackupFolder backup) {
+  /** The backup itself comes first. */
+  private static List<RestorePoint> withAncestors(BackupFolder backup)
+      throws IOException, DamagedBackupException {
+    var manifests = new ManifestCache();
+    RestorePoint newest = manifests.open(backup);
+    Map<String, RestorePoint> byId = new LinkedHashMap<>(Map.of(newest.manifest().id(), newest));
+    for (String keyspace : newest.manifest().keyspaceNames()) {
+      KeyspaceChain.of(newest, keyspace, manifests)
+          .links()
+          .forEach(link -> byId.put(link.manifest().id(), link));
+    }
+    return List.copyOf(byId.values());
+  }
+
+  /**
+   * Otherwise {@code --keep} counts it and deletes a good one, and further increments follow it.
+   */
+  private void markDamaged(BackupFolder backup, BackupRepository repository) {
     try {
       backup.markDamaged();
+      Set<String> damaged = new HashSet<>(Set.of(backup.name().id()));
+      for (BackupFolder increment : repository.incrementsOf(backup.name())) {
+        if (increment.readableManifest().stream()
+            .flatMap(manifest -> manifest.keyspaces().stream())
+            .anyMatch(contents -> damaged.contains(contents.chain().parent()))) {
+          increment.markDamaged();
+          damaged.add(increment.name().id());
+        }
+      }
     } catch (IOException e) {
       commandEnvironment
           .err()

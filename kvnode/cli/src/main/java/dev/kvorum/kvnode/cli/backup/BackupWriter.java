@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Writes the rows of a cut as parts, and the manifest last (safety rule B4). */
 record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
@@ -20,18 +21,21 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
   /**
    * After a failure it deletes what it has written, as the target may be full.
    *
-   * @param kind {@link Manifest#CUT} or {@link Manifest#SALVAGE}
+   * @param kind a {@link Manifest#source}
+   * @param chains of the keyspaces whose rows are changes, by name
    */
-  Manifest write(CutSource source, String kind, String version) throws IOException {
+  Manifest write(CutSource source, String kind, String version, Map<String, Manifest.Chain> chains)
+      throws IOException {
     try {
       Cut cut = source.cut();
       List<Manifest.Contents> keyspaces = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
-        keyspaces.add(write(keyspace, new MergedRows(source, keyspace)));
+        Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
+        keyspaces.add(write(keyspace, new MergedRows(source, keyspace), chain));
       }
       var manifest =
           new Manifest(
-              Manifest.FORMAT,
+              folder.name().isIncrement() ? Manifest.INCREMENT_FORMAT : Manifest.FORMAT,
               folder.name().id(),
               kind,
               version,
@@ -49,7 +53,8 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
     }
   }
 
-  private Manifest.Contents write(CutKeyspace keyspace, MergedRows rows) throws IOException {
+  private Manifest.Contents write(CutKeyspace keyspace, MergedRows rows, Manifest.Chain chain)
+      throws IOException {
     var progress = new RowProgress(err, keyspace.name() + ": written");
     List<Manifest.Part> parts = new ArrayList<>();
     long highestVersion = 0;
@@ -70,7 +75,7 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
         keyspace.isLeaderless()
             ? keyspace.with(List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion)))
             : keyspace;
-    return new Manifest.Contents(written, rows.sum().rows(), rows.sum().hex(), parts);
+    return new Manifest.Contents(written, rows.sum().rows(), rows.sum().hex(), parts, chain);
   }
 
   private void deleteUnfinished() {

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import dev.kvorum.kvnode.text.Base64Text;
+import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -47,12 +49,11 @@ final class ClusterCut implements CutSource {
   private final StopAtSignal atSignal;
   private long nextPageNanos = System.nanoTime();
 
-  private ClusterCut(
-      BackupClient admin, List<String> keyspaces, long bytesPerSecond, PrintStream err)
+  private ClusterCut(BackupClient admin, CutScope scope, long bytesPerSecond, PrintStream err)
       throws CallFailedException {
     this.admin = admin;
-    cut = request(admin, keyspaces);
-    isOfAllKeyspaces = keyspaces.isEmpty();
+    cut = request(admin, scope);
+    isOfAllKeyspaces = scope.keyspaces().isEmpty();
     this.bytesPerSecond = bytesPerSecond;
     this.err = err;
     renewer = Thread.ofPlatform().daemon().name("kv-cut-lease").start(this::renewUntilInterrupted);
@@ -68,7 +69,7 @@ final class ClusterCut implements CutSource {
     long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
     for (int attempt = 1; ; attempt++) {
       try {
-        return new ClusterCut(admin, keyspaces, bytesPerSecond, err);
+        return new ClusterCut(admin, wholeScope(keyspaces), bytesPerSecond, err);
       } catch (CallFailedException failed) {
         if (!failed.is("cut-in-use") || System.nanoTime() - deadline >= 0) {
           throw BackupFailures.of(failed);
@@ -84,21 +85,46 @@ final class ClusterCut implements CutSource {
     }
   }
 
-  /** Nodes of 0.2.0 refuse the member {@code leaderless}, and name no mode. */
-  private static Cut request(BackupClient admin, List<String> keyspaces)
-      throws CallFailedException {
+  /** Empty if another cut for the same purpose is being read. */
+  static Optional<ClusterCut> makeUnlessInUse(
+      BackupClient admin, CutScope scope, long bytesPerSecond, PrintStream err) {
+    try {
+      return Optional.of(new ClusterCut(admin, scope, bytesPerSecond, err));
+    } catch (CallFailedException failed) {
+      if (failed.is("cut-in-use")) {
+        return Optional.empty();
+      }
+      throw failed.is("bad-body")
+          ? BackupFailures.failed(
+              "these nodes make no increments", "Upgrade them, or leave out --incremental.")
+          : BackupFailures.of(failed);
+    }
+  }
 
+  static CutScope wholeScope(List<String> keyspaces) {
+    return new CutScope(keyspaces, Optional.of(true), Optional.empty());
+  }
+
+  static CutScope incrementScope(List<String> keyspaces) {
+    return new CutScope(keyspaces, Optional.empty(), Optional.of(true));
+  }
+
+  /** Nodes of 0.2.0 refuse the member {@code leaderless}, and name no mode. */
+  private static Cut request(BackupClient admin, CutScope scope) throws CallFailedException {
     byte[] answer;
     try {
-      answer = admin.once(AdminRoutes.MAKE_CUT.with(new CutScope(keyspaces, Optional.of(true))));
+      answer = admin.once(AdminRoutes.MAKE_CUT.with(scope));
     } catch (CallFailedException failed) {
-      if (!failed.is("bad-body")) {
+      if (!failed.is("bad-body") || scope.leaderless().isEmpty()) {
         throw failed;
       }
-      answer = admin.once(AdminRoutes.MAKE_CUT.with(new CutScope(keyspaces, Optional.empty())));
+      answer =
+          admin.once(
+              AdminRoutes.MAKE_CUT.with(
+                  new CutScope(scope.keyspaces(), Optional.empty(), Optional.empty())));
     }
     JsonNode json = BackupClient.json(answer, JsonNode.class);
-    json.path("keyspaces").forEach(Manifest::addDefaultMode);
+    json.path("keyspaces").forEach(Manifest::addDefaults);
     return BackupClient.json(json.toString().getBytes(StandardCharsets.UTF_8), Cut.class);
   }
 
@@ -115,6 +141,31 @@ final class ClusterCut implements CutSource {
   @Override
   public RowPage page(CutShard shard, int number, int bytesMax) {
     return read(shard, number, "bytes", bytesMax);
+  }
+
+  /** As {@link #page}, of the keys that have changed after a cursor. */
+  RowPage changes(CutShard shard, WatchCursor after, int number, int bytesMax) {
+    return get(
+        rowsOf(shard, number).withParameter("after", after.text()).withParameter("bytes", bytesMax),
+        shard);
+  }
+
+  /** The number of these rows; empty if the shard's history lacks some. No row leaves its node. */
+  OptionalLong countChanges(CutShard shard, WatchCursor after) {
+    var page = new RowPage(List.of(), RowChecksum.ZERO, true);
+    try {
+      for (int number = 0; page.more(); number++) {
+        page =
+            get(
+                rowsOf(shard, number)
+                    .withParameter("after", after.text())
+                    .withParameter("sum-only", true),
+                shard);
+      }
+    } catch (HistoryGoneException gone) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(page.sum().rows());
   }
 
   /** The sum of all rows of the cut; no row leaves its node. */
@@ -141,13 +192,18 @@ final class ClusterCut implements CutSource {
     if (keyspace.isPresent()) {
       return readLeaderless(keyspace.get(), number, parameter, value);
     }
-    AdminRequest<byte[]> request =
-        AdminRoutes.CUT_ROWS
-            .of(cut.id())
-            .withParameter("shard", shard.id())
-            .withParameter("node", shard.node())
-            .withParameter("page", number)
-            .withParameter(parameter, value);
+    return get(rowsOf(shard, number).withParameter(parameter, value), shard);
+  }
+
+  private AdminRequest<byte[]> rowsOf(CutShard shard, int number) {
+    return AdminRoutes.CUT_ROWS
+        .of(cut.id())
+        .withParameter("shard", shard.id())
+        .withParameter("node", shard.node())
+        .withParameter("page", number);
+  }
+
+  private RowPage get(AdminRequest<byte[]> request, CutShard shard) {
     return get(request, "shard " + shard.id(), RowPage::decode);
   }
 
@@ -179,6 +235,9 @@ final class ClusterCut implements CutSource {
     try {
       page = admin.repeat(request);
     } catch (CallFailedException failed) {
+      if (failed.is("history-gone")) {
+        throw new HistoryGoneException();
+      }
       throw failed.is("busy")
           ? BackupFailures.failed(
               "the rows of %s are out of reach".formatted(owner),
@@ -224,5 +283,10 @@ final class ClusterCut implements CutSource {
   public void close() {
     atSignal.close();
     release();
+  }
+
+  /** A view doesn't change, so only the first request for its changes gets this. */
+  private static final class HistoryGoneException extends RuntimeException {
+    private static final long serialVersionUID = 1;
   }
 }

@@ -7,8 +7,16 @@ final class DamagedBackupException extends Exception {
 
   private static final long serialVersionUID = 1;
 
+  private final String id;
+
   DamagedBackupException(BackupName backup, String what) {
-    super("backup " + backup.id() + " is damaged: " + what);
+    super((backup.isIncrement() ? "increment " : "backup ") + backup.id() + " is damaged: " + what);
+    id = backup.id();
+  }
+
+  /** Of the damaged backup, which may be one that the wanted increment builds on. */
+  String id() {
+    return id;
   }
 
   CommandFailedException asFailure() {

@@ -24,6 +24,8 @@ final class FolderTarget implements BackupTarget {
   /** Of a backup's files, from the folder that has the clusters. */
   private static final int DEPTH_MAX = 4;
 
+  private static final int INCREMENT_DEPTH_MAX = DEPTH_MAX + 2;
+
   private final Path root;
 
   FolderTarget(Path root) {
@@ -95,12 +97,19 @@ final class FolderTarget implements BackupTarget {
         Path relative = root.relativize(entry);
         if (!Files.isDirectory(entry)) {
           paths.add(relative.toString());
-        } else if (relative.getNameCount() < DEPTH_MAX
-            && BackupName.isCluster(relative.getName(0).toString())) {
+        } else if (mayHaveFiles(relative)) {
           collect(entry, paths);
         }
       }
     }
+  }
+
+  /** Increments are listed only for a request of their own: there may be many thousands. */
+  private static boolean mayHaveFiles(Path folder) {
+    String top = folder.getName(0).toString();
+    return top.equals(BackupName.INCREMENTS)
+        ? folder.getNameCount() > 1 && folder.getNameCount() < INCREMENT_DEPTH_MAX
+        : folder.getNameCount() < DEPTH_MAX && BackupName.isCluster(top);
   }
 
   @Override

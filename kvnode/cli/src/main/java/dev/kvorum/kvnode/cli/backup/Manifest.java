@@ -23,7 +23,7 @@ import java.util.List;
  * The description of a backup, as {@code manifest.json} has it with these names. Readers ignore
  * members that they don't know.
  *
- * @param source {@link #CUT} or {@link #SALVAGE}
+ * @param source {@link #CUT}, {@link #INCREMENT} or {@link #SALVAGE}
  * @param writtenBy the version of {@code kv}
  * @param atMillis its moment by the wall clock
  * @param pauseMicros for how long writes have waited
@@ -43,8 +43,14 @@ record Manifest(
 
   static final int FORMAT = 1;
 
+  /** Its rows may be deletions, and its keyspaces may need a parent. */
+  static final int INCREMENT_FORMAT = 2;
+
   /** All shards of a running cluster at one moment. */
   static final String CUT = "cut";
+
+  /** A cut of which only the changes since an earlier one may be stored. */
+  static final String INCREMENT = "increment";
 
   /** The replicas on the disk of one stopped node. */
   static final String SALVAGE = "salvage";
@@ -64,8 +70,7 @@ record Manifest(
    *
    * @param sum as the nodes have computed it: see {@link RowChecksum}
    */
-  record Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts) {
-
+  record Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts, Chain chain) {
     RowChecksum rowSum() {
       return RowChecksum.parse(rows, sum);
     }
@@ -81,6 +86,7 @@ record Manifest(
     private boolean isValid() {
       return sum.matches("[0-9a-f]{64}")
           && keyspace.id().matches("\\d{1,18}")
+          && (chain.isWhole() || BackupName.isId(chain.parent()))
           && parts.stream()
               .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*/\\d+\\.ndjson\\.gz"))
           && keyspace.shards().stream()
@@ -93,6 +99,21 @@ record Manifest(
   }
 
   /**
+   * What the rows of a keyspace build on.
+   *
+   * @param parent the id of the point since which they have changed; empty if they are all keys
+   * @param length the increments since the last point with all keys, with this one
+   * @param rows of these increments
+   */
+  record Chain(String parent, int length, long rows) {
+    static final Chain WHOLE = new Chain("", 0, 0);
+
+    boolean isWhole() {
+      return parent.isEmpty();
+    }
+  }
+
+  /**
    * A file with rows.
    *
    * @param bytes as it is stored, like its digest
@@ -101,6 +122,20 @@ record Manifest(
 
   boolean isSalvage() {
     return source.equals(SALVAGE);
+  }
+
+  boolean isIncrement() {
+    return source.equals(INCREMENT);
+  }
+
+  /** The word for it in messages. */
+  String kind() {
+    return isIncrement() ? INCREMENT : "backup";
+  }
+
+  /** The keyspaces of which it has all keys. */
+  List<String> wholeKeyspaces() {
+    return keyspaceNames().stream().filter(name -> contents(name).chain().isWhole()).toList();
   }
 
   List<String> keyspaceNames() {
@@ -141,30 +176,39 @@ record Manifest(
     return (json.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Adds the member that a {@link CutKeyspace} of 0.2.0 lacks. */
-  static void addDefaultMode(JsonNode keyspace) {
-    if (keyspace instanceof ObjectNode object && !object.has("mode")) {
-      object.put("mode", "raft");
+  /** Adds the members that a {@link CutKeyspace} of an earlier release lacks. */
+  static void addDefaults(JsonNode keyspace) {
+    addDefault(keyspace, "mode", "raft");
+    addDefault(keyspace, "historyKeeps", "keys");
+    keyspace.path("shards").forEach(shard -> addDefault(shard, "wallAheadMillis", 0));
+  }
+
+  private static void addDefault(JsonNode json, String member, Object value) {
+    if (json instanceof ObjectNode object && !object.has(member)) {
+      object.set(member, JSON.valueToTree(value));
     }
   }
 
   static Manifest decode(byte[] bytes, BackupName backup) throws DamagedBackupException {
     try {
       JsonNode json = JSON.readTree(bytes);
-      if (json.path("format").asInt() > FORMAT) {
+      if (json.path("format").asInt() > INCREMENT_FORMAT) {
         throw BackupFailures.failed(
             "backup %s has format %s".formatted(backup.id(), json.path("format")),
             "Use kv " + json.path("writtenBy").asText() + " or a later one.");
       }
-      if (json instanceof ObjectNode object && !object.has("allKeyspaces")) {
-        object.put("allKeyspaces", false);
+      addDefault(json, "allKeyspaces", false);
+      for (JsonNode contents : json.path("keyspaces")) {
+        addDefault(contents, "chain", Chain.WHOLE);
+        addDefaults(contents.path("keyspace"));
       }
-      json.path("keyspaces").forEach(contents -> addDefaultMode(contents.path("keyspace")));
       Manifest manifest = json.isObject() ? JSON.treeToValue(json, Manifest.class) : null;
       if (manifest == null || !manifest.keyspaces.stream().allMatch(Contents::isValid)) {
         throw new DamagedBackupException(backup, "manifest.json is no manifest");
       }
-      if (!new BackupName(manifest.cluster, manifest.id).equals(backup)) {
+      if (!manifest.cluster.equals(backup.cluster())
+          || !manifest.id.equals(backup.id())
+          || manifest.isIncrement() != backup.isIncrement()) {
         throw new DamagedBackupException(
             backup, "manifest.json is that of " + manifest.cluster + "/" + manifest.id);
       }

@@ -26,6 +26,7 @@ import java.util.zip.GZIPOutputStream;
  * <pre>{@code
  * {"key":"a","value":"1","etag":"\"7\""}
  * {"key64":"_w","value64":"AAE","etag":"\"8\"","expiresAtMillis":1798250000000}
+ * {"key":"only an increment has these","deleted":true}
  * }</pre>
  */
 final class PartFormat {
@@ -49,8 +50,12 @@ final class PartFormat {
     void write(BackupRow row) throws IOException {
       json.writeStartObject();
       lines.member(json, "key", row.key());
-      lines.member(json, "value", row.value());
-      json.writeStringField("etag", "\"" + row.version() + "\"");
+      if (row.isDeletion()) {
+        json.writeBooleanField("deleted", true);
+      } else {
+        lines.member(json, "value", row.value());
+        json.writeStringField("etag", "\"" + row.version() + "\"");
+      }
       if (row.expiresAtMillis() != StoredValue.NEVER) {
         json.writeNumberField("expiresAtMillis", row.expiresAtMillis());
       }
@@ -140,6 +145,7 @@ final class PartFormat {
       byte[] key = null;
       byte[] value = null;
       long version = 0;
+      boolean isDeleted = false;
       long expiresAtMillis = StoredValue.NEVER;
       for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
         parser.nextToken();
@@ -150,8 +156,12 @@ final class PartFormat {
           case "value64" -> value = Base64.getUrlDecoder().decode(parser.getText());
           case "etag" -> version = Long.parseLong(parser.getText().replace("\"", ""));
           case "expiresAtMillis" -> expiresAtMillis = parser.getLongValue();
+          case "deleted" -> isDeleted = parser.getBooleanValue();
           default -> parser.skipChildren();
         }
+      }
+      if (key != null && isDeleted) {
+        return BackupRow.deletion(key);
       }
       if (key == null || value == null || version == 0) {
         throw new IOException("line " + parser.currentLocation().getLineNr() + " is no row");

@@ -131,17 +131,16 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
     var progress = new RowProgress(err, "loaded");
     try (var sender = new RowSender(admin, id)) {
-      for (RestorePlan.Source source : plan.needed()) {
+      for (KeyspaceChain source : plan.needed()) {
         Predicate<BackupRow> isTaken = plan.rowsOf(source);
-        new BackupReader(source.folder(), err)
-            .read(
-                source.contents(),
-                rows -> {
-                  List<BackupRow> taken = rows.stream().filter(isTaken).toList();
-                  taken.forEach(sender::add);
-                  progress.add(taken.size());
-                  recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
-                });
+        source.read(
+            rows -> {
+              List<BackupRow> taken = rows.stream().filter(isTaken).toList();
+              taken.forEach(sender::add);
+              progress.add(taken.size());
+              recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
+            },
+            err);
       }
       return sender.finish();
     }

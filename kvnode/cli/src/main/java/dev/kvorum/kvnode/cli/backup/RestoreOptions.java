@@ -130,16 +130,25 @@ final class RestoreOptions {
   private KeyspaceSettings settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
     Optional<Integer> fixedShards =
         holder.filter(_ -> saved.isLeaderless()).map(KeyspaceInfo::shardsWanted);
+    String newEngine = engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine());
     return new KeyspaceSettings(
         Optional.of(shards.or(() -> fixedShards).orElse(saved.shardsWanted())),
         Optional.of(DurationText.of(Duration.ofMillis(saved.defaultTtlMillis()))),
         Optional.of(DurationText.of(Duration.ofMillis(saved.historyMillis()))),
+        historyKeeps(saved, newEngine),
         Optional.of(saved.quotaBytes()),
         Optional.of(saved.mode()).filter(_ -> saved.isLeaderless()),
-        Optional.of(engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine())),
+        Optional.of(newEngine),
         Optional.of(
             replicas
                 .or(() -> holder.map(KeyspaceInfo::replicationFactor))
                 .orElse(saved.replicationFactor())));
+  }
+
+  /** Nodes of earlier releases refuse the member, and the engine memory keeps no values. */
+  private static Optional<String> historyKeeps(CutKeyspace saved, String engine) {
+    return saved.keepsRenewals()
+        ? Optional.of(engine.equalsIgnoreCase("memory") ? "renewals" : saved.historyKeeps())
+        : Optional.empty();
   }
 }

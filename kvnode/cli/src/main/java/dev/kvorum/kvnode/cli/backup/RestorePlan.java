@@ -24,17 +24,14 @@ import java.util.stream.Collectors;
  * @param parts in the order of their hashes
  * @param gaps the hashes that no backup has
  */
-record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps) {
+record RestorePlan(List<KeyspaceChain> sources, List<Part> parts, List<HashRange> gaps) {
 
   private static final Comparator<CutShard> BY_LOG =
       Comparator.comparingLong(CutShard::term).thenComparingLong(CutShard::index);
 
-  /** One keyspace of one backup. */
-  record Source(BackupFolder folder, Manifest manifest, Manifest.Contents contents) {}
+  record Part(KeyspaceChain source, CutShard shard) {}
 
-  record Part(Source source, CutShard shard) {}
-
-  static RestorePlan of(List<Source> sources) {
+  static RestorePlan of(List<KeyspaceChain> sources) {
     checkOneKeyspace(sources);
     List<Part> copies =
         sources.stream()
@@ -66,7 +63,7 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
                 other.shard().id().equals(shard.id()) && BY_LOG.compare(other.shard(), shard) > 0);
   }
 
-  private static void checkOneKeyspace(List<Source> sources) {
+  private static void checkOneKeyspace(List<KeyspaceChain> sources) {
     if (sources.size() > 1 && !sources.stream().allMatch(source -> source.manifest().isSalvage())) {
       throw CommandFailedException.usage(
           "only salvaged disks are restored together", "Name one backup: it has all keys.");
@@ -98,9 +95,9 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
     return sources.stream().map(source -> source.manifest().id()).toList();
   }
 
-  /** Too many where salvaged disks have the same shards. */
+  /** Too many where salvaged disks have the same shards, and with increments. */
   long rows() {
-    return needed().stream().mapToLong(source -> source.contents().rows()).sum();
+    return needed().stream().mapToLong(KeyspaceChain::rows).sum();
   }
 
   long atMillis() {
@@ -126,14 +123,14 @@ record RestorePlan(List<Source> sources, List<Part> parts, List<HashRange> gaps)
   }
 
   /** The sources that have a part. */
-  List<Source> needed() {
+  List<KeyspaceChain> needed() {
     return sources.stream()
         .filter(source -> parts.stream().anyMatch(part -> part.source() == source))
         .toList();
   }
 
   /** Selects the rows that are taken from a source. */
-  Predicate<BackupRow> rowsOf(Source source) {
+  Predicate<BackupRow> rowsOf(KeyspaceChain source) {
     var ranges = new TreeMap<Long, HashRange>();
     parts.stream()
         .filter(part -> part.source() == source)

@@ -52,11 +52,15 @@ final class RestoreReport {
   private void print(Restore.Result result) {
     RestorePlan plan = result.plan();
     println(
-        "keyspace %s is restored: %s from backup %s%s"
+        "keyspace %s is restored: %s from %s %s%s%s"
             .formatted(
                 result.name(),
                 BackupSummary.rows(result.rows()),
+                plan.sources().getFirst().manifest().kind(),
                 String.join(", ", plan.ids()),
+                plan.sources().getFirst().manifest().isIncrement()
+                    ? " of " + BackupSummary.time(plan.atMillis())
+                    : "",
                 plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps()));
     result
         .replaced()
@@ -73,7 +77,8 @@ final class RestoreReport {
             .createObjectNode()
             .put("keyspace", result.name())
             .put("id", result.id())
-            .put("rows", result.rows());
+            .put("rows", result.rows())
+            .put("atMillis", result.plan().atMillis());
     result.replaced().ifPresent(old -> json.put("replaced", old));
     return json;
   }

@@ -120,9 +120,8 @@ record RestoreSequence(
 
   private void verify(RestorePlan plan) throws IOException, DamagedBackupException {
     var progress = new RowProgress(err, plan.keyspace().name() + ": checked");
-    for (RestorePlan.Source source : plan.needed()) {
-      new BackupReader(source.folder(), err)
-          .read(source.contents(), rows -> progress.add(rows.size()));
+    for (KeyspaceChain source : plan.needed()) {
+      source.read(rows -> progress.add(rows.size()), err);
     }
   }
 

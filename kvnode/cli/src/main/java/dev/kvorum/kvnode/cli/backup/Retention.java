@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Deletes the backups beyond {@code --keep} (safety rule B5). It counts only verified backups of
  * the same cluster that have the same keyspaces, or were also made of all keyspaces. It leaves all
- * other backups alone.
+ * other backups alone. Increments go with their backup.
  */
 record Retention(BackupRepository repository, int keep, PrintStream err) {
 
@@ -52,6 +52,27 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
       if (folder.name().isBefore(abandoned)) {
         delete(folder, "unfinished backup");
       }
+    }
+    deleteOrphans(newest.cluster());
+  }
+
+  /**
+   * The increments are listed first: otherwise those of a backup that is new meanwhile would go.
+   */
+  private void deleteOrphans(String cluster) throws IOException {
+    List<BackupFolder> increments = repository.incrementFolders(cluster);
+    Set<String> backups = new HashSet<>();
+    repository.backupsOf(cluster).forEach(backup -> backups.add(backup.name().id()));
+    repository.brokenLinks().forEach(link -> backups.add(link.substring(link.indexOf('/') + 1)));
+    int deleted = 0;
+    for (BackupFolder increment : increments.reversed()) {
+      if (!backups.contains(increment.name().base()) && increment.linkedFile().isEmpty()) {
+        increment.delete();
+        deleted++;
+      }
+    }
+    if (deleted > 0) {
+      err.println("deleted %d increments of backups that are gone".formatted(deleted));
     }
   }
 

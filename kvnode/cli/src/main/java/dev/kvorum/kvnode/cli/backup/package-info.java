@@ -6,6 +6,7 @@
  * PREFIX/CLUSTER/BACKUP/default/000001.ndjson.gz    rows in key order
  *                      /manifest.json               written after all parts
  *                      /verified.json               written after all was read back
+ * PREFIX/increments/CLUSTER/BACKUP/INCREMENT/…      the same, with changed keys in no order
  * </pre>
  *
  * <p>{@link dev.kvorum.kvnode.cli.backup.BackupTarget} stores files, {@link

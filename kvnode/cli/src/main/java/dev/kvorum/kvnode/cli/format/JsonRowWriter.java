@@ -49,6 +49,9 @@ public final class JsonRowWriter implements RowWriter {
       members(change.entry().get(), change.entry().get().ttl());
     } else {
       lines.member(json, "key", change.keyBytes());
+      if (change.version().isPresent()) {
+        members(change.version().get(), Optional.empty());
+      }
     }
     end();
   }

@@ -33,10 +33,12 @@ import picocli.CommandLine.Option;
       "  kv watch --prefix orders/",
       "  kv watch --from start                      all keys that are there, then changes",
       "  kv watch --json | jq -r 'select(.type == \"put\").key'",
+      "  kv watch --changes all --json              each change, and cursors to store",
       "",
       "Text is one change a line: put, delete or expire, then key and value, between tabs. Two"
           + " quick",
-      "changes of a key may be one line; the last state always comes."
+      "changes of a key may be one line; the last state always comes. With --changes all each",
+      "change comes, and may come again: drop it unless its etag is above the last one of its key."
     })
 public final class Watch implements Callable<Integer> {
   private static final int UNAVAILABLE = 503;
@@ -56,6 +58,14 @@ public final class Watch implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   private String from;
 
+  @Option(
+      names = "--changes",
+      paramLabel = "WHICH",
+      defaultValue = "latest",
+      description =
+          "latest, or all, which needs --history-keeps values. Default: ${DEFAULT-VALUE}.")
+  private String changes;
+
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -66,8 +76,11 @@ public final class Watch implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (!isOfAllChanges() && !changes.equals("latest")) {
+      throw CommandFailedException.usage("--changes takes latest or all", "");
+    }
     endpointOptions.reachableEndpoints(commandEnvironment);
-    var printer = new WatchPrinter(commandEnvironment, output, From.cursor(from));
+    var printer = new WatchPrinter(commandEnvironment, output, From.cursor(from), isOfAllChanges());
     try (Kvorum client = endpointOptions.client(commandEnvironment);
         var watch = begin(client.keyspace(endpointOptions.keyspace()), printer);
         var _ = new StopAtSignal(() -> printCursor(watch.cursor()))) {
@@ -80,12 +93,18 @@ public final class Watch implements Callable<Integer> {
     }
   }
 
+  private boolean isOfAllChanges() {
+    return changes.equals("all");
+  }
+
   /** Unlike a call, the command waits without a limit for a cluster that starts. */
   private dev.kvorum.client.Watch begin(Keyspace keyspace, WatchPrinter printer) {
     while (true) {
       try {
-        return keyspace.watch(
-            TextArguments.checked("--prefix", prefix.orElse("")), From.cursor(from), printer);
+        String keys = TextArguments.checked("--prefix", prefix.orElse(""));
+        return isOfAllChanges()
+            ? keyspace.watchAll(keys, From.cursor(from), printer)
+            : keyspace.watch(keys, From.cursor(from), printer);
       } catch (NotDoneException failed) {
         if (CallFailures.last(failed).isEmpty()
             || failed.problem().filter(problem -> problem.status() != UNAVAILABLE).isPresent()) {
@@ -111,7 +130,9 @@ public final class Watch implements Callable<Integer> {
       return new CommandFailedException(
           ExitCode.FAILED,
           "changes were missed: " + CallFailures.reason(failed),
-          "With --from start, all keys that are there come first, again if this happens.");
+          isOfAllChanges()
+              ? "Begin anew with --from start, which prints all keys first."
+              : "With --from start, all keys that are there come first, again if this happens.");
     }
     printCursor(cursor);
     return CallFailures.notDone(failed);

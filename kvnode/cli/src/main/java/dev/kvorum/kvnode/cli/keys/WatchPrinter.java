@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.keys;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.kvorum.client.Change;
 import dev.kvorum.client.From;
 import dev.kvorum.client.KvorumException;
@@ -22,6 +23,7 @@ final class WatchPrinter implements WatchListener {
   private final PrintStream out;
   private final PrintStream err;
   private final boolean isJson;
+  private final boolean printsCursors;
   private final RowPrinter rows;
   private final CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
 
@@ -31,10 +33,13 @@ final class WatchPrinter implements WatchListener {
   /** The reason for waiting, as it was printed last. */
   private String said = "";
 
-  WatchPrinter(CommandEnvironment commandEnvironment, Output output, From from) throws IOException {
+  WatchPrinter(
+      CommandEnvironment commandEnvironment, Output output, From from, boolean isOfAllChanges)
+      throws IOException {
     out = commandEnvironment.out();
     err = commandEnvironment.err();
     isJson = output.isJson();
+    printsCursors = isJson && isOfAllChanges;
     rows = new RowPrinter(out, output);
     isStartDue = from == From.START;
   }
@@ -67,6 +72,15 @@ final class WatchPrinter implements WatchListener {
       throw new UncheckedIOException(impossible);
     }
     flush();
+  }
+
+  @Override
+  public void onCursor(String cursor) {
+    if (printsCursors) {
+      out.println(
+          JsonNodeFactory.instance.objectNode().put("type", "cursor").put("cursor", cursor));
+      flush();
+    }
   }
 
   @Override

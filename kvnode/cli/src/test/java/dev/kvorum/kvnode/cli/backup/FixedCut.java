@@ -65,14 +65,15 @@ record FixedCut(
                         2,
                         30,
                         99,
-                        atMillis))
+                        atMillis,
+                        0))
             .toList();
     return new Cut(
         "0",
         cluster,
         atMillis,
         1_500,
-        List.of(new CutKeyspace(keyspace, "0", "raft", "rocksdb", 3, 2, 0, 0, 0, shards)),
+        List.of(new CutKeyspace(keyspace, "0", "raft", "rocksdb", 3, 2, 0, 0, "keys", 0, shards)),
         List.of(new Cut.LeftOut("carts", "leaderless")));
   }
 

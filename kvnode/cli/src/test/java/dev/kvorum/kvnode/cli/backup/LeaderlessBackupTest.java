@@ -45,6 +45,7 @@ class LeaderlessBackupTest {
           16,
           0,
           0,
+          "keys",
           0,
           List.of(CutShard.ofLeaderless("3", 0)));
   private static final String RELEASED = response(204, "");
@@ -100,8 +101,9 @@ class LeaderlessBackupTest {
 
   @Test
   void nodesOfTheLastReleaseAreAskedAgainWithoutLeaderlessKeyspaces() throws Exception {
-    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, 0);
-    var keyspace = new CutKeyspace("default", "0", "raft", "memory", 3, 1, 0, 0, 0, List.of(shard));
+    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, 0, 0);
+    var keyspace =
+        new CutKeyspace("default", "0", "raft", "memory", 3, 1, 0, 0, "keys", 0, List.of(shard));
     String withoutMode =
         json(keyspace, List.of(new Cut.LeftOut("carts", "leaderless")))
             .replace("\"mode\":\"raft\",", "");

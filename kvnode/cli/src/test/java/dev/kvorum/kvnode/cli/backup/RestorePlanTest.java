@@ -79,21 +79,22 @@ class RestorePlanTest {
 
   /** Its last version is its index. */
   private static CutShard shard(long id, long from, long to, long term, long index) {
-    return new CutShard(Long.toString(id), "7", from, to, term, index, index, 0);
+    return new CutShard(Long.toString(id), "7", from, to, term, index, index, 0, 0);
   }
 
-  private static RestorePlan.Source disk(String id, CutShard... shards) {
+  private static KeyspaceChain disk(String id, CutShard... shards) {
     return disk(id, "0", shards);
   }
 
-  private static RestorePlan.Source disk(String id, String keyspaceId, CutShard... shards) {
+  private static KeyspaceChain disk(String id, String keyspaceId, CutShard... shards) {
     var contents =
         new Manifest.Contents(
             new CutKeyspace(
-                "default", keyspaceId, "raft", "memory", 3, 2, 0, 0, 0, List.of(shards)),
+                "default", keyspaceId, "raft", "memory", 3, 2, 0, 0, "keys", 0, List.of(shards)),
             0,
             "0",
-            List.of());
+            List.of(),
+            Manifest.Chain.WHOLE);
     var manifest =
         new Manifest(
             1,
@@ -106,10 +107,10 @@ class RestorePlanTest {
             List.of(contents),
             List.of(),
             true);
-    return new RestorePlan.Source(null, manifest, contents);
+    return new KeyspaceChain("default", List.of(new RestorePoint(null, manifest)));
   }
 
-  private static List<String> parts(RestorePlan.Source... disks) {
+  private static List<String> parts(KeyspaceChain... disks) {
     RestorePlan plan = RestorePlan.of(List.of(disks));
     assertEquals(List.of(), plan.gaps());
     return plan.parts().stream()

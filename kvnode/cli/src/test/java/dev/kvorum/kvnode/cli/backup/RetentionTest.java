@@ -192,8 +192,12 @@ class RetentionTest {
             .map(keyspace -> keyspace.split("=", 2))
             .map(
                 words ->
-                    new CutKeyspace(words[0], words[1], "raft", "memory", 3, 1, 0, 0, 0, List.of()))
-            .map(keyspace -> new Manifest.Contents(keyspace, 0, RowChecksum.ZERO.hex(), List.of()))
+                    new CutKeyspace(
+                        words[0], words[1], "raft", "memory", 3, 1, 0, 0, "keys", 0, List.of()))
+            .map(
+                keyspace ->
+                    new Manifest.Contents(
+                        keyspace, 0, RowChecksum.ZERO.hex(), List.of(), Manifest.Chain.WHOLE))
             .toList();
     var manifest =
         new Manifest(

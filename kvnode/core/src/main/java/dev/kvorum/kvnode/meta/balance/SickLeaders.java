@@ -23,7 +23,9 @@ final class SickLeaders {
       BalancerContext cluster, ShardDescriptor shard, long leader) {
     boolean isSick =
         cluster.health(leader).sickness().isPresent() || cluster.brokenLinks(leader) > 0;
-    if (!isSick || !isNeeded(cluster, shard, leader) || !cluster.leaderPreference(shard).isRuledOutByHealth(leader)) {
+    if (!isSick
+        || !isNeeded(cluster, shard, leader)
+        || !cluster.leaderPreference(shard).isRuledOutByHealth(leader)) {
       return Optional.empty();
     }
     return cluster.transferLeader(
@@ -36,8 +38,10 @@ final class SickLeaders {
         cluster.label(leader) + " is sick");
   }
 
-
-  /** The receiver of a merge still reads its donor, whose damaged replica is rebuilt only as a follower. */
+  /**
+   * The receiver of a merge still reads its donor, whose damaged replica is rebuilt only as a
+   * follower.
+   */
   private static boolean isNeeded(BalancerContext cluster, ShardDescriptor shard, long leader) {
     return shard.phase().owns()
         || cluster.health(leader).damageOf(shard.replicaOn(leader).orElse(0)).isPresent();

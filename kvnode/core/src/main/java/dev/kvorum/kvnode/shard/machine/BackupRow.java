@@ -7,11 +7,20 @@ import java.util.List;
  * A key as a backup has it. A list of them is encoded as u32 count, and for each the key, the
  * value, u64 version and u64 end of its life.
  *
+ * @param version 0 for a deletion, which only increments have
  * @param expiresAtMillis by the wall clock (safety rule B8), or {@link StoredValue#NEVER}
  */
 public record BackupRow(byte[] key, byte[] value, long version, long expiresAtMillis) {
 
   private static final int FIXED_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
+
+  public static BackupRow deletion(byte[] key) {
+    return new BackupRow(key, new byte[0], 0, StoredValue.NEVER);
+  }
+
+  public boolean isDeletion() {
+    return version == 0;
+  }
 
   /** Its size when it is encoded. */
   public int bytes() {

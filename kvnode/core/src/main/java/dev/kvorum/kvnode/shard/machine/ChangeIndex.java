@@ -8,7 +8,9 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Which keys were changed last, in the order of their versions, for watches ({@link ChangeReader}).
- * Values are not copied.
+ * Which keys were changed last, in the order of their versions, for watches ({@link ChangeReader})
+ * and incremental backups ({@link IncrementRows}). {@link HistoryKeeps} says what else it has.
  *
  * <p>The rows of version 0 are {@link Watermark}s: each holds from the hash in its key up to that
  * of the next one. They move with the keys when shards split and merge. One watermark for the whole
@@ -28,6 +30,9 @@ final class ChangeIndex {
 
   /** Above this number older rows of a shard are removed, whatever their age. */
   static final int ROWS_MAX = 1_000_000;
+
+  /** With values, a change takes a version for so many bytes: then that limit bounds the size. */
+  private static final int BYTES_PER_VERSION = 256;
 
   /** How many more there may be until the next removal. */
   private static final int SPARE_ROWS = ROWS_MAX / 100;
@@ -43,7 +48,7 @@ final class ChangeIndex {
   private static final byte[] FIRST_ROW = EngineKeys.change(1, 0);
 
   private final Engine engine;
-  private long historyMillis;
+  private ShardSettings settings = ShardSettings.INITIAL;
 
   /**
    * No own row comes before it. Only a hint that saves time: engines are slow where much was
@@ -54,6 +59,7 @@ final class ChangeIndex {
   /** Of the oldest row, without gaps. */
   private long oldestVersion = Long.MAX_VALUE;
 
+  private volatile long oldestStampMillis = StoredValue.NEVER;
   private volatile long dueMillis = StoredValue.NEVER;
 
   /** Raised before rows are removed: a reader that looks at it afterwards misses no removal. */
@@ -67,8 +73,8 @@ final class ChangeIndex {
   }
 
   /** The shard has other settings or other hashes, or another engine state. */
-  void reload(long history) {
-    historyMillis = history;
+  void reload(ShardSettings current) {
+    settings = current;
     searchFrom = FIRST_ROW;
     try (View view = engine.view()) {
       watermarks = watermarks(view);
@@ -85,13 +91,37 @@ final class ChangeIndex {
     return dueMillis;
   }
 
-  /** Adds a row if changes are kept. */
-  void add(ChangedRow row, long version, Batch batch) {
-    if (historyMillis == 0) {
+  /** The stamp of the oldest row; {@link StoredValue#NEVER} if there is none. Any thread. */
+  long oldestStampMillis() {
+    return oldestStampMillis;
+  }
+
+  boolean keeps(HistoryKeeps wanted) {
+    return settings.keeps(wanted);
+  }
+
+  /** How many versions a change with so many bytes of key and value takes. */
+  int versionsFor(int bytes) {
+    return keeps(HistoryKeeps.VALUES) ? Math.max(1, Math.ceilDiv(bytes, BYTES_PER_VERSION)) : 1;
+  }
+
+  /**
+   * Adds a row if changes are kept.
+   *
+   * @param value of a put; otherwise not used
+   */
+  void add(ChangedRow row, byte[] value, long version, Batch batch) {
+    if (!keeps(HistoryKeeps.KEYS)) {
       return;
     }
     var change = new IndexedChange(version, PartitionKey.hash(row.key()), row);
+    if (row.change() instanceof ChangedRow.Put put && put.hasValue()) {
+      batch.put(EngineKeys.changedValue(version, change.hash()), value);
+    }
     long nowMillis = row.stampMillis();
+    if (nowMillis < oldestStampMillis) {
+      oldestStampMillis = nowMillis;
+    }
     changes.add(change);
     batch.put(EngineKeys.change(version, change.hash()), change.row().encode());
     oldestVersion = Math.min(oldestVersion, version);
@@ -118,6 +148,7 @@ final class ChangeIndex {
   }
 
   private long dueMillis(long stampMillis) {
+    long historyMillis = settings.historyMillis();
     return stampMillis
         + historyMillis
         + Math.min(historyMillis / SPARE_MILLIS_PART, SPARE_MILLIS_MAX);
@@ -174,11 +205,14 @@ final class ChangeIndex {
         searchFrom = row.key();
         long changed = EngineKeys.versionOfChange(row.key());
         var watermark = of(hash, own);
-        boolean isOld = ChangedRow.stampOf(row.value()) + historyMillis <= nowMillis;
+        boolean isOld = ChangedRow.stampOf(row.value()) + settings.historyMillis() <= nowMillis;
         if (!isOld && !isBeyondMax(changed, version, watermark.getValue())) {
           break;
         }
         batch.delete(row.key());
+        if (ChangedRow.hasValue(row.value())) {
+          batch.delete(EngineKeys.changedValue(changed, hash));
+        }
         removed++;
         raised.put(watermark.getKey(), watermark.getValue().raisedTo(changed));
       }
@@ -200,6 +234,7 @@ final class ChangeIndex {
   void findDue(HashRange own, long version, long nowMillis) {
     oldestVersion = Long.MAX_VALUE;
     dueMillis = StoredValue.NEVER;
+    oldestStampMillis = StoredValue.NEVER;
     try (View view = engine.view();
         Cursor rows = rows(view)) {
       for (int skipped = 0; rows.hasNext(); skipped++) {
@@ -209,7 +244,8 @@ final class ChangeIndex {
           searchFrom = row.key();
           oldestVersion =
               of(hash, own).getValue().withoutGap(EngineKeys.versionOfChange(row.key()));
-          dueMillis = isTooLarge(version) ? nowMillis : dueMillis(ChangedRow.stampOf(row.value()));
+          oldestStampMillis = ChangedRow.stampOf(row.value());
+          dueMillis = isTooLarge(version) ? nowMillis : dueMillis(oldestStampMillis);
           return;
         }
       }

@@ -9,21 +9,19 @@ import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
-import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Reads changes of keys from a replica's engine, on any thread. Rows of the change index only say
- * which keys to look at: each page shows them as they are in its view.
+ * Reads changes of keys from a replica's engine, on any thread. For {@link WatchedChanges#LATEST},
+ * rows of the change index only say which keys to look at: each page shows them as they are in its
+ * view.
  */
 final class ChangeReader {
 
@@ -51,7 +49,7 @@ final class ChangeReader {
     if (shard.isEmpty() || !shard.get().serves((int) first)) {
       return Optional.of(new ShardChanges.KeyNotInShard());
     }
-    if (shard.get().settings().historyMillis() == 0) {
+    if (!shard.get().settings().keeps(request.changes().needs())) {
       return answered(new ChangesResult.HistoryOff());
     }
     var covered = new HashRange(first, Math.min(request.range().to(), shard.get().range().to()));
@@ -105,7 +103,7 @@ final class ChangeReader {
       if (!hasAll(watermarks)) {
         return answered(new ChangesResult.Gone());
       }
-      return answered(request.waits() ? rows(positions()) : page(applied, ShardScan.Rest.NOTHING));
+      return answered(request.waits() ? rows() : page(applied, ShardScan.Rest.NOTHING));
     }
 
     /** Whether the client may have seen states that this replica doesn't know yet. */
@@ -114,10 +112,8 @@ final class ChangeReader {
           .anyMatch(position -> position.overlaps(covered) && position.seen() > applied);
     }
 
-    /** Whether no row after a position was removed (safety rule A13). */
     private boolean hasAll(NavigableMap<Long, Watermark> known) {
-      return !known.headMap(covered.from(), true).isEmpty()
-          && parts(known).allMatch(part -> part.watermark().version() <= part.position().version());
+      return HistoryPart.hasAll(known, request.positions(), covered);
     }
 
     /** Whether the page holds if there are these watermarks by now. */
@@ -125,59 +121,28 @@ final class ChangeReader {
       return newest.equals(watermarks) || hasAll(newest);
     }
 
-    /** The positions, each moved over a gap that no change of its hashes is in. */
-    private List<Part> positions() {
-      return parts(watermarks)
-          .map(part -> new Part(part.watermark().skipGap(part.position()), part.watermark()))
-          .toList();
-    }
-
-    /** A position in hashes that have one watermark. */
-    private record Part(WatchPosition position, Watermark watermark) {
-      /** Up to where rows are read: after it there may be a million of other hashes. */
-      long readTo() {
-        return watermark.isBeforeGap(position.version() + 1) ? watermark.gapFrom() : Long.MAX_VALUE;
-      }
-
-      boolean wants(IndexedChange change) {
-        return position.range().contains(change.hash()) && position.version() < change.version();
-      }
-    }
-
-    private Stream<Part> parts(NavigableMap<Long, Watermark> known) {
-      List<Part> parts = new ArrayList<>();
-      for (var entry : known.entrySet()) {
-        Long next = known.higherKey(entry.getKey());
-        var range = new HashRange(entry.getKey(), next == null ? HashRange.END : next);
-        for (WatchPosition position : request.positions()) {
-          if (position.overlaps(covered) && position.within(covered).overlaps(range)) {
-            parts.add(new Part(position.within(covered).within(range), entry.getValue()));
-          }
-        }
-      }
-      return parts.stream();
-    }
-
-    private ChangesResult.Page rows(List<Part> parts) {
+    private ChangesResult rows() {
+      List<HistoryPart> parts =
+          HistoryPart.of(watermarks, request.positions(), covered).stream()
+              .map(HistoryPart::skipGap)
+              .toList();
       locked = locks.holders(request.keys()).keySet();
-      long reached =
-          parts.stream().mapToLong(part -> part.position().version()).min().orElseThrow();
+      long reached = HistoryPart.reached(parts);
       try (View view = machine.engine().view();
           Cursor rows = view.scan(EngineKeys.changesAfter(reached), Direction.FORWARD)) {
         absentAt = Counters.decode(view.get(EngineKeys.COUNTERS)).version();
-        return read(IndexedChange.decode(rows), reached, parts, view);
+        return read(rows, reached, parts, view);
       }
     }
 
     /**
      * @param after the version that all parts have reached
      */
-    private ChangesResult.Page read(
-        Iterator<IndexedChange> rows, long after, List<Part> parts, View view) {
+    private ChangesResult read(Cursor rows, long after, List<HistoryPart> parts, View view) {
       long reached = after;
-      long readTo = parts.stream().mapToLong(Part::readTo).min().orElseThrow();
+      long readTo = parts.stream().mapToLong(HistoryPart::readTo).min().orElseThrow();
       for (int read = 0; rows.hasNext(); read++) {
-        IndexedChange change = rows.next();
+        IndexedChange change = IndexedChange.decode(rows.next());
         long version = change.version();
         if (version > readTo) {
           return page(readTo, ShardScan.Rest.MORE);
@@ -186,15 +151,21 @@ final class ChangeReader {
           return cutOff(reached);
         }
         reached = version;
-        if (isWanted(change, parts)) {
-          add(change.row(), version, view.get(EngineKeys.data(change.row().key())));
+        if (!isWanted(change, parts)) {
+          continue;
+        }
+        if (request.changes() == WatchedChanges.LATEST) {
+          addIfCurrent(change, view.get(EngineKeys.data(change.row().key())));
+        } else if (!addAsItWas(change, view)) {
+          return new ChangesResult.Gone();
         }
       }
       return page(Math.max(applied, reached), ShardScan.Rest.NOTHING);
     }
 
-    private boolean isWanted(IndexedChange change, List<Part> parts) {
-      return request.keys().contains(change.row().key())
+    private boolean isWanted(IndexedChange change, List<HistoryPart> parts) {
+      return !(change.row().change() instanceof ChangedRow.Renewal)
+          && request.keys().contains(change.row().key())
           && parts.stream().anyMatch(part -> part.wants(change));
     }
 
@@ -212,22 +183,34 @@ final class ChangeReader {
       return new ChangesResult.Page(covered, version, changes, rest);
     }
 
-    private void add(ChangedRow row, long version, Optional<byte[]> stored) {
-      if (row.type() == KeyChange.Type.PUT) {
-        long etag = row.reserved().orElse(version);
-        stored
-            .filter(bytes -> StoredValue.versionOf(bytes) == etag) // else a later row tells it
-            .filter(
-                bytes ->
-                    !StoredValue.isExpired(StoredValue.deadlineOf(bytes), stampMillis)
-                        || locked.contains(row.key()))
-            .map(StoredValue::decode)
-            .map(
-                value -> new KeyChange(KeyChange.Type.PUT, row.key(), value.value(), version, etag))
-            .ifPresent(this::add);
-      } else if (stored.isEmpty()) {
-        addAbsent(new KeyChange(row.type(), row.key(), new byte[0], absentAt));
+    /** False if the view lacks the value, as while a snapshot replaces the engine's content. */
+    private boolean addAsItWas(IndexedChange change, View view) {
+      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why)) {
+        add(new KeyChange(why, change.row().key(), new byte[0], change.version()));
+        return true;
       }
+      Optional<byte[]> value = view.get(EngineKeys.changedValue(change.version(), change.hash()));
+      value.ifPresent(found -> addPut(change, found));
+      return value.isPresent();
+    }
+
+    private void addIfCurrent(IndexedChange change, Optional<byte[]> stored) {
+      if (!change.isCurrent(stored)) {
+        return; // a later row tells it
+      }
+      byte[] key = change.row().key();
+      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why)) {
+        addAbsent(new KeyChange(why, key, new byte[0], absentAt));
+      } else if (!StoredValue.isExpired(StoredValue.deadlineOf(stored.orElseThrow()), stampMillis)
+          || locked.contains(key)) {
+        addPut(change, StoredValue.decode(stored.orElseThrow()).value());
+      }
+    }
+
+    private void addPut(IndexedChange change, byte[] value) {
+      add(
+          new KeyChange(
+              KeyChange.Type.PUT, change.row().key(), value, change.version(), change.etag()));
     }
 
     /**

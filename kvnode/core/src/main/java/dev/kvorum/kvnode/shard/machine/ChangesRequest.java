@@ -17,7 +17,11 @@ import java.util.stream.IntStream;
  * @param bytesMax of keys and values together, which the last change may exceed
  */
 public record ChangesRequest(
-    List<WatchPosition> positions, KeyRange keys, int rowsMax, int bytesMax) {
+    List<WatchPosition> positions,
+    KeyRange keys,
+    WatchedChanges changes,
+    int rowsMax,
+    int bytesMax) {
   /**
    * The {@code bytesMax} of a reader without room for a large value. It gets {@code Busy} instead
    * of a page of more than twice this size; nodes of 0.2.0 send the page.
@@ -59,6 +63,6 @@ public record ChangesRequest(
 
   /** The request for what follows a page of this one. */
   public ChangesRequest after(ChangesResult.Page page) {
-    return new ChangesRequest(page.advance(positions), keys, rowsMax, bytesMax);
+    return new ChangesRequest(page.advance(positions), keys, changes, rowsMax, bytesMax);
   }
 }

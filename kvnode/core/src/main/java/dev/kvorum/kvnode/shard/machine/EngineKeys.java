@@ -45,6 +45,7 @@ public final class EngineKeys {
   private static final byte LOCKS = 6;
   private static final byte DECISION = 7;
   private static final byte FENCE = 8;
+  private static final byte CHANGED_VALUE = 9;
   private static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
   private static final int ATTEMPT_KEY_BYTES = 1 + 4 * Integer.BYTES + 2 * Long.BYTES;
   private static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
@@ -113,6 +114,13 @@ public final class EngineKeys {
         .array();
   }
 
+  /** The value of the put in a row of the change index. */
+  static byte[] changedValue(long version, long hash) {
+    byte[] key = change(version, hash);
+    key[0] = CHANGED_VALUE;
+    return key;
+  }
+
   /** The rows of the change index after a version. */
   static KeyRange changesAfter(long version) {
     return new KeyRange(change(version + 1, 0), ALL_CHANGES.end());
@@ -138,7 +146,7 @@ public final class EngineKeys {
       case DEDUPE, WRITER, LOCKS, DECISION, FENCE ->
           range.contains(ByteBuffer.wrap(engineKey).getInt(1));
       case EXPIRY -> range.contains(PartitionKey.hash(userKeyOfExpiry(engineKey)));
-      case CHANGE -> range.contains(hashOfChange(engineKey));
+      case CHANGE, CHANGED_VALUE -> range.contains(hashOfChange(engineKey));
       default -> true;
     };
   }
@@ -149,15 +157,15 @@ public final class EngineKeys {
    */
   public static boolean isValueOf(HashRange range, byte[] engineKey) {
     return switch (engineKey[0]) {
-      case DATA, EXPIRY, CHANGE -> belongsTo(range, engineKey);
+      case DATA, EXPIRY, CHANGE, CHANGED_VALUE -> belongsTo(range, engineKey);
       default -> false;
     };
   }
 
-  /** Whether an engine key is ever looked up by itself; the other rows are found by scans. */
+  /** Whether an engine key is ever looked up outside a view, where a cache helps. */
   public static boolean isReadByKey(byte[] engineKey) {
     return switch (engineKey[0]) {
-      case EXPIRY, CHANGE, WRITER, LOCKS, DECISION, FENCE -> false;
+      case EXPIRY, CHANGE, CHANGED_VALUE, WRITER, LOCKS, DECISION, FENCE -> false;
       default -> true;
     };
   }
@@ -168,7 +176,8 @@ public final class EngineKeys {
       case DATA -> DifferingKey.of("value", userKeyOf(engineKey));
       case DEDUPE -> DifferingKey.of("idempotency-key", idempotencyKeyOf(engineKey));
       case EXPIRY -> DifferingKey.of("expiry", userKeyOfExpiry(engineKey));
-      case CHANGE -> DifferingKey.of("change", Long.toString(versionOfChange(engineKey)));
+      case CHANGE, CHANGED_VALUE ->
+          DifferingKey.of("change", Long.toString(versionOfChange(engineKey)));
       case WRITER ->
           DifferingKey.of(
               "writer", HexFormat.of().formatHex(engineKey, WRITER_PREFIX_BYTES, engineKey.length));

@@ -1,27 +1,30 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.KeyValue;
-import java.util.Iterator;
+import java.util.Optional;
 
 /** A row of the change index with what its key in the engine says. */
 record IndexedChange(long version, int hash, ChangedRow row) {
 
-  static Iterator<IndexedChange> decode(Cursor rows) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return rows.hasNext();
-      }
+  static IndexedChange decode(KeyValue row) {
+    return new IndexedChange(
+        EngineKeys.versionOfChange(row.key()),
+        EngineKeys.hashOfChange(row.key()),
+        ChangedRow.decode(row.value()));
+  }
 
-      @Override
-      public IndexedChange next() {
-        KeyValue row = rows.next();
-        return new IndexedChange(
-            EngineKeys.versionOfChange(row.key()),
-            EngineKeys.hashOfChange(row.key()),
-            ChangedRow.decode(row.value()));
-      }
+  /** The version of the value that was put; otherwise that of the row. */
+  long etag() {
+    return row.change() instanceof ChangedRow.Put put ? put.reserved().orElse(version) : version;
+  }
+
+  /** Whether the key is as this change has left it. That holds for its last change at least. */
+  boolean isCurrent(Optional<byte[]> stored) {
+    return switch (row.change()) {
+      case ChangedRow.Put _ -> stored.isPresent() && StoredValue.versionOf(stored.get()) == etag();
+      case ChangedRow.Removal _ -> stored.isEmpty();
+      case ChangedRow.Renewal(long deadline) ->
+          stored.isPresent() && StoredValue.deadlineOf(stored.get()) == deadline;
     };
   }
 }

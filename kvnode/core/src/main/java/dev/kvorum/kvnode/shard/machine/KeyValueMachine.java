@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
@@ -111,6 +112,11 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public long nextRemovalMillis() {
     return Math.min(nextExpiryMillis, changeIndex.dueMillis());
+  }
+
+  @Override
+  public long oldestChangeMillis() {
+    return changeIndex.oldestStampMillis();
   }
 
   @Override
@@ -442,13 +448,7 @@ public final class KeyValueMachine implements StateMachine {
         shardLineage.absorb(absorb, engine, batch);
       }
       case ShardCommand.Configure(long _, ShardSettings settings) -> {
-        long before = counters.version();
-        counters = counters.atLeast(settings.versionsAbove());
-        if (settings.historyMillis() > 0 && historyMillis(state) == 0) {
-          changeIndex.begin(next.get().range(), counters.version(), batch);
-        } else if (counters.version() > before) {
-          changeIndex.jump(next.get().range(), before, counters.version(), batch);
-        }
+        configure(settings, next.get().range(), batch);
         engine.apply(batch.put(EngineKeys.COUNTERS, counters.encode()));
       }
       case ShardCommand.Begin _ -> {
@@ -470,17 +470,29 @@ public final class KeyValueMachine implements StateMachine {
     changeListener.reset(counters.version());
   }
 
+  private void configure(ShardSettings settings, HashRange own, Batch batch) {
+    long before = counters.version();
+    counters = counters.atLeast(settings.versionsAbove());
+    if (settings.keepsMoreThan(settingsOf(state))) {
+      if (settings.keeps(HistoryKeeps.RENEWALS)) {
+        var _ = nextVersion(); // touches may have followed the last one (safety rule H1)
+      }
+      changeIndex.begin(own, counters.version(), batch);
+    } else if (counters.version() > before) {
+      changeIndex.jump(own, before, counters.version(), batch);
+    }
+  }
+
   private void setState(Optional<ShardState> next) {
     state = next;
     expiryIndex.reload();
 
-    versionedValues.setDefaultTtl(
-        next.map(ShardState::settings).map(ShardSettings::defaultTtlMillis).orElse(0L));
-    changeIndex.reload(historyMillis(next));
+    versionedValues.setDefaultTtl(settingsOf(next).defaultTtlMillis());
+    changeIndex.reload(settingsOf(next));
   }
 
-  private static long historyMillis(Optional<ShardState> state) {
-    return state.map(ShardState::settings).map(ShardSettings::historyMillis).orElse(0L);
+  private static ShardSettings settingsOf(Optional<ShardState> state) {
+    return state.map(ShardState::settings).orElse(ShardSettings.INITIAL);
   }
 
   /**

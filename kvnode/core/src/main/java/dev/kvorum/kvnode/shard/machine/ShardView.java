@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class ShardView implements AutoCloseable {
   private final Map<AttemptId, Outcome.Decided> decisions;
 
   /** Empty while it isn't known which of the locks are committed. */
-  private volatile Optional<View> committed = Optional.empty();
+  private volatile Optional<CommittedView> committed = Optional.empty();
 
   private ShardView(View view, ShardState state, TransactionTables tables) {
     this.view = view;
@@ -135,7 +136,7 @@ public final class ShardView implements AutoCloseable {
   public record Selection(HashRange hashes, long wallAheadMillis) {}
 
   /**
-   * @param next the key at which the next rows begin; empty after the last
+   * @param next where the next rows begin; empty after the last
    */
   public record Rows(List<BackupRow> rows, Optional<byte[]> next) {}
 
@@ -166,6 +167,26 @@ public final class ShardView implements AutoCloseable {
       }
     }
     return new Rows(rows, Optional.empty());
+  }
+
+  /**
+   * As {@link #read}, for the keys that have changed after some positions, in no order. One that is
+   * gone is a deletion, also if it has only expired (safety rule H4).
+   *
+   * @return empty if the history lacks some of these changes
+   */
+  public Optional<Rows> readChanges(
+      Selection selection, List<WatchPosition> after, byte[] from, int bytesMax) {
+    return IncrementRows.after(
+            after, committed.orElseThrow(), state, key -> changedRow(key, selection))
+        .map(changed -> changed.read(from, bytesMax));
+  }
+
+  private BackupRow changedRow(byte[] key, Selection selection) {
+    Optional<byte[]> stored = committed.orElseThrow().get(EngineKeys.data(key));
+    return stored
+        .flatMap(bytes -> row(key, StoredValue.decode(bytes), selection))
+        .orElse(BackupRow.deletion(key));
   }
 
   private Optional<BackupRow> row(byte[] key, StoredValue stored, Selection selection) {

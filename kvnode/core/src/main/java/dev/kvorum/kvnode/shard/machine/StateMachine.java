@@ -114,6 +114,11 @@ public interface StateMachine {
     return Optional.empty();
   }
 
+  /** The stamp of the oldest change in the history, or {@link StoredValue#NEVER}. Thread-safe. */
+  default long oldestChangeMillis() {
+    return StoredValue.NEVER;
+  }
+
   /** How many expired keys this machine has removed. Thread-safe. */
   long expiredKeys();
 

@@ -103,7 +103,7 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   }
 
   /** Whether a key with this deadline has expired at a stamp. */
-  static boolean isExpired(long deadlineMillis, long stampMillis) {
+  public static boolean isExpired(long deadlineMillis, long stampMillis) {
     return deadlineMillis <= stampMillis;
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
@@ -24,6 +25,8 @@ import java.util.function.LongSupplier;
  * removed with the key or its deadline.
  */
 final class VersionedValues {
+
+  private static final byte[] NO_VALUE = {};
 
   private final Engine engine;
   private final ChangeIndex changes;
@@ -185,9 +188,13 @@ final class VersionedValues {
       case PUT -> {
         long deadline = lock.deadline(stored, nowMillis);
         long indexed = index(key, deadline, stored, nowMillis, batch);
-        var row =
-            new ChangedRow(KeyChange.Type.PUT, nowMillis, OptionalLong.of(lock.version()), key);
-        changes.add(row, nextVersion.getAsLong(), batch);
+        var put =
+            new ChangedRow.Put(OptionalLong.of(lock.version()), changes.keeps(HistoryKeeps.VALUES));
+        changes.add(
+            new ChangedRow(put, nowMillis, key),
+            lock.value(),
+            versionOfChange(key, lock.value()),
+            batch);
         write(key, new StoredValue(lock.version(), deadline, indexed, lock.value()), batch);
       }
       case DELETE -> {
@@ -201,9 +208,12 @@ final class VersionedValues {
     }
   }
 
-  /** Value and version stay. */
+  /** Value and version stay. The row in the history has a version of its own (safety rule H2). */
   private void setDeadline(byte[] key, byte[] live, long deadline, long nowMillis, Batch batch) {
     long indexed = index(key, deadline, Optional.of(live), nowMillis, batch);
+    if (changes.keeps(HistoryKeeps.RENEWALS)) {
+      changed(new ChangedRow(new ChangedRow.Renewal(deadline), nowMillis, key), NO_VALUE, batch);
+    }
     StoredValue before = StoredValue.decode(live);
     write(key, new StoredValue(before.version(), deadline, indexed, before.value()), batch);
   }
@@ -213,14 +223,19 @@ final class VersionedValues {
     byte[] engineKey = EngineKeys.data(key);
     batch.delete(engineKey);
     inBatch.put(ByteBuffer.wrap(engineKey), Optional.empty());
-    return changed(key, why, nowMillis, batch);
+    return changed(new ChangedRow(new ChangedRow.Removal(why), nowMillis, key), NO_VALUE, batch);
   }
 
   /** Returns the version of the change. */
-  private long changed(byte[] key, KeyChange.Type type, long nowMillis, Batch batch) {
-    long version = nextVersion.getAsLong();
-    changes.add(new ChangedRow(type, nowMillis, OptionalLong.empty(), key), version, batch);
+  private long changed(ChangedRow row, byte[] value, Batch batch) {
+    long version = versionOfChange(row.key(), value);
+    changes.add(row, value, version, batch);
     return version;
+  }
+
+  private long versionOfChange(byte[] key, byte[] value) {
+    int count = changes.versionsFor(key.length + value.length);
+    return reserveVersions(count) + count - 1;
   }
 
   /** The stored value of a key as of the last command, whether it has expired or not. */
@@ -279,7 +294,8 @@ final class VersionedValues {
   /** Returns the version. */
   private long put(
       byte[] key, byte[] value, long deadline, long indexed, long nowMillis, Batch batch) {
-    long version = changed(key, KeyChange.Type.PUT, nowMillis, batch);
+    var put = new ChangedRow.Put(OptionalLong.empty(), changes.keeps(HistoryKeeps.VALUES));
+    long version = changed(new ChangedRow(put, nowMillis, key), value, batch);
     write(key, new StoredValue(version, deadline, indexed, value), batch);
     return version;
   }

@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,6 +28,9 @@ public final class WireBuffer {
   private static final byte OPEN = 0;
   private static final byte CLOSED = 1;
   private static final byte LOADING = 2;
+
+  /** The upper half of that byte says what the history keeps. */
+  private static final int KEEPS_SHIFT = 4;
 
   private ByteBuffer out;
 
@@ -76,10 +81,17 @@ public final class WireBuffer {
   }
 
   WireBuffer settings(ShardSettings settings) {
+    int service = settings.loading() ? LOADING : settings.closed() ? CLOSED : OPEN;
     return u64(settings.defaultTtlMillis())
-        .u8(settings.loading() ? LOADING : settings.closed() ? CLOSED : OPEN)
+        .u8(service | settings.historyKeeps().ordinal() << KEEPS_SHIFT)
         .u64(settings.versionsAbove())
         .u64(settings.historyMillis());
+  }
+
+  public WireBuffer positions(List<WatchPosition> positions) {
+    u32(positions.size());
+    positions.forEach(each -> hashes(each.range()).u64(each.version()).u64(each.seen()));
+    return this;
   }
 
   public WireBuffer range(KeyRange range) {
@@ -166,12 +178,19 @@ public final class WireBuffer {
 
   static ShardSettings settings(ByteBuffer in) {
     long defaultTtlMillis = in.getLong();
-    byte service = in.get();
-    if (service < OPEN || service > LOADING) {
-      throw new IllegalArgumentException("service " + service + ": from a newer version");
+    int both = Byte.toUnsignedInt(in.get());
+    int keeps = both >> KEEPS_SHIFT;
+    int service = both - (keeps << KEEPS_SHIFT);
+    if (service > LOADING || keeps >= HistoryKeeps.values().length) {
+      throw new IllegalArgumentException("service " + both + ": from a newer version");
     }
     return new ShardSettings(
-        defaultTtlMillis, service == CLOSED, in.getLong(), in.getLong(), service == LOADING);
+        defaultTtlMillis,
+        service == CLOSED,
+        in.getLong(),
+        in.getLong(),
+        HistoryKeeps.values()[keeps],
+        service == LOADING);
   }
 
   /** The number of elements that follow, each at least a byte long. */
@@ -213,6 +232,10 @@ public final class WireBuffer {
       throw new IllegalArgumentException("the number " + value + " in an unused field");
     }
     return value;
+  }
+
+  public static List<WatchPosition> positions(ByteBuffer in) {
+    return list(in, each -> new WatchPosition(hashes(each), each.getLong(), each.getLong()));
   }
 
   public static KeyRange range(ByteBuffer in) {

@@ -32,6 +32,7 @@ public final class WriteHold {
   /** What a cut is made for. */
   public enum Purpose {
     BACKUP,
+    INCREMENT,
     SNAPSHOT
   }
 

@@ -124,6 +124,7 @@ public interface NodeControl {
    *     heartbeats
    * @param expiredKeys how many this process has removed here, as their TTL was over
    * @param expiryLagMillis how long the first key that may have expired has waited for its removal
+   * @param historyMillis the age of the oldest change in its history; 0 if there is none
    * @param sweep of a replica of a leaderless shard
    */
   record ReplicaStatus(
@@ -139,6 +140,7 @@ public interface NodeControl {
       boolean quiet,
       long expiredKeys,
       long expiryLagMillis,
+      long historyMillis,
       Optional<Sweep> sweep) {}
 
   /**

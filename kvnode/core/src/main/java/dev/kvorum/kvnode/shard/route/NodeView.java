@@ -324,6 +324,7 @@ public final class NodeView implements NodeControl {
         status.quiet(),
         replica.machine().expiredKeys(),
         Math.max(0, replica.stampMillis() - replica.machine().nextExpiryMillis()),
+        Math.max(0, replica.stampMillis() - replica.machine().oldestChangeMillis()),
         sweep);
   }
 

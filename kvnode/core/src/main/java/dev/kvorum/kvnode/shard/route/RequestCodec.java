@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
-import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
@@ -28,6 +28,7 @@ final class RequestCodec {
   private static final byte PROJECTED_SCAN = 7;
   private static final byte READS = 9;
   private static final byte SCAN_GROUP = 10;
+  private static final byte ALL_CHANGES = 11;
 
   private RequestCodec() {}
 
@@ -55,10 +56,7 @@ final class RequestCodec {
         scan.encode(out, !scan.projection().isAll() || shards.size() > 1);
       }
       case Changes(long _, int _, ChangesRequest changes) -> {
-        out.u32(changes.positions().size());
-        for (WatchPosition position : changes.positions()) {
-          out.hashes(position.range()).u64(position.version()).u64(position.seen());
-        }
+        out.positions(changes.positions());
         out.range(changes.keys()).u32(changes.rowsMax()).u32(changes.bytesMax());
       }
       case StopCheck check -> out.u64(check.node());
@@ -69,7 +67,9 @@ final class RequestCodec {
 
   /** Whether a request asks for changes; looks at nothing else. */
   static boolean isForChanges(byte[] bytes) {
-    return bytes.length > 1 && bytes[0] == VERSION && bytes[1] == CHANGES;
+    return bytes.length > 1
+        && bytes[0] == VERSION
+        && (bytes[1] == CHANGES || bytes[1] == ALL_CHANGES);
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that are no request. */
@@ -101,13 +101,14 @@ final class RequestCodec {
               ScanRequest.decode(in, true));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
-      case CHANGES ->
+      case CHANGES, ALL_CHANGES ->
           new Changes(
               shard,
               remaining,
               new ChangesRequest(
-                  WireBuffer.list(in, RequestCodec::position),
+                  WireBuffer.positions(in),
                   WireBuffer.range(in),
+                  kind == CHANGES ? WatchedChanges.LATEST : WatchedChanges.ALL,
                   in.getInt(),
                   in.getInt()));
       default -> throw new IllegalArgumentException("request " + kind + ": from a newer version");
@@ -121,10 +122,6 @@ final class RequestCodec {
     return scan;
   }
 
-  private static WatchPosition position(ByteBuffer in) {
-    return new WatchPosition(WireBuffer.hashes(in), in.getLong(), in.getLong());
-  }
-
   private static int kind(ForwardedRequest request) {
     return switch (request) {
       case Write _ -> 1;
@@ -134,7 +131,8 @@ final class RequestCodec {
       case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;
-      case Changes _ -> CHANGES;
+      case Changes changes ->
+          changes.request().changes() == WatchedChanges.LATEST ? CHANGES : ALL_CHANGES;
     };
   }
 }

@@ -183,8 +183,8 @@ public final class Router implements KeyValueStore {
 
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
-    if (!map.allows(FeatureLevel.WATCHES)) {
-      return new ChangesResult.Refused(notAllowed(FeatureLevel.WATCHES));
+    if (!map.allows(request.changes().featureLevel())) {
+      return new ChangesResult.Refused(notAllowed(request.changes().featureLevel()));
     }
     ChangesResult result =
         RequestRetry.ofKey(uncounted, keyspace, (int) request.range().from())

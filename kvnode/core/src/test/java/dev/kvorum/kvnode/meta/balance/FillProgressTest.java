@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
@@ -111,7 +112,7 @@ class FillProgressTest {
   private KeyspaceCommand.Create create(KeyspaceMode mode) {
     var nodes = new KeyspaceCommand.ShardNodes(List.of(100L, 101L, 102L));
     return new KeyspaceCommand.Create(
-        "orders", EngineKind.MEMORY, List.of(nodes), 0, 0, 0, cluster.now, mode);
+        "orders", EngineKind.MEMORY, List.of(nodes), 0, 0, 0, cluster.now, mode, HistoryKeeps.KEYS);
   }
 
   private void says(int replica, HashRange range, ShardSettings settings) {

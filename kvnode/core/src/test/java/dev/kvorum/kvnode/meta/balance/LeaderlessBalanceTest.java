@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -48,7 +49,8 @@ class LeaderlessBalanceTest {
             0,
             0,
             cluster.now,
-            KeyspaceMode.LEADERLESS));
+            KeyspaceMode.LEADERLESS,
+            HistoryKeeps.KEYS));
     carts = cluster.state.allShardsOf("carts").findFirst().orElseThrow().id();
     cluster.reaches(carts);
   }

@@ -20,7 +20,6 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -65,7 +64,8 @@ class ChangesTest {
   }
 
   private Optional<ShardChanges> ask(int rowsMax, WatchPosition... from) {
-    return machine.changes(new ChangesRequest(List.of(from), KeyRange.ALL, rowsMax, 1 << 20));
+    return machine.changes(
+        new ChangesRequest(List.of(from), KeyRange.ALL, WatchedChanges.LATEST, rowsMax, 1 << 20));
   }
 
   private ChangesResult after(long version, int rowsMax) {
@@ -76,7 +76,9 @@ class ChangesTest {
   private ChangesResult.Page page(long version) {
     var page = assertInstanceOf(ChangesResult.Page.class, after(version, 100));
     var begun = new KeyValueMachine(engine, new NoLineage(), Optional.empty());
-    var request = new ChangesRequest(List.of(at(version, version)), KeyRange.ALL, 100, 1 << 20);
+    var request =
+        new ChangesRequest(
+            List.of(at(version, version)), KeyRange.ALL, WatchedChanges.LATEST, 100, 1 << 20);
     ShardChanges read = begun.changes(request).orElseThrow();
     if (read instanceof ShardChanges.Answered(ChangesResult.Page stored)) {
       assertEquals(text(stored), text(page));
@@ -93,7 +95,11 @@ class ChangesTest {
     log.apply(put("large", "v".repeat(10_000)));
     var small =
         new ChangesRequest(
-            List.of(at(before, before)), KeyRange.ALL, 100, ChangesRequest.SMALL_PAGE_BYTES);
+            List.of(at(before, before)),
+            KeyRange.ALL,
+            WatchedChanges.LATEST,
+            100,
+            ChangesRequest.SMALL_PAGE_BYTES);
     assertEquals(Optional.of(ShardChanges.refused(new Outcome.Busy())), machine.changes(small));
     assertEquals(1, page(before).changes().size());
   }
@@ -109,7 +115,9 @@ class ChangesTest {
           beforeView = () -> {};
           log.apply(put("b", "3"));
         };
-    var request = new ChangesRequest(List.of(at(before, before)), KeyRange.ALL, 100, 1 << 20);
+    var request =
+        new ChangesRequest(
+            List.of(at(before, before)), KeyRange.ALL, WatchedChanges.LATEST, 100, 1 << 20);
     var answer = (ShardChanges.Answered) machine.changes(request).orElseThrow();
     assertEquals(2, ((ChangesResult.Page) answer.result()).changes().size());
   }
@@ -244,7 +252,7 @@ class ChangesTest {
     var lower = new HashRange(0, HashRange.END / 2);
     var batch = new Batch(engine.appliedIndex());
     var index = new ChangeIndex(engine);
-    index.reload(HISTORY);
+    index.reload(new ShardSettings(0, false, 0, HISTORY));
     index.findDue(lower, 5, log.nowMillis());
     index.trim(lower, 5, log.nowMillis() + 2 * HISTORY, 500, batch);
     engine.apply(batch);
@@ -266,20 +274,26 @@ class ChangesTest {
   @Test
   void tooManyRowsAreRemovedWhateverTheirAge() {
     var index = new ChangeIndex(engine);
-    index.reload(HISTORY);
+    index.reload(new ShardSettings(0, false, 0, HISTORY));
     long many = ChangeIndex.ROWS_MAX + 3;
     var batch = new Batch(engine.appliedIndex());
     index.add(
-        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("first")),
+        new ChangedRow(
+            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("first")),
+        new byte[0],
         2,
         batch);
     index.add(
-        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("second")),
+        new ChangedRow(
+            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("second")),
+        new byte[0],
         4,
         batch);
     assertEquals(log.nowMillis() + HISTORY + HISTORY / 10, index.dueMillis());
     index.add(
-        new ChangedRow(KeyChange.Type.PUT, log.nowMillis(), OptionalLong.empty(), bytes("x")),
+        new ChangedRow(
+            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("x")),
+        new byte[0],
         2 * many,
         batch);
     assertEquals(log.nowMillis(), index.dueMillis());

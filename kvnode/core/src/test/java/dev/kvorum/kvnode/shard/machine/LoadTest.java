@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class LoadTest {
 
   private static final long NOW = ScriptedLog.BEGIN_MILLIS;
-  private static final ShardSettings LOADING = new ShardSettings(0, false, 100, 0, true);
+  private static final ShardSettings LOADING =
+      new ShardSettings(0, false, 100, 0, HistoryKeeps.KEYS, true);
   private static final ShardSettings OPEN = new ShardSettings(0, false, 200, 0);
   private static final WriteResult REFUSED = new WriteResult.KeyNotInShard();
 

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
@@ -187,7 +188,9 @@ class LockingTest {
 
   @Test
   void aLockedKeyLivesForAllReadersAndExpiresAfterwards() {
-    log.apply(new ShardCommand.Configure(2, new ShardSettings(0, false, 0, 60_000, false)));
+    log.apply(
+        new ShardCommand.Configure(
+            2, new ShardSettings(0, false, 0, 60_000, HistoryKeeps.KEYS, false)));
     log.apply(put("lease", "mine", 100));
     Prepare prepare = prepare(1, new Check(bytes("lease"), new Condition.Present()));
     log.apply(prepare);
@@ -314,7 +317,12 @@ class LockingTest {
 
   private List<KeyChange.Type> changes() {
     var request =
-        new ChangesRequest(List.of(new WatchPosition(HashRange.ALL, 0, 0)), KeyRange.ALL, 9, 999);
+        new ChangesRequest(
+            List.of(new WatchPosition(HashRange.ALL, 0, 0)),
+            KeyRange.ALL,
+            WatchedChanges.LATEST,
+            9,
+            999);
     var answered = (ShardChanges.Answered) machine.changes(request).orElseThrow();
     return ((ChangesResult.Page) answered.result())
         .changes().stream().map(KeyChange::type).toList();

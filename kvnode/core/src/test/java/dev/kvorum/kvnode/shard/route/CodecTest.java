@@ -32,6 +32,7 @@ import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.WriterRecord;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -417,6 +418,7 @@ class CodecTest {
                         new WatchPosition(new HashRange(0, 1000), 7, 9),
                         WatchPosition.now(new HashRange(1000, HashRange.END))),
                     range,
+                    WatchedChanges.LATEST,
                     10,
                     1 << 20)));
     return requests.stream().map(RequestCodec::encode).toList();

@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -122,7 +123,12 @@ class LocalShardTest {
     member.replica.offer(PendingWrite.of(history, deadline(), _ -> {}));
     group.passMillis(100);
     var request =
-        new ChangesRequest(List.of(new WatchPosition(HashRange.ALL, 1, 2)), KeyRange.ALL, 10, 1024);
+        new ChangesRequest(
+            List.of(new WatchPosition(HashRange.ALL, 1, 2)),
+            KeyRange.ALL,
+            WatchedChanges.LATEST,
+            10,
+            1024);
     var answer = new FutureTask<>(() -> member.shard().changes(request, deadline()));
     member.engine.afterApply =
         () -> {
@@ -150,7 +156,12 @@ class LocalShardTest {
     group.write(leader, put("k", "2"));
     group.delivers = _ -> true;
     var request =
-        new ChangesRequest(List.of(new WatchPosition(HashRange.ALL, 1, 1)), KeyRange.ALL, 10, 1024);
+        new ChangesRequest(
+            List.of(new WatchPosition(HashRange.ALL, 1, 1)),
+            KeyRange.ALL,
+            WatchedChanges.LATEST,
+            10,
+            1024);
 
     var answered =
         (ShardChanges.Answered) blocking(() -> behind.shard().changes(request, deadline()));

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.RaiseLevel;
@@ -113,7 +114,10 @@ public record CheckedStateMachine(
           ShardCommand.Unfreeze _,
           ShardCommand.Absorb _ ->
           FeatureLevel.FIRST;
-      case ShardCommand.Configure _ -> FeatureLevel.KEYSPACES;
+      case ShardCommand.Configure configure ->
+          configure.settings().historyKeeps() == HistoryKeeps.KEYS
+              ? FeatureLevel.KEYSPACES
+              : FeatureLevel.FULL_HISTORIES;
       case ShardCommand.Compare _ -> FeatureLevel.COMPARISONS;
     };
   }

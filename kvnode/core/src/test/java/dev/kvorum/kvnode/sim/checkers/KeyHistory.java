@@ -164,7 +164,9 @@ public final class KeyHistory {
       writers.ended(command, outcome);
       return;
     }
-    if (outcome instanceof Outcome.IdempotencyKeyReused || LockClient.isLock(command.key())) {
+    if (outcome instanceof Outcome.IdempotencyKeyReused
+        || command instanceof Command.Touch
+        || LockClient.isLock(command.key())) {
       return;
     }
     if (isRepeatOrRefused(command, outcome)) {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.sim.clients.BatchClient;
 import dev.kvorum.kvnode.sim.clients.CutClient;
 import dev.kvorum.kvnode.sim.clients.LockClient;
 import dev.kvorum.kvnode.sim.clients.RangeKeys;
+import dev.kvorum.kvnode.sim.clients.RenewingClient;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ public final class ScanChecker {
           || BatchClient.isCounter(row.key())
           || WriterHistory.isOwnKey(row.key())
           || CutClient.isOwnKey(row.key())
+          || RenewingClient.isOwnKey(row.key())
           || TransactionHistory.isOwnKey(row.key())) {
         continue;
       }

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -21,15 +22,25 @@ import java.util.Optional;
  */
 record CutRows(List<BackupRow> rows, RowChecksum sum) {
 
-  /** Empty if a page gets no answer, or its node has restarted. */
   static Optional<CutRows> read(BackupControl node, Cut cut, int pageBytes) {
+    return read(node, cut, pageBytes, List.of());
+  }
+
+  /**
+   * Empty if a page gets no answer, its node has restarted, or its history lacks changes.
+   *
+   * @param after none for all keys
+   */
+  static Optional<CutRows> read(
+      BackupControl node, Cut cut, int pageBytes, List<WatchPosition> after) {
     List<BackupRow> rows = new ArrayList<>();
     RowChecksum sum = RowChecksum.ZERO;
     for (CutShard shard : cut.keyspaces().getFirst().shards()) {
       var page = new RowPage(List.of(), RowChecksum.ZERO, true);
       for (int number = 0; page.more(); number++) {
         var request =
-            new CutRequest.ReadPage(id(cut), Long.parseLong(shard.id()), number, pageBytes, false);
+            new CutRequest.ReadPage(
+                id(cut), Long.parseLong(shard.id()), number, pageBytes, false, after);
         if (!(node.read(Long.parseUnsignedLong(shard.node()), request)
             instanceof CutReply.Page(byte[] encoded))) {
           return Optional.empty();

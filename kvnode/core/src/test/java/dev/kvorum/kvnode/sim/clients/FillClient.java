@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.clients;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -262,7 +263,15 @@ public final class FillClient {
                     now ->
                         command.apply(
                             new KeyspaceCommand.Create(
-                                name, first.engine(), shards, 0, 0, quotaBytes, now, mode))));
+                                name,
+                                first.engine(),
+                                shards,
+                                0,
+                                0,
+                                quotaBytes,
+                                now,
+                                mode,
+                                HistoryKeeps.KEYS))));
   }
 
   private void propose(LongFunction<MetaCommand> atMillis) {

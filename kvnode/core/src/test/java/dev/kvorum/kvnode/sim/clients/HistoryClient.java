@@ -6,6 +6,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.world.SimNode;
@@ -26,7 +27,8 @@ public record HistoryClient(SimContext context, List<SimNode> nodes, SplittableR
 
   private void change() {
     long millis =
-        !context.hasFaults() || random.nextInt(4) > 0
+        !context.hasFaults()
+                || random.nextInt(context.scenario().has(Feature.FULL_HISTORY) ? 12 : 4) > 0
             ? random.nextLong(100, HISTORY_MILLIS_MAX)
             : 0;
     MetaClient.proposeSoon(

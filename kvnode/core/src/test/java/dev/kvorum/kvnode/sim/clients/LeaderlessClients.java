@@ -10,6 +10,7 @@ import dev.kvorum.chaos.history.Output;
 import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -151,7 +152,8 @@ public final class LeaderlessClients {
                                   0,
                                   0,
                                   node.clock().wallMillis(),
-                                  KeyspaceMode.LEADERLESS)));
+                                  KeyspaceMode.LEADERLESS,
+                                  HistoryKeeps.KEYS)));
             });
   }
 

@@ -6,12 +6,14 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.checkers.ChangeSequences;
 import dev.kvorum.kvnode.sim.checkers.KeyChanges;
 import dev.kvorum.kvnode.sim.checkers.RunChecker;
 import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
@@ -68,6 +70,9 @@ public final class WatchingClient {
   /** The keys that were listed since the copy was begun anew. */
   private final Set<String> listed = new HashSet<>();
 
+  /** Of a watch of all changes. */
+  private final Optional<ChangeSequences> sequences;
+
   private Optional<WatchCursor> cursor = Optional.empty();
   private long connection;
 
@@ -76,7 +81,12 @@ public final class WatchingClient {
 
   private boolean faultsAreOver;
 
-  public WatchingClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
+  public WatchingClient(
+      SimContext context,
+      List<SimNode> nodes,
+      SplittableRandom random,
+      Optional<ChangeSequences> sequences) {
+    this.sequences = sequences;
     this.context = context;
     this.nodes = nodes;
     this.random = random;
@@ -109,6 +119,10 @@ public final class WatchingClient {
     if (random.nextInt(20) == 0) {
       cursor = Optional.empty();
     }
+    if (cursor.isEmpty() && sequences.isPresent()) {
+      sequences.get().beginAnew();
+      newest.clear();
+    }
     note("connects to " + node.ordinal() + (cursor.isEmpty() ? " from the start" : ""));
     node.serve(store -> watch(store, node, number));
   }
@@ -124,7 +138,11 @@ public final class WatchingClient {
   private void watch(KeyValueStore store, SimNode node, long number) {
     try (ChangeStream stream =
         watchesOf(node, store)
-            .open(ClusterState.DEFAULT_KEYSPACE, new byte[0], () -> number != connection)
+            .open(
+                ClusterState.DEFAULT_KEYSPACE,
+                new byte[0],
+                sequences.isPresent() ? WatchedChanges.ALL : WatchedChanges.LATEST,
+                () -> number != connection)
             .orElseThrow()) {
       watch(stream, number);
     }
@@ -143,7 +161,7 @@ public final class WatchingClient {
                   store,
                   node.requestThreads(),
                   node.clock(),
-                  (change, out) -> out.write(change.key()),
+                  _ -> (change, out) -> out.write(change.key()),
                   limits),
               new HeapBudget(1L << 30).account(HeapShare.WATCHES));
         });
@@ -197,6 +215,10 @@ public final class WatchingClient {
   private void changed(KeyChange change, Optional<WatchCursor> reached) {
     String key = new String(change.key(), StandardCharsets.UTF_8);
     note("is told " + change.type() + " " + key + " " + change.version());
+    if (sequences.isPresent() && !sequences.get().isNew(key, change)) {
+      reached.ifPresent(next -> cursor = Optional.of(next));
+      return;
+    }
     // A transaction may have reserved the ETag before the version at which its key was absent.
     boolean isReserved = TransactionHistory.isOwnKey(change.key());
     if (!isReserved || change.type() == KeyChange.Type.PUT) {
@@ -220,6 +242,7 @@ public final class WatchingClient {
 
   /** Why the copy isn't that of the store; empty if it is. */
   public Optional<String> missing() {
+    sequences.ifPresent(ChangeSequences::checkSamples);
     for (int i = 0; i < context.scenario().keys(); i++) {
       String key = SimClient.key(i);
       Optional<Long> stored =

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.OperationPhase;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
@@ -83,5 +84,10 @@ public final class BrokenCode {
   /** Whether the replica has applied a read index that it asked for in the last 100 ms. */
   public static boolean hasRecentIndex(RaftReplica replica, Clock clock) {
     return clock.nanos() - replica.freshAsOfNanos() < 100_000_000;
+  }
+
+  /** Notices only that a history is turned on. */
+  public static boolean beginsHistory(ShardSettings settings, ShardSettings before) {
+    return settings.historyMillis() > 0 && before.historyMillis() == 0;
   }
 }

@@ -323,7 +323,7 @@ public enum Mutant {
   BEGINS_VERSIONS_AT_ZERO(
       Mutation.replaces(
           "shard.machine.KeyValueMachine",
-          "applyShardCommand",
+          "configure",
           "shard.machine.Counters.atLeast",
           (code, _) -> code.pop2())),
 
@@ -541,13 +541,26 @@ public enum Mutant {
   RELEASES_PAST_A_HOLD(Scenario.Kind.TRANSACTED, TransactionMutations.releasesPastAHold()),
   /** The parent of a split keeps the locks of its child (safety rule T14). */
   TOUCHES_FOREIGN_LOCKS(Scenario.Kind.TRANSACTED, TransactionMutations.touchesForeignLocks()),
+
+  /** A shard that begins to keep renewals lets older positions pass (safety rule H1). */
+  KEEPS_THE_WATERMARK(Scenario.Kind.RECORDED, HistoryMutations.keepsTheWatermark()),
+  /** A touch leaves no row in the history (safety rule H2). */
+  FORGETS_RENEWALS(Scenario.Kind.RECORDED, HistoryMutations.forgetsRenewals()),
+  /** An increment doesn't look at the watermarks (safety rule H3). */
+  CONTINUES_OVER_A_GAP(Scenario.Kind.RECORDED, HistoryMutations.continuesOverAGap()),
+  /** An increment has no row for a changed key that has expired (safety rule H4). */
+  SKIPS_EXPIRED_KEYS(Scenario.Kind.RECORDED, HistoryMutations.skipsExpiredKeys()),
+  /** An increment takes one position for all hashes of a shard (safety rule H5). */
+  COMPARES_BY_SHARD(Scenario.Kind.RECORDED, HistoryMutations.comparesByShard()),
+  /** A restore takes a key from each link that has it (safety rule H7). */
+  LOADS_OLDER_ROWS(Scenario.Kind.RECORDED, HistoryMutations.loadsOlderRows()),
+  /** A restore keeps the deadlines of older links by the wall clock (safety rule H8). */
+  KEEPS_OLDER_DEADLINES(Scenario.Kind.RECORDED, HistoryMutations.keepsOlderDeadlines()),
+
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 
-  /**
-   * Disks make durable only what the previous force should have, so writes are acknowledged too
-   * early.
-   */
+  /** Disks make durable only what the previous force should have. */
   DISKS_FORCE_TOO_LATE(SimFaults.Honesty.LATE);
 
   private final Scenario.Kind kind;

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MemberCommand;
@@ -336,7 +337,8 @@ public final class DirectedCluster implements AutoCloseable {
             0,
             0,
             1_000_000,
-            mode));
+            mode,
+            HistoryKeeps.KEYS));
   }
 
   boolean isServing(String keyspace) {

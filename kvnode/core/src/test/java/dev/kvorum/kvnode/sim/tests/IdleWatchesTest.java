@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.sim.Scenario;
@@ -93,14 +94,16 @@ class IdleWatchesTest {
             cluster.ask(node, (store, _) -> store),
             node.requestThreads(),
             node.clock(),
-            (change, out) -> out.write(change.key()),
+            _ -> (change, out) -> out.write(change.key()),
             new WatchContext.Limits(256, 10_000)),
         new HeapBudget(1L << 30).account(HeapShare.WATCHES));
   }
 
   private void watch(Watches watches) {
     try (ChangeStream stream =
-        watches.open(ClusterState.DEFAULT_KEYSPACE, new byte[0], () -> false).orElseThrow()) {
+        watches
+            .open(ClusterState.DEFAULT_KEYSPACE, new byte[0], WatchedChanges.LATEST, () -> false)
+            .orElseThrow()) {
       ChangesResult begun = stream.beginNow();
       assertInstanceOf(ChangesResult.Page.class, begun, begun::toString);
       stream.run(new CountingClient());

@@ -429,7 +429,8 @@ public final class SimNetwork {
                 + fate.delayNanos()
                 + lateHold(payload),
             () -> {
-              if ((payload[0] & 0xff) == PeerRequestKind.CUT_HOLD.code()
+              if (List.of(PeerRequestKind.CUT_HOLD, PeerRequestKind.INCREMENT_HOLD)
+                      .contains(PeerRequestKind.of(payload[0]))
                   && CutRequest.decode(payload) instanceof CutRequest.Hold hold) {
                 context.history().keys().holdArrives(hold.cut());
               }

@@ -25,12 +25,15 @@ import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import dev.kvorum.kvnode.watch.WatchCursor;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Makes and reads cuts for {@code kv backup}, on any node. */
 final class CutService {
@@ -73,10 +76,7 @@ final class CutService {
     List<String> keyspaces = body.path("keyspaces").valueStream().map(JsonNode::textValue).toList();
     ClusterService.member(cluster.state());
     try {
-      Cut cut =
-          body.path("leaderless").booleanValue()
-              ? cluster.backups().cutWithLeaderless(keyspaces)
-              : cluster.backups().cut(keyspaces);
+      Cut cut = cut(body, keyspaces);
       metrics.cutMade(TimeUnit.MICROSECONDS.toNanos(cut.pauseMicros()));
       call.audit().add(cut.id() + " " + cut.keyspaces().stream().map(CutKeyspace::name).toList());
       return new Answer<>(Json.answer(Status.CREATED_201, Json.of(cut)));
@@ -84,6 +84,15 @@ final class CutService {
       return Answer.problem(
           problemType(e.reason()), AdminRequestResponses.sentence(e.getMessage()));
     }
+  }
+
+  private Cut cut(JsonNode body, List<String> keyspaces) {
+    if (body.path("incremental").booleanValue()) {
+      return cluster.backups().cutForIncrement(keyspaces);
+    }
+    return body.path("leaderless").booleanValue()
+        ? cluster.backups().cutWithLeaderless(keyspaces)
+        : cluster.backups().cut(keyspaces);
   }
 
   private static JsonNode body(byte[] bytes) {
@@ -96,7 +105,8 @@ final class CutService {
         && !(names.isArray() && names.valueStream().allMatch(JsonNode::isTextual))) {
       throw JsonRequestBody.bad(FORM);
     }
-    if (body.has("leaderless") && !body.get("leaderless").isBoolean()) {
+    if (Stream.of("leaderless", "incremental")
+        .anyMatch(flag -> body.has(flag) && !body.get(flag).isBoolean())) {
       throw JsonRequestBody.bad(FORM);
     }
     return body;
@@ -106,6 +116,7 @@ final class CutService {
     return switch (reason) {
       case NO_SUCH_KEYSPACE -> ProblemType.KEYSPACE_NOT_FOUND;
       case LEADERLESS -> ProblemType.NEEDS_RAFT;
+      case NO_RENEWALS -> ProblemType.HISTORY_OFF;
       case LEVEL_TOO_LOW -> ProblemType.NOT_AVAILABLE;
       case IN_USE -> ProblemType.CUT_IN_USE;
       case UNAVAILABLE -> ProblemType.NO_LEADER;
@@ -119,7 +130,8 @@ final class CutService {
             number(query, "shard"),
             Math.clamp(number(query, "page"), -1, Integer.MAX_VALUE),
             bytesMax(query),
-            query.flag("sum-only"));
+            query.flag("sum-only"),
+            query.text("after").map(CutService::positions).orElse(List.of()));
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
     if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
@@ -132,12 +144,23 @@ final class CutService {
     }
   }
 
+  private static List<WatchPosition> positions(String cursor) {
+    return WatchCursor.parse(cursor)
+        .orElseThrow(() -> QueryParameters.bad("after", "takes the cursor of a watch."))
+        .positions();
+  }
+
   private Answer<byte[]> read(long node, CutRequest.ReadPage page) {
     return switch (cluster.backups().read(node, page)) {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
           Answer.problem(
               ProblemType.BUSY, "Shard %d can't be read: %s.".formatted(page.shard(), why));
+      case CutReply.HistoryGone _ ->
+          Answer.problem(
+              ProblemType.HISTORY_GONE,
+              "The history of shard %d lacks changes after that cursor. Read all its keys."
+                  .formatted(page.shard()));
       default ->
           Answer.problem(
               ProblemType.CUT_GONE,

@@ -5,6 +5,9 @@ import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.http.common.Labels;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.text.TtlText;
 import io.helidon.webserver.http.ServerRequest;
@@ -33,6 +36,7 @@ record KeyspaceBody(
     OptionalInt replicationFactor,
     OptionalLong defaultTtlMillis,
     OptionalLong historyMillis,
+    Optional<HistoryKeeps> historyKeeps,
     OptionalLong quotaBytes,
     Optional<KeyspaceMode> mode) {
   private static final String FORM =
@@ -56,8 +60,24 @@ record KeyspaceBody(
         integer(json, "replicationFactor"),
         ttl(json.path("defaultTtl")),
         history(json.path("history")),
+        oneOf(HistoryKeeps.values(), "historyKeeps", json.path("historyKeeps")),
         quota(json.path("quotaBytes")),
         mode(json.path("mode")));
+  }
+
+  /** Refuses a history with values in an engine that has all on the heap. */
+  void checkHistoryFits(EngineKind engine) {
+    if (engine == EngineKind.MEMORY && historyKeeps.equals(Optional.of(HistoryKeeps.VALUES))) {
+      throw Problem.of(
+              ProblemType.CHANGE_REFUSED,
+              "The engine memory keeps no values in a history: ask for renewals, or use another engine.")
+          .asException();
+    }
+  }
+
+  /** Whether it asks for a history with more than keys. */
+  boolean extendsHistory() {
+    return historyKeeps.orElse(HistoryKeeps.KEYS) != HistoryKeeps.KEYS;
   }
 
   /** A number beyond int exceeds every limit. */

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
@@ -95,6 +96,7 @@ final class KeyspaceService {
     if (body.mode().equals(Optional.of(KeyspaceMode.LEADERLESS)) && hasRaftSettings(body)) {
       return Answer.refused(new Outcome.NeedsRaft(name));
     }
+    checkHasHistory(body, 0);
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
     return made instanceof AdminRequestOutcome.Refused
             && state().keyspaceByNameOrId(name).isPresent()
@@ -117,12 +119,14 @@ final class KeyspaceService {
   static KeyspaceRequests.Plan plan(ClusterState state, KeyspaceBody body) {
     Keyspace first = state.keyspace(ClusterState.DEFAULT_KEYSPACE).orElseThrow();
     KeyspaceMode mode = body.mode().orElse(KeyspaceMode.RAFT);
+    body.checkHistoryFits(body.engine().orElse(first.engine()));
     return new KeyspaceRequests.Plan(
         body.engine().orElse(first.engine()),
         body.replicationFactor().orElse(first.replicationFactor()),
         body.shards().orElse(mode == KeyspaceMode.RAFT ? SHARDS : LEADERLESS_SHARDS),
         body.defaultTtlMillis().orElse(0),
         body.historyMillis().orElse(0),
+        body.historyKeeps().orElse(HistoryKeeps.KEYS),
         body.quotaBytes().orElse(0),
         mode);
   }
@@ -138,6 +142,8 @@ final class KeyspaceService {
     if (keyspace.isLeaderless() && hasRaftSettings(body)) {
       return Answer.refused(new Outcome.NeedsRaft(keyspace.name()));
     }
+    body.checkHistoryFits(engine);
+    checkHasHistory(body, keyspace.settings().historyMillis());
     List<Supplier<AdminRequestOutcome>> changes = new ArrayList<>();
     // First, as it may be refused where the others aren't.
     body.replicationFactor().stream()
@@ -146,6 +152,11 @@ final class KeyspaceService {
             replicas ->
                 changes.add(
                     () -> cluster.keyspaces().setReplicationFactor(keyspace.id(), replicas)));
+    // Below its feature level each keyspace keeps keys, and the request for that must pass.
+    body.historyKeeps()
+        .filter(_ -> body.extendsHistory() || state().level() >= FeatureLevel.FULL_HISTORIES)
+        .ifPresent(
+            keeps -> changes.add(() -> cluster.keyspaces().setHistoryKeeps(keyspace.id(), keeps)));
     body.quotaBytes()
         .ifPresent(bytes -> changes.add(() -> cluster.keyspaces().setQuota(keyspace.id(), bytes)));
     body.defaultTtlMillis()
@@ -194,7 +205,15 @@ final class KeyspaceService {
 
   /** A default TTL and a history need an order of writes. */
   private static boolean hasRaftSettings(KeyspaceBody body) {
-    return body.defaultTtlMillis().orElse(0) > 0 || body.historyMillis().orElse(0) > 0;
+    return body.defaultTtlMillis().orElse(0) > 0
+        || body.historyMillis().orElse(0) > 0
+        || body.extendsHistory();
+  }
+
+  private static void checkHasHistory(KeyspaceBody body, long historyMillis) {
+    if (body.extendsHistory() && body.historyMillis().orElse(historyMillis) == 0) {
+      throw JsonRequestBody.bad("historyKeeps needs a history: ask for its length too, as 1h.");
+    }
   }
 
   private Answer<KeyspaceInfo> drop(String name, QueryParameters parameters) {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.control.RestoreRequests;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.RestoreCommand;
@@ -73,7 +74,9 @@ final class RestoreBody {
     KeyspaceRequests.Plan keyspace =
         KeyspaceService.plan(state, KeyspaceBody.ofMember(json.path("settings")));
     if (keyspace.mode() != KeyspaceMode.RAFT
-        && (keyspace.defaultTtlMillis() > 0 || keyspace.historyMillis() > 0)) {
+        && (keyspace.defaultTtlMillis() > 0
+            || keyspace.historyMillis() > 0
+            || keyspace.historyKeeps() != HistoryKeeps.KEYS)) {
       throw JsonRequestBody.bad("A leaderless keyspace has no defaultTtl and no history.");
     }
     return new RestoreRequests.Plan(

@@ -65,6 +65,7 @@ record RestoreRecordService(ClusterControl cluster) {
         record.run().name(),
         record.run().backup(),
         record.isCompleted() ? "completed" : unfinished,
+        record.backupAtMillis(),
         record.startedAtMillis(),
         record.updatedAtMillis(),
         Optional.of(record.failure()).filter(_ -> hasFailed),

@@ -5,9 +5,11 @@ import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.Etag;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.text.JsonLines;
 import dev.kvorum.kvnode.watch.WatchClient;
+import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
@@ -42,6 +44,7 @@ public final class EventWriter implements WatchClient {
   private static final int PIECE_BYTES = 4 << 10;
 
   private final OutputStream out;
+  private final WatchContext.Format format;
   private final boolean namesIdleEvents;
   private final Runnable onHistoryGone;
 
@@ -49,8 +52,10 @@ public final class EventWriter implements WatchClient {
    * @param namesIdleEvents whether an idle cursor comes in a named event with data. Firefox and
    *     npm's eventsource drop an id without data, but plain readers take all data for changes
    */
-  EventWriter(OutputStream out, boolean namesIdleEvents, Runnable onHistoryGone) {
+  EventWriter(
+      OutputStream out, WatchedChanges changes, boolean namesIdleEvents, Runnable onHistoryGone) {
     this.out = out;
+    format = format(changes);
     this.namesIdleEvents = namesIdleEvents;
     this.onHistoryGone = onHistoryGone;
   }
@@ -80,7 +85,7 @@ public final class EventWriter implements WatchClient {
     if (cursor.isPresent()) {
       id(cursor.get());
     }
-    encode(change, out);
+    format.write(change, out);
   }
 
   @Override
@@ -94,8 +99,13 @@ public final class EventWriter implements WatchClient {
     }
   }
 
-  /** An event without its id. */
-  static void encode(KeyChange change, OutputStream out) throws IOException {
+  /** Writes an event without its id. */
+  static WatchContext.Format format(WatchedChanges changes) {
+    return (change, out) -> encode(change, changes, out);
+  }
+
+  private static void encode(KeyChange change, WatchedChanges changes, OutputStream out)
+      throws IOException {
     var lines = new JsonLines();
     out.write(bytes("data: "));
     try (JsonGenerator json = lines.open(out)) {
@@ -104,6 +114,8 @@ public final class EventWriter implements WatchClient {
       lines.member(json, "key", change.key());
       if (change.type() == KeyChange.Type.PUT) {
         lines.member(json, "value", change.value());
+      }
+      if (change.type() == KeyChange.Type.PUT || changes == WatchedChanges.ALL) {
         json.writeStringField("etag", Etag.text(change.etag()));
       }
       json.writeEndObject();

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -51,7 +52,7 @@ import java.util.function.BooleanSupplier;
 public final class WatchService implements Gate.Guarded {
   static final String ROOT = "/watch/";
 
-  private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from");
+  private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from", "changes");
   private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
   private static final byte[] ANY = {};
 
@@ -69,7 +70,7 @@ public final class WatchService implements Gate.Guarded {
     watches =
         new Watches(
             new WatchContext(
-                store, threads, Clock.SYSTEM, EventWriter::encode, WatchContext.Limits.of(account)),
+                store, threads, Clock.SYSTEM, EventWriter::format, WatchContext.Limits.of(account)),
             account);
     this.draining = draining;
     this.metrics = metrics;
@@ -90,6 +91,7 @@ public final class WatchService implements Gate.Guarded {
   private HttpResponse begin(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters parameters = QueryParameters.of(request.prologue(), PARAMETERS);
     byte[] prefix = parameters.bytesOr64("prefix").orElse(ANY);
+    WatchedChanges changes = changes(parameters);
     KeyRange keys = KeyRange.prefix(prefix);
     caller.requireRead(keyspace, keys);
     // A browser sends the URL of the first request again, with the last cursor that it got.
@@ -112,16 +114,31 @@ public final class WatchService implements Gate.Guarded {
         watches.open(
             keyspace,
             prefix,
+            changes,
             () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
     if (stream.isEmpty()) {
       return noRoom(HeapProblems.WATCHES, request);
     }
     connection.beginWatch(stream.get());
-    return begin(stream.get(), keyspace, from, request);
+    return begin(stream.get(), keyspace, from, changes, request);
+  }
+
+  private static WatchedChanges changes(QueryParameters parameters) {
+    return switch (parameters.text("changes").orElse("latest")) {
+      case "latest" -> WatchedChanges.LATEST;
+      case "all" -> WatchedChanges.ALL;
+      case String other ->
+          throw QueryParameters.bad(
+              "changes", "takes latest or all, and not '" + QueryParameters.quoted(other) + "'.");
+    };
   }
 
   private HttpResponse begin(
-      ChangeStream stream, String keyspace, String from, ServerRequest request) {
+      ChangeStream stream,
+      String keyspace,
+      String from,
+      WatchedChanges changes,
+      ServerRequest request) {
     ChangesResult begun =
         switch (from) {
           case "now", "start" -> stream.beginNow();
@@ -134,12 +151,16 @@ public final class WatchService implements Gate.Guarded {
                   run(
                       stream,
                       from.equals("start"),
-                      new EventWriter(out, acceptsEvents(request), metrics::watchHistoryGone)));
+                      new EventWriter(
+                          out, changes, acceptsEvents(request), metrics::watchHistoryGone)));
       case ChangesResult.Refused(Outcome.Refusal why) -> refusal(OutcomeResponses.of(why), request);
       case ChangesResult.HistoryOff _ ->
           Problems.answer(
               ProblemType.HISTORY_OFF,
-              "'kv keyspaces set %s --history 1h' turns it on.".formatted(keyspace));
+              (changes == WatchedChanges.ALL
+                      ? "changes=all needs a history with values: 'kv keyspaces set %s --history 1h --history-keeps values' turns it on."
+                      : "'kv keyspaces set %s --history 1h' turns it on.")
+                  .formatted(keyspace));
       case ChangesResult.Gone _ -> {
         metrics.watchHistoryGone();
         yield refusal(

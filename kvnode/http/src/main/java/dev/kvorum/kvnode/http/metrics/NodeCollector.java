@@ -110,6 +110,7 @@ final class NodeCollector extends Collector {
             "Requests that wait for their turn.",
             ReplicaStatus::queued));
     all.add(expiredKeys(local));
+    all.add(histories(local));
     all.add(
         replica(
             local,
@@ -209,6 +210,16 @@ final class NodeCollector extends Collector {
             "Keys that the replica here has removed, as their TTL was over.",
             BY_SHARD);
     addReplicas(shards, ReplicaStatus::expiredKeys, family::addMetric);
+    return family;
+  }
+
+  private static MetricFamilySamples histories(List<ShardStatus> shards) {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_history_seconds",
+            "The age of the oldest change in the history of the replica here; 0 if it has none.",
+            BY_SHARD);
+    addReplicas(shards, replica -> replica.historyMillis() / 1e3, family::addMetric);
     return family;
   }
 

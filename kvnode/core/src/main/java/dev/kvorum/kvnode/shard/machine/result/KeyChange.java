@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine.result;
 
 /**
- * The latest change of a key.
+ * A change of a key.
  *
  * @param version of the change; for an absent key one at which it was absent. Later ones of the key
  *     are higher

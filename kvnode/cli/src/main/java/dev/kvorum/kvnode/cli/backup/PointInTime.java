@@ -1,0 +1,122 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Finds the last point before the time of {@code --before}. */
+record PointInTime(String url, PrintStream err) {
+  static final String FORM =
+      "a time with its zone, as 2026-12-29T14:03:00Z or 2026-12-29T15:03+01:00";
+
+  /** A cut takes its views within this time after its date. */
+  private static final Duration CUT_MAX = Duration.ofSeconds(1);
+
+  /** Also reads a space for the T, UTC for the Z, and an offset without a colon. */
+  static Optional<Instant> parse(String text) {
+    String iso =
+        text.strip()
+            .toUpperCase(Locale.ROOT)
+            .replaceFirst("^(\\S{10}) ", "$1T")
+            .replaceFirst(" ?UTC$", "Z")
+            .replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2");
+    try {
+      return Optional.of(OffsetDateTime.parse(iso).toInstant().truncatedTo(ChronoUnit.SECONDS));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The newest verified point of a running cluster whose cut was complete by then.
+   *
+   * @param all the points, the oldest first
+   * @param preferred the cluster that counts if several have such a point
+   */
+  BackupFolder find(String text, List<BackupFolder> all, Supplier<String> preferred)
+      throws IOException {
+    Instant time = checkedTime(text, all);
+    Map<String, BackupFolder> found = new TreeMap<>();
+    for (BackupFolder point : all.reversed()) {
+      if (point.name().isBefore(time)
+          && !found.containsKey(point.name().cluster())
+          && counts(point, time)) {
+        found.put(point.name().cluster(), point);
+      }
+    }
+    if (found.isEmpty()) {
+      throw new CommandFailedException(
+          ExitCode.NOT_FOUND,
+          "%s has no verified backup from before %s".formatted(url, time),
+          whatThereIs(all));
+    }
+    return found.size() == 1
+        ? List.copyOf(found.values()).getFirst()
+        : choose(found, preferred.get());
+  }
+
+  private Instant checkedTime(String text, List<BackupFolder> all) throws IOException {
+    Optional<Instant> time = parse(text);
+    if (time.isEmpty()) {
+      throw CommandFailedException.usage("--before takes " + FORM, whatThereIs(all));
+    }
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    if (time.get().isAfter(now)) {
+      throw CommandFailedException.usage(
+          "%s is in the future: it is %s now".formatted(time.get(), now), whatThereIs(all));
+    }
+    return time.get();
+  }
+
+  private boolean counts(BackupFolder point, Instant time) throws IOException {
+    BackupFolder.State state = point.state();
+    if (state == BackupFolder.State.DAMAGED) {
+      err.println(
+          "%s is marked as damaged, so an earlier point is taken".formatted(point.name().id()));
+    }
+    try {
+      if (state != BackupFolder.State.VERIFIED) {
+        return false;
+      }
+      Manifest manifest = point.readManifest().manifest();
+      return !manifest.isSalvage()
+          && !Instant.ofEpochMilli(manifest.atMillis()).plus(CUT_MAX).isAfter(time);
+    } catch (DamagedBackupException e) {
+      throw e.asFailure();
+    }
+  }
+
+  private BackupFolder choose(Map<String, BackupFolder> byCluster, String preferred) {
+    BackupFolder own = byCluster.get(preferred);
+    if (own == null) {
+      throw CommandFailedException.usage(
+          url + " has backups of several clusters from before that time",
+          byCluster.values().stream()
+              .map(each -> "%s of cluster %s".formatted(each.name().id(), each.name().cluster()))
+              .collect(Collectors.joining("; ", "Name one in place of the time: ", ".")));
+    }
+    return own;
+  }
+
+  private String whatThereIs(List<BackupFolder> all) throws IOException {
+    Optional<BackupFolder> first = BackupRepository.firstVerified(all);
+    Optional<BackupFolder> last = BackupRepository.firstVerified(all.reversed());
+    return first.isEmpty() || last.isEmpty()
+        ? "%s has no verified backup.".formatted(url)
+        : "Its points reach from %s to %s: 'kv backup list --increments' shows them."
+            .formatted(first.get().name().time(), last.get().name().time());
+  }
+}

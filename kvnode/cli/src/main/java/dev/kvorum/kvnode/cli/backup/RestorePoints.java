@@ -1,0 +1,95 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The points of one cluster up to a chosen one. An increment leaves some keyspaces out, so each
+ * keyspace comes from the newest point that has it.
+ */
+final class RestorePoints {
+  /** The reasons for which an increment lacks a keyspace that a full backup may have. */
+  private static final Set<String> IN_BACKUPS_ONLY = Set.of("leaderless", "no-renewals");
+
+  private final ManifestCache manifests = new ManifestCache();
+  private final RestorePoint newest;
+
+  /** The newest first. */
+  private final List<BackupFolder> older;
+
+  private final PrintStream err;
+
+  RestorePoints(BackupRepository repository, BackupFolder chosen, PrintStream err)
+      throws IOException, DamagedBackupException {
+    this.err = err;
+    newest = manifests.open(chosen);
+    BackupName name = chosen.name();
+    older =
+        repository.pointsOf(name.cluster()).reversed().stream()
+            .filter(
+                each ->
+                    each.name().id().compareTo(name.id()) < 0
+                        || name.isIncrement() && each.name().id().equals(name.base()))
+            .toList();
+  }
+
+  /** Those that the cluster had at the chosen point. */
+  List<String> keyspaceNames() throws IOException, DamagedBackupException {
+    Set<String> names = new TreeSet<>();
+    first(
+        point -> {
+          names.addAll(point.manifest().keyspaceNames());
+          point.manifest().leftOut().stream()
+              .filter(
+                  each -> point.manifest().isIncrement() && IN_BACKUPS_ONLY.contains(each.reason()))
+              .forEach(each -> names.add(each.name()));
+          return point.manifest().allKeyspaces();
+        });
+    return List.copyOf(names);
+  }
+
+  /** Empty if no point has the keyspace. */
+  Optional<KeyspaceChain> chainOf(String keyspace) throws IOException, DamagedBackupException {
+    Optional<RestorePoint> found = first(point -> point.has(keyspace));
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    err.println("keyspace %s: %s".formatted(keyspace, found.get().describe()));
+    return Optional.of(KeyspaceChain.of(found.get(), keyspace, manifests));
+  }
+
+  /** Fails with the names that there are. */
+  KeyspaceChain requireChainOf(String keyspace) throws IOException, DamagedBackupException {
+    Optional<KeyspaceChain> chain = chainOf(keyspace);
+    if (chain.isEmpty()) {
+      throw new CommandFailedException(
+          ExitCode.NOT_FOUND,
+          "no verified backup up to %s has keyspace %s".formatted(newest.manifest().id(), keyspace),
+          "The cluster had " + String.join(", ", keyspaceNames()) + " then.");
+    }
+    return chain.get();
+  }
+
+  private Optional<RestorePoint> first(Predicate<RestorePoint> isWanted)
+      throws IOException, DamagedBackupException {
+    if (isWanted.test(newest)) {
+      return Optional.of(newest);
+    }
+    for (BackupFolder folder : older) {
+      if (folder.isVerified()) {
+        RestorePoint point = manifests.open(folder);
+        if (!point.manifest().isSalvage() && isWanted.test(point)) {
+          return Optional.of(point);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,213 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.backup.RowChecksum;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Chains of increments are written, chosen by time, damaged and deleted. */
+class IncrementFilesTest {
+  private static final long MINUTE = 60_000;
+  private static final Instant FULL = Instant.ofEpochMilli(FixedCut.AT);
+
+  private final MemoryTarget target = new MemoryTarget();
+  private BackupRepository repository = new BackupRepository("memory", target, Optional.empty());
+  private final List<Manifest> points = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachPointHasTheKeysOfItsMoment(boolean isEncrypted) throws Exception {
+    if (isEncrypted) {
+      repository =
+          new BackupRepository(
+              "memory", target, BackupKey.of(Map.of("KV_BACKUP_KEY", "5f".repeat(32))));
+    }
+    writeChain();
+
+    assertEquals(List.of("a=1", "b=1", "c=1"), rows(points.get(0).id()));
+    assertEquals(List.of("a=2", "c=1", "d=1"), rows(points.get(1).id()));
+    assertEquals(List.of("b=2", "c=1", "d=1"), rows("latest"));
+    assertEquals(1, repository.backups().size());
+  }
+
+  /** Record a new one with {@code -Dgolden.record=true} only for a new format. */
+  @Test
+  void aStoredChainOfFormatTwoIsRead() throws Exception {
+    Path stored = Path.of("src/test/resources/backup/format-2");
+    repository = new BackupRepository("stored", new FolderTarget(stored), Optional.empty());
+    if (Boolean.getBoolean("golden.record") && !Files.exists(stored)) {
+      writeChain();
+    }
+
+    assertEquals(List.of("b=2", "c=1", "d=1"), rows("latest"));
+  }
+
+  @Test
+  void noDamagedOrMissingFileOfAChainPasses() throws Exception {
+    writeChain();
+    String newest = points.getLast().id();
+    for (String path : List.copyOf(target.files.keySet())) {
+      if (path.endsWith(BackupFolder.VERIFIED)
+          || path.endsWith(newest + "/" + BackupFolder.MANIFEST)) {
+        continue;
+      }
+      byte[] whole = target.files.remove(path);
+      assertThrows(DamagedBackupException.class, () -> rows(newest), path);
+      byte[] changed = whole.clone();
+      changed[whole.length / 2] ^= 1;
+      target.files.put(path, changed);
+      assertThrows(DamagedBackupException.class, () -> rows(newest), path);
+      target.files.put(path, whole);
+    }
+  }
+
+  @Test
+  void aLinkOfAnotherChainIsRefusedBeforeAnyRow() throws Exception {
+    writeChain();
+    Manifest wrong = increment(3, new Manifest.Chain(points.getFirst().id(), 3, 6), row("a", "3"));
+
+    var refusal = assertThrows(DamagedBackupException.class, () -> chain(wrong.id()));
+
+    assertTrue(refusal.getMessage().contains("doesn't follow that of " + points.getFirst().id()));
+  }
+
+  @Test
+  void anUnfinishedIncrementIsNoPoint() throws Exception {
+    writeChain();
+    BackupName last = repository.find("latest").name();
+    for (String file : List.of(BackupFolder.VERIFIED, BackupFolder.MANIFEST)) {
+      target.files.remove(last.path(file));
+      assertEquals(points.get(1).id(), repository.find("latest").name().id());
+      assertEquals(points.get(1).id(), before(FULL.plusSeconds(600).toString()));
+    }
+  }
+
+  @Test
+  void aTimeTakesTheLastPointThatWasCompleteBeforeIt() throws Exception {
+    writeChain();
+
+    assertEquals(points.get(0).id(), before(FULL.plusSeconds(60).toString()));
+    for (String time :
+        List.of(
+            "2026-12-26T01:54:21Z",
+            "2026-12-26 02:55+01:00",
+            "2026-12-25 20:54:21 -0500",
+            "2026-12-26 01:55:00.5 utc")) {
+      assertEquals(points.get(1).id(), before(time), time);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2026-12-26T01:55:00, USAGE, takes a time with its zone",
+    "14:03, USAGE, takes a time with its zone",
+    "2026-02-30T00:00Z, USAGE, takes a time with its zone",
+    "2026-12-26T01:53:20Z, NOT_FOUND, no verified backup from before",
+    "2999-01-01T00:00Z, USAGE, is in the future"
+  })
+  void aWrongTimeSaysWhatThereIs(String time, ExitCode code, String words) throws Exception {
+    writeChain();
+
+    var refusal = assertThrows(CommandFailedException.class, () -> before(time));
+
+    assertEquals(code, refusal.exitCode());
+    assertTrue(refusal.getMessage().contains(words), refusal::getMessage);
+    assertTrue(
+        refusal.advice().contains("from 2026-12-26T01:53:20Z to 2026-12-26T01:55:20Z"),
+        refusal::advice);
+  }
+
+  @Test
+  void incrementsGoWithTheirBackupAndNoSooner() throws Exception {
+    writeChain();
+    Manifest next = cut(10, List.of()).backUp(repository);
+
+    new Retention(repository, 2, FixedCut.SILENT).apply(next);
+    assertEquals(4, repository.pointsOf(FixedCut.CLUSTER).size());
+
+    new Retention(repository, 1, FixedCut.SILENT).apply(next);
+    assertEquals(
+        List.of(),
+        target.files.keySet().stream().filter(path -> !path.contains(next.id())).toList());
+  }
+
+  private void writeChain() throws Exception {
+    points.add(cut(0, List.of(row("a", "1"), row("b", "1"), row("c", "1"))).backUp(repository));
+    points.add(
+        increment(
+            1,
+            new Manifest.Chain(points.get(0).id(), 1, 3),
+            row("d", "1"),
+            row("a", "2"),
+            deletion("b")));
+    points.add(
+        increment(
+            2,
+            new Manifest.Chain(points.get(1).id(), 2, 6),
+            deletion("a"),
+            row("b", "2"),
+            row("b", "2")));
+  }
+
+  private static FixedCut cut(int minute, List<BackupRow> rows) {
+    return new FixedCut(
+        FixedCut.CLUSTER, FixedCut.AT + minute * MINUTE, "default", rows, RowChecksum.ZERO);
+  }
+
+  private Manifest increment(int minute, Manifest.Chain chain, BackupRow... rows) throws Exception {
+    return new VerifiedBackupWriter(repository, "1.2.3", 1_000, FixedCut.SILENT)
+        .makeIncrement(
+            cut(minute, List.of(rows)), repository.backups().getFirst(), Map.of("default", chain));
+  }
+
+  private static BackupRow row(String key, String value) {
+    return new BackupRow(key.getBytes(UTF_8), value.getBytes(UTF_8), 7, StoredValue.NEVER);
+  }
+
+  private static BackupRow deletion(String key) {
+    return BackupRow.deletion(key.getBytes(UTF_8));
+  }
+
+  private String before(String time) throws IOException {
+    return new PointInTime("memory", FixedCut.SILENT)
+        .find(time, repository.pointsOf(FixedCut.CLUSTER), () -> "")
+        .name()
+        .id();
+  }
+
+  private KeyspaceChain chain(String id) throws Exception {
+    return new RestorePoints(repository, repository.find(id), FixedCut.SILENT)
+        .requireChainOf("default");
+  }
+
+  private List<String> rows(String id) throws Exception {
+    List<String> texts = new ArrayList<>();
+    chain(id)
+        .read(
+            rows ->
+                rows.forEach(
+                    row ->
+                        texts.add(
+                            new String(row.key(), UTF_8) + "=" + new String(row.value(), UTF_8))),
+            FixedCut.SILENT);
+    return texts.stream().sorted().toList();
+  }
+}

@@ -1,0 +1,99 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Cursor;
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds the keys that have changed in a view after some positions, for an incremental backup. A key
+ * may come twice. The locked keys come first: their state in a cut is in no row of the history.
+ *
+ * @param rowOf gives the row of a key as the cut has it
+ */
+record IncrementRows(
+    CommittedView view, List<HistoryPart> parts, Function<byte[], BackupRow> rowOf) {
+  /** Empty if the view's history lacks changes after the positions (safety rule H3). */
+  static Optional<IncrementRows> after(
+      List<WatchPosition> positions,
+      CommittedView view,
+      ShardState state,
+      Function<byte[], BackupRow> rowOf) {
+    NavigableMap<Long, Watermark> watermarks = ChangeIndex.watermarks(view.below());
+    List<HistoryPart> parts = HistoryPart.of(watermarks, positions, state.range());
+    long version = Counters.decode(view.below().get(EngineKeys.COUNTERS)).version();
+    return state.settings().keeps(HistoryKeeps.RENEWALS)
+            && HistoryPart.hasAll(watermarks, positions, state.range())
+            && parts.stream().allMatch(part -> part.position().version() <= version)
+        ? Optional.of(
+            new IncrementRows(view, parts.stream().map(HistoryPart::skipGap).toList(), rowOf))
+        : Optional.empty();
+  }
+
+  /**
+   * @param from the engine key of a locked key or of a row of the history; empty for the first
+   * @param bytesMax how much to read, with the rows that are left out; a larger row comes alone
+   */
+  ShardView.Rows read(byte[] from, int bytesMax) {
+    var page = new Page(bytesMax);
+    for (byte[] locked : view.locked().tailMap(from).keySet()) {
+      if (!page.add(locked, Optional.of(EngineKeys.userKeyOf(locked)))) {
+        return page.endingBefore(locked);
+      }
+    }
+    KeyRange all = EngineKeys.changesAfter(HistoryPart.reached(parts));
+    byte[] start = Arrays.compareUnsigned(from, all.start()) > 0 ? from : all.start();
+    try (Cursor rows = view.below().scan(new KeyRange(start, all.end()), Direction.FORWARD)) {
+      while (rows.hasNext()) {
+        KeyValue row = rows.next();
+        if (!page.add(row.key(), keyOf(IndexedChange.decode(row)))) {
+          return page.endingBefore(row.key());
+        }
+      }
+    }
+    return new ShardView.Rows(page.rows, Optional.empty());
+  }
+
+  /** Empty for a change before its position, and for one that a later change has outdated. */
+  private Optional<byte[]> keyOf(IndexedChange change) {
+    byte[] key = change.row().key();
+    return parts.stream().anyMatch(part -> part.wants(change))
+            && change.isCurrent(view.below().get(EngineKeys.data(key)))
+        ? Optional.of(key)
+        : Optional.empty();
+  }
+
+  private final class Page {
+    private final List<BackupRow> rows = new ArrayList<>();
+    private final int bytesMax;
+    private long bytes;
+
+    Page(int bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    /** False if the page is full. */
+    boolean add(byte[] engineKey, Optional<byte[]> key) {
+      Optional<BackupRow> row = key.map(rowOf);
+      int size = engineKey.length + row.map(BackupRow::bytes).orElse(0);
+      if (bytes > 0 && bytes + size > bytesMax) {
+        return false;
+      }
+      bytes += size;
+      row.ifPresent(rows::add);
+      return true;
+    }
+
+    ShardView.Rows endingBefore(byte[] next) {
+      return new ShardView.Rows(rows, Optional.of(next));
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+
+/** Which changes of a key a watch gets. */
+public enum WatchedChanges {
+  /** The state that the key has now: quick changes may come as one. */
+  LATEST,
+
+  /** Each put, deletion and expiry, in their order. */
+  ALL;
+
+  HistoryKeeps needs() {
+    return this == ALL ? HistoryKeeps.VALUES : HistoryKeeps.KEYS;
+  }
+
+  public int featureLevel() {
+    return this == ALL ? FeatureLevel.FULL_HISTORIES : FeatureLevel.WATCHES;
+  }
+}

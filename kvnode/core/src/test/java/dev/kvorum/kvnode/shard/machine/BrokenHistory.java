@@ -1,0 +1,28 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/** Wrong code for the mutants of increments. */
+final class BrokenHistory {
+  private BrokenHistory() {}
+
+  static BackupRow deletionIfAbsent(byte[] key, Optional<byte[]> stored) {
+    return stored.isEmpty() ? BackupRow.deletion(key) : null;
+  }
+
+  /** Gives all hashes the furthest position of any. */
+  static List<HistoryPart> partsOfShard(
+      NavigableMap<Long, Watermark> watermarks, List<WatchPosition> positions, HashRange own) {
+    long version =
+        positions.stream()
+            .filter(each -> each.overlaps(own))
+            .mapToLong(WatchPosition::version)
+            .max()
+            .orElseThrow();
+    return HistoryPart.of(watermarks, List.of(new WatchPosition(own, version, version)), own);
+  }
+}

@@ -48,7 +48,12 @@ spec:
             description: "What to restore. It can't be changed."
             properties:
               backup:
-                description: "The backup's id, as 20261229T020000Z-5f0c."
+                description: "The id of a backup or an increment, as 20261229T020000Z-5f0c."
+                maxLength: 32
+                type: "string"
+              before:
+                description: "In place of backup: the last backup or increment before\
+                  \ a time with seconds and zone, as 2026-12-29T14:03:00Z."
                 maxLength: 32
                 type: "string"
               cluster:
@@ -157,7 +162,6 @@ spec:
                     \ claimName instead"
                   rule: "!has(self.url) || self.url.matches('^s3://.+')"
             required:
-            - "backup"
             - "cluster"
             type: "object"
             x-kubernetes-validations:
@@ -165,7 +169,14 @@ spec:
               rule: "self == oldSelf"
             - message: "backup must be the id of a backup, as 20261229T020000Z-5f0c;\
                 \ latest would mean another one each day"
-              rule: "self.backup.matches('^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}$')"
+              rule: "!has(self.backup) || self.backup.matches('^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}$')"
+            - message: "name either a backup or a time in before"
+              rule: "has(self.backup) != has(self.before)"
+            - message: "before must be a time with seconds and zone, as 2026-12-29T14:03:00Z"
+              rule: "!has(self.before) || (self.before.matches('^[-0-9]{10}T[:0-9]{8}(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$')\
+                \ && int(timestamp(self.before)) > 0)"
+            - message: "salvage needs backup"
+              rule: "!has(self.salvage) || has(self.backup)"
             - message: "into needs keyspace: only one keyspace can get another name"
               rule: "!has(self.into) || has(self.keyspace)"
           status:

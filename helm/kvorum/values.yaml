@@ -100,7 +100,9 @@ backup:
   # In place of to: a PersistentVolumeClaim in the cluster's namespace.
   claimName: ""
   schedule: "0 2 * * *"
-  # Of the schedule, as Europe/Berlin. Default: that of Kubernetes' controller manager.
+  # As "*/5 * * * *", for keyspaces whose history keeps renewals. Default: no increments.
+  incrementSchedule: ""
+  # Of the schedules, as Europe/Berlin. Default: that of Kubernetes' controller manager.
   timeZone: ""
   suspend: false
   # How many verified backups stay.

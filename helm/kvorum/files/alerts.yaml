@@ -306,6 +306,22 @@ groups:
       description: The CronJob {{ $labels.namespace }}/{{ $labels.cronjob }} has made no verified backup for {{ humanizeDuration $value }}.
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumIncrementMissing
+    expr: |
+      max by (cluster, namespace, cronjob) (
+        label_replace(
+          kvorum_operator_restore_point_age_seconds > 15 * 60 and kvorum_operator_increment_overdue == 1,
+          "namespace", "$1", "kvcluster_namespace", "(.+)"
+        )
+      )
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: Increments have stopped
+      description: The CronJob {{ $labels.namespace }}/{{ $labels.cronjob }} makes no increments. The newest restore point is {{ humanizeDuration $value }} old.
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumBackupNotScheduled
     expr: |
       max by (cluster, namespace, cronjob) (

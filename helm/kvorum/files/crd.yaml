@@ -42,6 +42,10 @@ spec:
       name: "Backup"
       priority: 0
       type: "date"
+    - jsonPath: ".status.backup.newestPointTime"
+      name: "Restore point"
+      priority: 1
+      type: "date"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
       priority: 0
@@ -103,6 +107,13 @@ spec:
                     items:
                       type: "string"
                     type: "array"
+                  incrementSchedule:
+                    description: "The schedule of incremental backups, as */5 * *\
+                      \ * *. They have the keyspaces whose historyKeeps is renewals\
+                      \ or values. Without: none."
+                    maxLength: 256
+                    minLength: 1
+                    type: "string"
                   keep:
                     default: 14
                     description: "How many verified backups stay."
@@ -144,7 +155,8 @@ spec:
                     type: "string"
                   suspend:
                     default: false
-                    description: "No scheduled backup starts while this is true."
+                    description: "No scheduled backup or increment starts while this\
+                      \ is true."
                     type: "boolean"
                   target:
                     description: "Where the backups are stored."
@@ -188,7 +200,7 @@ spec:
                         \ set claimName instead"
                       rule: "!has(self.url) || self.url.matches('^s3://.+')"
                   timeZone:
-                    description: "Of the schedule, as Europe/Berlin. Without: that\
+                    description: "Of the schedules, as Europe/Berlin. Without: that\
                       \ of Kubernetes' controller manager."
                     maxLength: 64
                     minLength: 1
@@ -953,8 +965,13 @@ spec:
                 properties:
                   backup:
                     default: "latest"
-                    description: "A backup's id, or latest for the newest verified\
-                      \ one."
+                    description: "The id of a backup or an increment, or latest for\
+                      \ the newest verified one."
+                    maxLength: 32
+                    type: "string"
+                  before:
+                    description: "For latest: the last one before a time with seconds\
+                      \ and zone, as 2026-12-29T14:03:00Z."
                     maxLength: 32
                     type: "string"
                   clusterId:
@@ -1010,6 +1027,13 @@ spec:
                 - message: "restoreFrom.backup must be latest or the id of a backup,\
                     \ as 20261229T020000Z-5f0c"
                   rule: "self.backup.matches('^(latest|[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4})$')"
+                - message: "restoreFrom.before must be a time with seconds and zone,\
+                    \ as 2026-12-29T14:03:00Z"
+                  rule: "!has(self.before) || (self.before.matches('^[-0-9]{10}T[:0-9]{8}(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$')\
+                    \ && int(timestamp(self.before)) > 0)"
+                - message: "restoreFrom takes either the id of a backup or a time\
+                    \ in before"
+                  rule: "!has(self.before) || self.backup == 'latest'"
               service:
                 description: "The clients' Service."
                 properties:
@@ -1287,6 +1311,28 @@ spec:
                   enabledTime:
                     description: "When the operator first saw spec.backup."
                     type: "string"
+                  increments:
+                    description: "Absent without spec.backup.incrementSchedule."
+                    properties:
+                      lastFailure:
+                        description: "Why the last run failed or can't start, until\
+                          \ a later one has made a point."
+                        type: "string"
+                      lastScheduleTime:
+                        description: "When the last run was started."
+                        type: "string"
+                      lastVerifiedId:
+                        description: "The id of that point."
+                        type: "string"
+                      lastVerifiedTime:
+                        description: "When the last run that has made a point ended."
+                        type: "string"
+                      leftOut:
+                        description: "The keyspaces that only full backups have."
+                        items:
+                          type: "string"
+                        type: "array"
+                    type: "object"
                   lastFailure:
                     description: "Why the last attempt failed, until a later one is\
                       \ verified."
@@ -1313,6 +1359,10 @@ spec:
                           type: "string"
                       type: "object"
                     type: "array"
+                  newestPointTime:
+                    description: "The moment of the newest verified backup or increment:\
+                      \ a lost cluster lacks later writes."
+                    type: "string"
                 type: "object"
               clusterId:
                 description: "The id that the nodes have chosen when they formed the\

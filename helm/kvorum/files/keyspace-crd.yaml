@@ -67,6 +67,14 @@ spec:
                 description: "How long changes are kept for watches, as 1h, or none."
                 maxLength: 32
                 type: "string"
+              historyKeeps:
+                description: "Increments need renewals, and watches of all changes\
+                  \ values. Without: keys at first."
+                enum:
+                - "keys"
+                - "renewals"
+                - "values"
+                type: "string"
               mode:
                 description: "Can't be changed; without: raft. In leaderless, shards\
                   \ can't be either."
@@ -114,6 +122,9 @@ spec:
                 \ 1h, or none"
               rule: "!has(self.history) || self.history == 'none' || self.history.matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
                 s|ms|s|m|h|d))+$')"
+            - message: "historyKeeps needs a history, as 1h"
+              rule: "!has(self.historyKeeps) || self.historyKeeps == 'keys' || (has(self.history)\
+                \ && self.history != 'none')"
             - message: "quota must be a quantity, as 10Gi, or 0 for none"
               rule: "!has(self.quota) || isQuantity(self.quota)"
           status:
@@ -162,6 +173,9 @@ spec:
                     type: "string"
                   history:
                     description: "A duration, or none."
+                    type: "string"
+                  historyKeeps:
+                    description: "keys, renewals or values."
                     type: "string"
                   mode:
                     description: "raft or leaderless."

@@ -8,7 +8,7 @@
     {{- if $value }}{{ $_ := set $target $name $value }}{{ end }}
   {{- end }}
   {{- $spec := dict "target" $target }}
-  {{- range $name, $value := merge (dict "imagePullSecrets" $.Values.operator.imagePullSecrets) (pick . "schedule" "timeZone" "keep" "suspend" "image") }}
+  {{- range $name, $value := merge (dict "imagePullSecrets" $.Values.operator.imagePullSecrets) (pick . "schedule" "incrementSchedule" "timeZone" "keep" "suspend" "image") }}
     {{- if $value }}{{ $_ := set $spec $name $value }}{{ end }}
   {{- end }}
   {{- /* A CRD takes a quantity as a whole number or as text, so 0.5 needs quotes. */}}

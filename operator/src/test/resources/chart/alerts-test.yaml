@@ -548,6 +548,26 @@ tests:
     - labels: ALERTS{alertname="KvorumBackupMissing", alertstate="firing", namespace="shop", cronjob="orders-backup", severity="warning"}
       value: 1
 
+- name: increments that have stopped, and hourly ones that take two minutes
+  interval: 1m
+  input_series:
+  - series: kvorum_operator_restore_point_age_seconds{namespace="kvorum-system", kvcluster_namespace="shop", kvcluster="orders", cronjob="orders-increment"}
+    values: 0+60x70
+  - series: kvorum_operator_increment_overdue{namespace="kvorum-system", kvcluster_namespace="shop", kvcluster="orders", cronjob="orders-increment"}
+    values: 1x70
+  - series: kvorum_operator_restore_point_age_seconds{namespace="kvorum-system", kvcluster_namespace="shop", kvcluster="carts", cronjob="carts-increment"}
+    values: 0+60x61 120+60x8
+  - series: kvorum_operator_increment_overdue{namespace="kvorum-system", kvcluster_namespace="shop", kvcluster="carts", cronjob="carts-increment"}
+    values: 0x59 1 1 0x8
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 20m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 61m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumIncrementMissing", alertstate="firing", namespace="shop", cronjob="orders-increment", severity="warning"}
+      value: 1
+
 - name: the CronJob of a cluster with a long name
   interval: 5m
   input_series:

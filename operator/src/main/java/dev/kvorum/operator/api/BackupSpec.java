@@ -21,11 +21,16 @@ public record BackupSpec(
         @Size(min = 1, max = 256)
         String schedule,
     @JsonPropertyDescription(
-            "Of the schedule, as Europe/Berlin. Without: that of Kubernetes' controller manager.")
+            "The schedule of incremental backups, as */5 * * * *. They have the keyspaces whose historyKeeps is renewals or values. Without: none.")
+        @Size(min = 1, max = 256)
+        String incrementSchedule,
+    @JsonPropertyDescription(
+            "Of the schedules, as Europe/Berlin. Without: that of Kubernetes' controller manager.")
         @Size(min = 1, max = 64)
         String timeZone,
     @JsonPropertyDescription("How many verified backups stay.") @Default("14") Integer keep,
-    @JsonPropertyDescription("No scheduled backup starts while this is true.") @Default("false")
+    @JsonPropertyDescription("No scheduled backup or increment starts while this is true.")
+        @Default("false")
         Boolean suspend,
     @JsonPropertyDescription(
             "The image of backups and restores. Without: docker.io/kvorum/backup with the"

@@ -17,7 +17,29 @@ public record BackupStatus(
     @JsonPropertyDescription("Why the last attempt failed, until a later one is verified.")
         String lastFailure,
     @JsonPropertyDescription("The latest verified backups in that target, the newest first.")
-        List<Backup> latest) {
+        List<Backup> latest,
+    @JsonPropertyDescription(
+            "The moment of the newest verified backup or increment: a lost cluster lacks later writes.")
+        String newestPointTime,
+    @JsonPropertyDescription("Absent without spec.backup.incrementSchedule.")
+        Increments increments) {
+
+  public static BackupStatus enabledAt(String time) {
+    return new BackupStatus(time, null, null, null, null, null, null, null, null);
+  }
+
+  /** The state of scheduled increments. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Increments(
+      @JsonPropertyDescription("When the last run was started.") String lastScheduleTime,
+      @JsonPropertyDescription("When the last run that has made a point ended.")
+          String lastVerifiedTime,
+      @JsonPropertyDescription("The id of that point.") String lastVerifiedId,
+      @JsonPropertyDescription(
+              "Why the last run failed or can't start, until a later one has made a point.")
+          String lastFailure,
+      @JsonPropertyDescription("The keyspaces that only full backups have.")
+          List<String> leftOut) {}
 
   /** A verified backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)

@@ -47,6 +47,11 @@ import io.fabric8.kubernetes.model.annotation.Version;
     jsonPath = ".status.backup.lastVerifiedTime",
     type = AdditionalPrinterColumn.Type.DATE)
 @AdditionalPrinterColumn(
+    name = "Restore point",
+    jsonPath = ".status.backup.newestPointTime",
+    type = AdditionalPrinterColumn.Type.DATE,
+    priority = 1)
+@AdditionalPrinterColumn(
     name = "Age",
     jsonPath = ".metadata.creationTimestamp",
     type = AdditionalPrinterColumn.Type.DATE)

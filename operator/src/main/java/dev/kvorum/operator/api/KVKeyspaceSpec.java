@@ -39,6 +39,10 @@ import io.fabric8.generator.annotation.ValidationRule;
             + "')",
     message = "history must be a duration from 1m to 7d with its unit, as 1h, or none")
 @ValidationRule(
+    value =
+        "!has(self.historyKeeps) || self.historyKeeps == 'keys' || (has(self.history) && self.history != 'none')",
+    message = "historyKeeps needs a history, as 1h")
+@ValidationRule(
     value = "!has(self.quota) || isQuantity(self.quota)",
     message = "quota must be a quantity, as 10Gi, or 0 for none")
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -56,6 +60,9 @@ public record KVKeyspaceSpec(
     @JsonPropertyDescription("How long changes are kept for watches, as 1h, or none.")
         @Size(max = 32)
         String history,
+    @JsonPropertyDescription(
+            "Increments need renewals, and watches of all changes values. Without: keys at first.")
+        HistoryKeeps historyKeeps,
     @JsonPropertyDescription(
             "Size of all replicas above which puts are refused, as 10Gi; 0 for none.")
         @Size(max = 32)
@@ -75,6 +82,16 @@ public record KVKeyspaceSpec(
 
   public KVKeyspaceSpec {
     deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;
+  }
+
+  /** What the history has. Each includes the one before. */
+  public enum HistoryKeeps {
+    @JsonProperty("keys")
+    KEYS,
+    @JsonProperty("renewals")
+    RENEWALS,
+    @JsonProperty("values")
+    VALUES
   }
 
   /** The policy for the keyspace when its resource is deleted. */

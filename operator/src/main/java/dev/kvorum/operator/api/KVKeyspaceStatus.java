@@ -27,6 +27,7 @@ public record KVKeyspaceStatus(
   public record Settings(
       @JsonPropertyDescription("A duration, or none.") String defaultTtl,
       @JsonPropertyDescription("A duration, or none.") String history,
+      @JsonPropertyDescription("keys, renewals or values.") String historyKeeps,
       @JsonPropertyDescription("0 for none.") Long quotaBytes,
       @JsonPropertyDescription("raft or leaderless.") String mode,
       @JsonPropertyDescription("Its storage engine.") String engine,

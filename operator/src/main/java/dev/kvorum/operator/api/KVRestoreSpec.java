@@ -16,9 +16,16 @@ import java.util.List;
     value = "self == oldSelf",
     message = "a KVRestore can't be changed: delete it and apply it again")
 @ValidationRule(
-    value = "self.backup.matches('^" + KVRestoreSpec.BACKUP_ID + "$')",
+    value = "!has(self.backup) || self.backup.matches('^" + KVRestoreSpec.BACKUP_ID + "$')",
     message =
         "backup must be the id of a backup, as 20261229T020000Z-5f0c; latest would mean another one each day")
+@ValidationRule(
+    value = "has(self.backup) != has(self.before)",
+    message = "name either a backup or a time in before")
+@ValidationRule(
+    value = KVRestoreSpec.TIME_RULE,
+    message = "before must be " + KVRestoreSpec.TIME_FORM)
+@ValidationRule(value = "!has(self.salvage) || has(self.backup)", message = "salvage needs backup")
 @ValidationRule(
     value = "!has(self.into) || has(self.keyspace)",
     message = "into needs keyspace: only one keyspace can get another name")
@@ -29,8 +36,15 @@ public record KVRestoreSpec(
         @Size(max = 63)
         @Pattern("^[a-z]([-a-z0-9]*[a-z0-9])?$")
         String cluster,
-    @JsonPropertyDescription("The backup's id, as 20261229T020000Z-5f0c.") @Required @Size(max = 32)
+    @JsonPropertyDescription("The id of a backup or an increment, as 20261229T020000Z-5f0c.")
+        @Size(max = 32)
         String backup,
+    @JsonPropertyDescription(
+            "In place of backup: the last backup or increment before "
+                + KVRestoreSpec.TIME_FORM
+                + ".")
+        @Size(max = 32)
+        String before,
     @JsonPropertyDescription("Where the backup is; without: the cluster's spec.backup.target.")
         BackupLocation target,
     @JsonPropertyDescription("Only this keyspace of the backup; without: all.")
@@ -48,6 +62,12 @@ public record KVRestoreSpec(
     @JsonPropertyDescription("For backups that were salvaged from volumes.") Salvage salvage) {
 
   static final String BACKUP_ID = "[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}";
+  static final String TIME_FORM = "a time with seconds and zone, as 2026-12-29T14:03:00Z";
+
+  /** The conversion refuses a day that doesn't exist. */
+  static final String TIME_RULE =
+      "!has(self.before) || (self.before.matches('^[-0-9]{10}T[:0-9]{8}(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$') && int(timestamp(self.before)) > 0)";
+
   static final String KEYSPACE = "^[a-z][a-z0-9-]*$";
 
   /** Keyspaces of one cluster, by ids that are never used again. */

@@ -22,6 +22,11 @@ public record KVRestoreStatus(
     @JsonPropertyDescription("If it was refused: the spec.replace that would let it go ahead.")
         KVRestoreSpec.Replacement replace)
     implements HasConditions {
+  /** The reasons of a restore that hasn't ended, but may need a person. */
+  public static final String STUCK = "Stuck";
+
+  public static final String RETRYING = "Retrying";
+  public static final String TARGET_MISSING = "TargetMissing";
 
   /** A keyspace of the backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)

@@ -11,12 +11,22 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value = "self.backup.matches('^(latest|" + KVRestoreSpec.BACKUP_ID + ")$')",
     message = "restoreFrom.backup must be latest or the id of a backup, as 20261229T020000Z-5f0c")
+@ValidationRule(
+    value = KVRestoreSpec.TIME_RULE,
+    message = "restoreFrom.before must be " + KVRestoreSpec.TIME_FORM)
+@ValidationRule(
+    value = "!has(self.before) || self.backup == 'latest'",
+    message = "restoreFrom takes either the id of a backup or a time in before")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RestoreSource(
-    @JsonPropertyDescription("A backup's id, or latest for the newest verified one.")
+    @JsonPropertyDescription(
+            "The id of a backup or an increment, or latest for the newest verified one.")
         @Default(RestoreSource.LATEST)
         @Size(max = 32)
         String backup,
+    @JsonPropertyDescription("For latest: the last one before " + KVRestoreSpec.TIME_FORM + ".")
+        @Size(max = 32)
+        String before,
     @JsonPropertyDescription(
             "For latest, if several clusters have backups there: the id of the one that has made it, or its first eight digits.")
         @Size(min = 8, max = 36)

@@ -2,6 +2,7 @@ package dev.kvorum.operator.backup;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BackupObjects;
+import dev.kvorum.operator.model.JobPod;
 import dev.kvorum.operator.plan.Step;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -14,8 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps a cluster's CronJob, and replaces the one that the chart or the sample of 0.2.0 made. */
-public record BackupCronJob(KubernetesClient client, Applier applier, KVCluster cluster) {
+/**
+ * Keeps a cluster's CronJob of backups or increments, and replaces the one that the chart or the
+ * sample of 0.2.0 made.
+ */
+public record BackupCronJob(
+    KubernetesClient client, Applier applier, KVCluster cluster, JobPod.Purpose purpose) {
 
   /** The CronJob that backs this cluster up now. Another application's doesn't count. */
   public Optional<CronJob> read() {
@@ -56,7 +61,8 @@ public record BackupCronJob(KubernetesClient client, Applier applier, KVCluster 
 
   private boolean isPredecessor(CronJob found) {
     ObjectMeta metadata = found.getMetadata();
-    return metadata.getOwnerReferences().isEmpty()
+    return purpose == JobPod.Purpose.BACKUP
+        && metadata.getOwnerReferences().isEmpty()
         && metadata.getLabels().entrySet().containsAll(predecessorLabels().entrySet());
   }
 
@@ -104,6 +110,6 @@ public record BackupCronJob(KubernetesClient client, Applier applier, KVCluster 
     return client
         .resources(CronJob.class)
         .inNamespace(cluster.getMetadata().getNamespace())
-        .withName(BackupObjects.cronJobName(cluster));
+        .withName(BackupObjects.cronJobName(cluster, purpose));
   }
 }

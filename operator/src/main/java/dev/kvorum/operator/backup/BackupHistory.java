@@ -7,6 +7,7 @@ import dev.kvorum.operator.model.BackupObjects;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,15 +31,13 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
 
   /**
    * @param keep how many backups the target keeps
+   * @param increments empty without their schedule
    */
-  public BackupStatus status(int keep) {
+  public BackupStatus status(int keep, Optional<IncrementHistory> increments) {
     Optional<JobState.Complete> news = newlyVerified();
     Optional<Instant> verified = news.map(JobState.Complete::time).or(() -> lastVerified(before));
     Optional<String> failure =
-        jobs.runs().stream()
-            .filter(run -> verified.filter(run.created()::isBefore).isEmpty())
-            .flatMap(run -> failure(run).stream())
-            .findFirst()
+        jobs.failureAfter(verified)
             .or(() -> Optional.ofNullable(before.lastFailure()).filter(_ -> news.isEmpty()));
     return new BackupStatus(
         before.enabledTime(),
@@ -47,7 +46,24 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
         news.isPresent() ? news.get().result().path("id").textValue() : before.lastVerifiedId(),
         news.isPresent() ? target(news.get()).orElse(null) : before.lastVerifiedTarget(),
         failure.orElse(null),
-        latest(news, Math.min(keep, LATEST_MAX)));
+        latest(news, Math.min(keep, LATEST_MAX)),
+        newestPoint(
+            Stream.concat(
+                news.stream(), increments.flatMap(IncrementHistory::newlyVerified).stream())),
+        increments.map(IncrementHistory::status).orElse(null));
+  }
+
+  private @Nullable String newestPoint(Stream<JobState.Complete> news) {
+    return Stream.concat(
+            Stream.ofNullable(before.newestPointTime()).map(Instant::parse),
+            news.map(each -> each.result().path("atMillis"))
+                .filter(JsonNode::isNumber)
+                .map(
+                    millis ->
+                        Instant.ofEpochMilli(millis.longValue()).truncatedTo(ChronoUnit.SECONDS)))
+        .max(Comparator.naturalOrder())
+        .map(Instant::toString)
+        .orElse(null);
   }
 
   /** Those before a change of the target aren't in the new one. */
@@ -57,7 +73,7 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
     }
     Optional<String> target = target(news.get());
     Stream<BackupStatus.Backup> seen =
-        completed()
+        jobs.completed()
             .filter(each -> each.result().has("id") && target(each).equals(target))
             .map(
                 each ->
@@ -70,24 +86,6 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
     NavigableMap<String, BackupStatus.Backup> byId = new TreeMap<>(Comparator.reverseOrder());
     Stream.concat(known, seen).forEach(each -> byId.put(each.id(), each));
     return byId.values().stream().limit(count).toList();
-  }
-
-  private Stream<JobState.Complete> completed() {
-    return jobs.runs().stream()
-        .map(BackupJobs.Run::state)
-        .filter(JobState.Complete.class::isInstance)
-        .map(JobState.Complete.class::cast);
-  }
-
-  /** Why a Job can't start now. */
-  public Optional<String> obstacle() {
-    return jobs.runs().stream()
-        .flatMap(
-            run ->
-                run.state() instanceof JobState.Stuck(String cause)
-                    ? Stream.of("Job %s can't start: %s".formatted(run.name(), cause))
-                    : Stream.empty())
-        .findFirst();
   }
 
   /** What a newly verified backup has left undone. */
@@ -113,7 +111,7 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
             .map(CronJob::getStatus)
             .map(CronJobStatus::getLastSuccessfulTime)
             .map(time -> new JobState.Complete(Instant.parse(time), MissingNode.getInstance()));
-    return Stream.concat(completed(), remembered.stream())
+    return Stream.concat(jobs.completed(), remembered.stream())
         .filter(each -> each.time().isAfter(known))
         .max(
             Comparator.comparing(JobState.Complete::time)
@@ -128,18 +126,5 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
         .findFirst()
         .or(() -> cronJob.map(found -> found.getSpec().getJobTemplate().getMetadata()))
         .map(metadata -> metadata.getAnnotations().get(BackupObjects.TARGET_ANNOTATION));
-  }
-
-  private static Optional<String> failure(BackupJobs.Run run) {
-    return switch (run.state()) {
-      case JobState.Failed(String cause, _) ->
-          Optional.of("Job %s has failed: %s".formatted(run.name(), cause));
-      case JobState.Running(Optional<String> earlier, _) ->
-          earlier.map(
-              cause -> "Job %s tries again after a failure: %s".formatted(run.name(), cause));
-      case JobState.Lost(String cause) ->
-          Optional.of("Job %s waits: %s".formatted(run.name(), cause));
-      case JobState.Starting _, JobState.Stuck _, JobState.Complete _ -> Optional.empty();
-    };
   }
 }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The Jobs of a cluster's backups that the status may not know yet, newest first. They include
@@ -27,6 +28,19 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
       return job.getMetadata().getName();
     }
 
+    /** Why it has failed, or its last attempt. */
+    Optional<String> failure() {
+      return switch (state) {
+        case JobState.Failed(String cause, _) ->
+            Optional.of("Job %s has failed: %s".formatted(name(), cause));
+        case JobState.Running(Optional<String> earlier, _) ->
+            earlier.map(cause -> "Job %s tries again after a failure: %s".formatted(name(), cause));
+        case JobState.Lost(String cause) ->
+            Optional.of("Job %s waits: %s".formatted(name(), cause));
+        case JobState.Starting _, JobState.Stuck _, JobState.Complete _ -> Optional.empty();
+      };
+    }
+
     Instant created() {
       return Instant.parse(job.getMetadata().getCreationTimestamp());
     }
@@ -39,6 +53,7 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
   public static BackupJobs read(
       KubernetesClient client,
       KVCluster cluster,
+      JobPod.Purpose purpose,
       Optional<CronJob> cronJob,
       Optional<Instant> lastVerified) {
     JobReader reader = new JobReader(client);
@@ -47,7 +62,7 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
         client
             .resources(Job.class)
             .inNamespace(cluster.getMetadata().getNamespace())
-            .withLabels(JobPod.Purpose.BACKUP.labels(cluster.getMetadata().getName()))
+            .withLabels(purpose.labels(cluster.getMetadata().getName()))
             .list()
             .getItems()
             .stream()
@@ -58,7 +73,33 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
             .map(job -> new Run(job, reader.state(job)))
             .sorted(Comparator.comparing(Run::created).reversed())
             .toList(),
-        cronJob.flatMap(reader::missedRun));
+        cronJob.flatMap(found -> reader.missedRun(found, purpose)));
+  }
+
+  Stream<JobState.Complete> completed() {
+    return runs.stream()
+        .map(Run::state)
+        .filter(JobState.Complete.class::isInstance)
+        .map(JobState.Complete.class::cast);
+  }
+
+  /** The newest failure of a Job that began after the last success. */
+  Optional<String> failureAfter(Optional<Instant> success) {
+    return runs.stream()
+        .filter(run -> success.filter(run.created()::isBefore).isEmpty())
+        .flatMap(run -> run.failure().stream())
+        .findFirst();
+  }
+
+  /** Why a Job can't start now. */
+  public Optional<String> obstacle() {
+    return runs.stream()
+        .flatMap(
+            run ->
+                run.state() instanceof JobState.Stuck(String cause)
+                    ? Stream.of("Job %s can't start: %s".formatted(run.name(), cause))
+                    : Stream.empty())
+        .findFirst();
   }
 
   /**

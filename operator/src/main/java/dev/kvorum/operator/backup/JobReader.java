@@ -2,6 +2,7 @@ package dev.kvorum.operator.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.kvorum.operator.model.JobPod;
 import dev.kvorum.operator.observe.PodState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Event;
@@ -30,9 +31,10 @@ public final class JobReader {
 
   static final String JOB_UID = "batch.kubernetes.io/controller-uid";
 
+  private static final String STILL_ACTIVE = "JobAlreadyActive";
+
   /** The reasons of a CronJob's Events. */
-  private static final Set<String> MISSED =
-      Set.of("JobAlreadyActive", "FailedCreate", "UnknownTimeZone");
+  private static final Set<String> MISSED = Set.of(STILL_ACTIVE, "FailedCreate", "UnknownTimeZone");
 
   private static final String STARTED = "SuccessfulCreate";
 
@@ -177,13 +179,22 @@ public final class JobReader {
         .map(JobReader::text);
   }
 
-  /** Why a CronJob hasn't started a Job that was due since its last one; only Events say that. */
-  Optional<String> missedRun(CronJob cronJob) {
-    String last =
-        Optional.ofNullable(cronJob.getStatus()).map(CronJobStatus::getLastScheduleTime).orElse("");
+  /** When a CronJob has started its last Job; empty if it hasn't yet. */
+  public static Optional<String> lastScheduleTime(CronJob cronJob) {
+    return Optional.ofNullable(cronJob.getStatus()).map(CronJobStatus::getLastScheduleTime);
+  }
+
+  /**
+   * Why a CronJob hasn't started a Job that was due since its last one; only Events say that. An
+   * increment may well outlast the pause to the next.
+   */
+  Optional<String> missedRun(CronJob cronJob, JobPod.Purpose purpose) {
+    String last = lastScheduleTime(cronJob).orElse("");
     return lastEvent(
             cronJob, each -> MISSED.contains(each.getReason()) || STARTED.equals(each.getReason()))
         .filter(each -> MISSED.contains(each.getReason()) && timeOf(each).compareTo(last) > 0)
+        .filter(
+            each -> purpose != JobPod.Purpose.INCREMENT || !STILL_ACTIVE.equals(each.getReason()))
         .map(JobReader::text);
   }
 

@@ -5,7 +5,6 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.RestoreSource;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.model.JobPod;
-import dev.kvorum.operator.model.ObjectNames;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -53,15 +52,18 @@ public record LatestBackupJob(KubernetesClient client, KVCluster cluster, Backup
     RestoreSource source = cluster.getSpec().restoreFrom();
     List<String> arguments =
         new ArrayList<>(List.of("backup", "list", "--latest", pod.in(source.target() != null)));
+    if (source.before() != null) {
+      arguments.add("--before=" + source.before());
+    }
     if (source.clusterId() != null) {
       arguments.add("--cluster=" + source.clusterId());
     }
     PodTemplateSpec template = pod.template(arguments);
     return new JobBuilder()
-        .withMetadata(ObjectNames.owned(cluster, BackupObjects.cronJobName(cluster) + "-latest"))
+        .withMetadata(
+            JobPod.jobMetadata(
+                cluster, JobPod.Purpose.RESTORE, BackupObjects.cronJobName(cluster) + "-latest"))
         .editMetadata()
-        .removeFromLabels(ObjectNames.CLUSTER_LABEL)
-        .addToLabels(JobPod.Purpose.RESTORE.labels(cluster.getMetadata().getName()))
         .addToAnnotations(
             BackupObjects.TEMPLATE_ANNOTATION, Integer.toHexString(template.hashCode()))
         .endMetadata()

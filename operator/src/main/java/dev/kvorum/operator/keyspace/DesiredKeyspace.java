@@ -6,6 +6,7 @@ import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
 import dev.kvorum.operator.model.Durations;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,8 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
             Optional.ofNullable(spec.shards()).filter(_ -> isSized),
             Optional.ofNullable(spec.defaultTtl()).map(Durations::withOneUnit),
             Optional.ofNullable(spec.history()).map(Durations::withOneUnit),
+            Optional.ofNullable(spec.historyKeeps())
+                .map(keeps -> keeps.name().toLowerCase(Locale.ROOT)),
             Optional.ofNullable(spec.quota())
                 .map(quota -> Quantity.getAmountInBytes(new Quantity(quota)).longValue()),
             Optional.ofNullable(spec.mode()).map(mode -> mode.text()),
@@ -41,6 +44,7 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
     return isMet(body.shards(), current.shardsWanted())
         && isMet(body.defaultTtl().map(DesiredKeyspace::duration), duration(current.defaultTtl()))
         && isMet(body.history().map(DesiredKeyspace::duration), duration(current.history()))
+        && isMet(body.historyKeeps(), current.historyKeeps())
         && isMet(body.quotaBytes(), current.quotaBytes())
         && isMet(body.mode(), current.mode().orElse(""))
         && isMet(body.engine(), current.engine())

@@ -88,6 +88,7 @@ record KeyspaceState(
             new KVKeyspaceStatus.Settings(
                 duration(shown.defaultTtl()),
                 duration(shown.history()),
+                shown.historyKeeps(),
                 shown.quotaBytes(),
                 shown.mode().orElse(null),
                 shown.engine(),

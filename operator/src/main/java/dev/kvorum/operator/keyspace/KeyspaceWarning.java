@@ -21,6 +21,11 @@ record KeyspaceWarning(String reason, String message) {
     if (spec.history() == null && !inForce.history().equals("none")) {
       warnings.add(notInSpec(DesiredKeyspace.HISTORY, inForce.history(), "none"));
     }
+    if (spec.historyKeeps() == null
+        && !inForce.history().equals("none")
+        && !inForce.historyKeeps().equals("keys")) {
+      warnings.add(notInSpec("historyKeeps", inForce.historyKeeps(), "keys"));
+    }
     if (spec.quota() == null && inForce.quotaBytes() > 0) {
       warnings.add(notInSpec("quota", "\"" + inForce.quotaBytes() + "\"", "\"0\""));
     }

@@ -8,12 +8,12 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * The CronJob and the user of {@code spec.backup}. They have the names that the chart and the
- * samples of 0.2.0 gave them, so that a cluster never has two.
+ * The CronJobs and the user of {@code spec.backup}. Those of full backups have the names that the
+ * chart and the samples of 0.2.0 gave them, so that a cluster never has two.
  */
 public final class BackupObjects {
 
@@ -27,7 +27,7 @@ public final class BackupObjects {
   public static final String TARGET_ANNOTATION = "kvorum.dev/target";
 
   /** The name of a CronJob has up to 52 characters. */
-  private static final int PREFIX_CHARS_MAX = 45;
+  private static final int NAME_CHARS_MAX = 52;
 
   /** If a node stops while its shards are read, the backup starts again. */
   private static final int RETRIES = 2;
@@ -37,9 +37,18 @@ public final class BackupObjects {
   private BackupObjects() {}
 
   public static String cronJobName(KVCluster cluster) {
+    return cronJobName(cluster, JobPod.Purpose.BACKUP);
+  }
+
+  /**
+   * @param purpose of backups or of increments
+   */
+  public static String cronJobName(KVCluster cluster, JobPod.Purpose purpose) {
     String name = cluster.getMetadata().getName();
-    return name.substring(0, Math.min(name.length(), PREFIX_CHARS_MAX)).replaceFirst("-$", "")
-        + "-backup";
+    String suffix = purpose == JobPod.Purpose.INCREMENT ? "-increment" : "-backup";
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX - suffix.length()))
+            .replaceFirst("-$", "")
+        + suffix;
   }
 
   public static String userName(KVCluster cluster) {
@@ -59,25 +68,42 @@ public final class BackupObjects {
   /** For a cluster with {@code spec.backup}. */
   public static CronJob cronJob(KVCluster cluster) {
     BackupSpec backup = cluster.getSpec().backup();
-    JobPod pod = new JobPod(cluster, JobPod.Purpose.BACKUP, backup.target(), USER);
+    return cronJob(
+        cluster, JobPod.Purpose.BACKUP, backup.schedule(), "--keep", backup.keep().toString());
+  }
+
+  /** For a cluster with {@code spec.backup.incrementSchedule}. */
+  public static CronJob incrementCronJob(KVCluster cluster) {
+    return cronJob(
+        cluster,
+        JobPod.Purpose.INCREMENT,
+        cluster.getSpec().backup().incrementSchedule(),
+        "--incremental");
+  }
+
+  private static CronJob cronJob(
+      KVCluster cluster, JobPod.Purpose purpose, String schedule, String... options) {
+    BackupSpec backup = cluster.getSpec().backup();
+    JobPod pod = new JobPod(cluster, purpose, backup.target(), USER);
     PodTemplateSpec template =
         pod.template(
-            List.of("backup", "create", "--to", pod.place(), "--keep", backup.keep().toString()));
+            Stream.concat(Stream.of("backup", "create", "--to", pod.place()), Stream.of(options))
+                .toList());
     return new CronJobBuilder()
-        .withMetadata(metadata(cluster, cronJobName(cluster)))
+        .withMetadata(metadata(cluster, cronJobName(cluster, purpose)))
         .editMetadata()
         // Otherwise the upgrade of a release that has had a CronJob of this name deletes this one.
         .addToAnnotations("helm.sh/resource-policy", "keep")
         .endMetadata()
         .withNewSpec()
-        .withSchedule(backup.schedule())
+        .withSchedule(schedule)
         .withTimeZone(backup.timeZone())
         .withSuspend(backup.suspend() || cluster.getSpec().hibernate())
         .withConcurrencyPolicy("Forbid")
         .withNewJobTemplate()
         .withNewMetadata()
         .addToLabels(cluster.getSpec().commonLabels())
-        .addToLabels(JobPod.Purpose.BACKUP.labels(cluster.getMetadata().getName()))
+        .addToLabels(purpose.labels(cluster.getMetadata().getName()))
         .addToAnnotations(cluster.getSpec().commonAnnotations())
         .addToAnnotations(TARGET_ANNOTATION, target(backup))
         .addToAnnotations(TEMPLATE_ANNOTATION, Integer.toHexString(template.hashCode()))

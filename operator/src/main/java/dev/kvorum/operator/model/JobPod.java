@@ -4,11 +4,13 @@ import dev.kvorum.operator.api.Access;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.BackupSpec;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVClusterSpec;
 import dev.kvorum.operator.api.OperatorVersion;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -45,6 +47,7 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
   /** What a Job is for. The cluster's NetworkPolicy admits its pods by these labels. */
   public enum Purpose {
     BACKUP("backup"),
+    INCREMENT("increment"),
     RESTORE("restore");
 
     private final String word;
@@ -55,7 +58,16 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
 
     /** The author of a KVRestore can name any claim of the namespace, and must not change it. */
     boolean writesBackups() {
-      return this == BACKUP;
+      return this != RESTORE;
+    }
+
+    /** Whether a cluster with this spec may have such Jobs. */
+    public boolean isIn(KVClusterSpec spec) {
+      return switch (this) {
+        case BACKUP -> spec.backup() != null;
+        case INCREMENT -> spec.backup() != null && spec.backup().incrementSchedule() != null;
+        case RESTORE -> true;
+      };
     }
 
     /** They lack the cluster's own label, by which users select the pods of nodes. */
@@ -66,6 +78,14 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
               "app.kubernetes.io/instance", cluster,
               "app.kubernetes.io/component", word));
     }
+  }
+
+  /** Of a Job that the cluster owns, with the labels of its pods in place of the cluster's. */
+  public static ObjectMeta jobMetadata(KVCluster cluster, Purpose purpose, String name) {
+    ObjectMeta metadata = ObjectNames.owned(cluster, name);
+    metadata.getLabels().remove(ObjectNames.CLUSTER_LABEL);
+    metadata.getLabels().putAll(purpose.labels(cluster.getMetadata().getName()));
+    return metadata;
   }
 
   public static boolean needsUser(KVCluster cluster) {

@@ -107,7 +107,7 @@ public final class NetworkPolicies {
   /** Without a namespace selector a peer means the cluster's own namespace. */
   private static List<NetworkPolicyPeer> jobs(KVCluster cluster) {
     return Stream.of(JobPod.Purpose.values())
-        .filter(purpose -> purpose != JobPod.Purpose.BACKUP || cluster.getSpec().backup() != null)
+        .filter(purpose -> purpose.isIn(cluster.getSpec()))
         .map(
             purpose ->
                 new NetworkPolicyPeerBuilder()

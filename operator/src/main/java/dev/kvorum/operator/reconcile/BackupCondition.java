@@ -5,11 +5,11 @@ import static dev.kvorum.operator.reconcile.BackupReport.CONDITION;
 import dev.kvorum.operator.api.BackupStatus;
 import dev.kvorum.operator.api.KVClusterSpec;
 import dev.kvorum.operator.backup.BackupHistory;
+import dev.kvorum.operator.backup.JobReader;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.util.Optional;
 
 /** The condition {@code BackedUp} of a cluster whose {@code spec.backup} can be carried out. */
@@ -22,12 +22,17 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
   Condition of(BackupStatus status, Optional<String> missing) {
     return missing
         .map(what -> failure("TargetIncomplete", "no backup can start: " + what))
-        .or(() -> history.obstacle().map(why -> failure("BackupStuck", why)))
+        .or(() -> history.jobs().obstacle().map(why -> failure("BackupStuck", why)))
         .or(
             () ->
                 Optional.ofNullable(status.lastFailure()).map(why -> failure("BackupFailed", why)))
         .or(this::suspended)
         .or(this::missed)
+        .or(
+            () ->
+                Optional.ofNullable(status.increments())
+                    .map(BackupStatus.Increments::lastFailure)
+                    .map(why -> failure("IncrementFailed", why)))
         .or(() -> elsewhere(status))
         .orElseGet(
             () ->
@@ -45,12 +50,7 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
 
   /** It stays while the Job before runs, though Kubernetes drops its Event after an hour. */
   private Optional<Condition> missed() {
-    String lastRun =
-        history
-            .cronJob()
-            .map(CronJob::getStatus)
-            .map(CronJobStatus::getLastScheduleTime)
-            .orElse("");
+    String lastRun = history.cronJob().flatMap(JobReader::lastScheduleTime).orElse("");
     return history
         .jobs()
         .missedRun()

@@ -4,13 +4,16 @@ import dev.kvorum.operator.api.BackupStatus;
 import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.backup.BackupHistory;
+import dev.kvorum.operator.backup.IncrementHistory;
 import dev.kvorum.operator.model.BackupObjects;
+import dev.kvorum.operator.model.JobPod;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,19 +48,44 @@ final class BackupMetrics extends Collector {
     var scheduled =
         new GaugeMetricFamily(
             "kvorum_operator_backup_scheduled", "Whether the CronJob of backups exists", LABELS);
+    var pointAge =
+        new GaugeMetricFamily(
+            "kvorum_operator_restore_point_age_seconds",
+            "Time since the moment of the newest verified backup or increment, or without one since backups were enabled",
+            LABELS);
+    var overdue =
+        new GaugeMetricFamily(
+            "kvorum_operator_increment_overdue",
+            "Whether the last increment that was due is still missing",
+            LABELS);
     for (KVCluster cluster : clusters.get().filter(BackupMetrics::expectsBackups).toList()) {
-      List<String> labels =
-          List.of(
-              cluster.getMetadata().getNamespace(),
-              cluster.getMetadata().getName(),
-              BackupObjects.cronJobName(cluster));
+      List<String> labels = labels(cluster, JobPod.Purpose.BACKUP);
       Optional<BackupStatus> status = Optional.ofNullable(cluster.getStatus().backup());
       scheduled.addMetric(labels, status.map(BackupStatus::cronJob).isPresent() ? 1 : 0);
       status
           .filter(_ -> !cluster.getSpec().hibernate())
           .ifPresent(each -> age.addMetric(labels, (double) age(each).toSeconds()));
+      status
+          .filter(each -> each.increments() != null && !cluster.getSpec().hibernate())
+          .ifPresent(
+              each -> {
+                List<String> own = labels(cluster, JobPod.Purpose.INCREMENT);
+                Instant point =
+                    Instant.parse(
+                        Objects.requireNonNullElse(each.newestPointTime(), each.enabledTime()));
+                pointAge.addMetric(
+                    own, (double) Duration.between(point, clock.instant()).toSeconds());
+                overdue.addMetric(own, IncrementHistory.isOverdue(each.increments()) ? 1 : 0);
+              });
     }
-    return List.of(age, scheduled);
+    return List.of(age, scheduled, pointAge, overdue);
+  }
+
+  private static List<String> labels(KVCluster cluster, JobPod.Purpose purpose) {
+    return List.of(
+        cluster.getMetadata().getNamespace(),
+        cluster.getMetadata().getName(),
+        BackupObjects.cronJobName(cluster, purpose));
   }
 
   private Duration age(BackupStatus status) {

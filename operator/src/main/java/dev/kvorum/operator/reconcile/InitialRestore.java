@@ -9,6 +9,7 @@ import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec;
+import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.RestoreSource;
 import dev.kvorum.operator.backup.JobState;
 import dev.kvorum.operator.backup.LatestBackupJob;
@@ -44,8 +45,11 @@ record InitialRestore(
     EventPublisher events,
     KVCluster cluster,
     ConfigMap record) {
-  /** The reasons of a KVRestore that hasn't ended, but may need a person. */
-  private static final Set<String> TROUBLE = Set.of("Stuck", "Retrying", "TargetMissing");
+  private static final Set<String> TROUBLE =
+      Set.of(KVRestoreStatus.STUCK, KVRestoreStatus.RETRYING, KVRestoreStatus.TARGET_MISSING);
+
+  /** The exit code of {@code kv} if its arguments don't say which backup is meant. */
+  private static final int AMBIGUOUS = 2;
 
   private static final Duration STUCK_MAX = Duration.ofMinutes(5);
 
@@ -120,7 +124,14 @@ record InitialRestore(
     }
     var wanted =
         new KVRestoreSpec(
-            cluster.getMetadata().getName(), backup.get(), source.target(), null, null, null, null);
+            cluster.getMetadata().getName(),
+            backup.get(),
+            null,
+            source.target(),
+            null,
+            null,
+            null,
+            null);
     return restore.map(found -> follow(found, wanted)).orElseGet(() -> create(wanted));
   }
 
@@ -128,7 +139,12 @@ record InitialRestore(
   private static String text(RestoreSource source, BackupLocation target) {
     return String.join(
         " ",
-        Stream.of(source.backup(), source.clusterId(), target.url(), target.claimName())
+        Stream.of(
+                source.backup(),
+                source.before(),
+                source.clusterId(),
+                target.url(),
+                target.claimName())
             .filter(Objects::nonNull)
             .toList());
   }
@@ -151,8 +167,11 @@ record InitialRestore(
       }
       case JobState.Stuck(String cause) ->
           failure("the latest backup can't be looked for: " + cause);
-      case JobState.Failed(String cause, _) ->
-          failure(cause.replace("Name the id of one", "Set restoreFrom.clusterId to one"));
+      case JobState.Failed(String cause, Set<Integer> exitCodes) ->
+          failure(
+              exitCodes.contains(AMBIGUOUS)
+                  ? cause + " Set restoreFrom.clusterId, backup or before accordingly"
+                  : cause);
       default -> waiting("a Job looks for the latest backup");
     };
   }
@@ -182,7 +201,7 @@ record InitialRestore(
     Optional<Condition> state = HasConditions.find(restore.getStatus(), "Complete");
     // Its Job doesn't follow the cluster's spec, whose image or resources may be corrected by now.
     boolean isStuck =
-        state.filter(found -> found.getReason().equals("Stuck")).isPresent()
+        state.filter(found -> found.getReason().equals(KVRestoreStatus.STUCK)).isPresent()
             && Timestamps.hasPassed(STUCK_MAX, restore.getMetadata().getCreationTimestamp());
     if (isDue || isStuck || !restore.getSpec().equals(wanted)) {
       resource().delete();
@@ -191,7 +210,7 @@ record InitialRestore(
         "KVRestore %s: %s".formatted(name(), state.map(Condition::getMessage).orElse("it starts"));
     return failed.isPresent()
             || state.filter(found -> TROUBLE.contains(found.getReason())).isPresent()
-        ? failure(message.replaceFirst(" To try again, .*", ""))
+        ? failure(message)
         : waiting(message);
   }
 

@@ -9,9 +9,11 @@ import dev.kvorum.operator.backup.BackupCronJob;
 import dev.kvorum.operator.backup.BackupHistory;
 import dev.kvorum.operator.backup.BackupJobs;
 import dev.kvorum.operator.backup.BackupUser;
+import dev.kvorum.operator.backup.IncrementHistory;
 import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.model.JobPod;
+import dev.kvorum.operator.model.JobPod.Purpose;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.plan.ObservedState;
 import dev.kvorum.operator.plan.Reason;
@@ -69,29 +71,39 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
   private static BackupStatus previous(KVCluster cluster, Instant now) {
     return Optional.ofNullable(cluster.getStatus())
         .map(KVClusterStatus::backup)
-        .orElse(
-            new BackupStatus(
-                now.truncatedTo(ChronoUnit.SECONDS).toString(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null));
+        .orElse(BackupStatus.enabledAt(now.truncatedTo(ChronoUnit.SECONDS).toString()));
   }
 
   private BackupReport keep(
       KVCluster cluster, BackupStatus before, Observation observation, ConditionMetadata metadata) {
-    Optional<CronJob> found = new BackupCronJob(client, applier, cluster).read();
-    BackupJobs jobs = BackupJobs.read(client, cluster, found, BackupHistory.lastVerified(before));
+    Optional<CronJob> found = cronJob(cluster, Purpose.BACKUP).read();
+    BackupJobs jobs =
+        BackupJobs.read(client, cluster, Purpose.BACKUP, found, BackupHistory.lastVerified(before));
     BackupHistory history = new BackupHistory(before, found, jobs);
-    BackupStatus status = history.status(cluster.getSpec().backup().keep());
+    Optional<IncrementHistory> increments =
+        Purpose.INCREMENT.isIn(cluster.getSpec())
+            ? Optional.of(
+                IncrementHistory.read(
+                    client, cluster, before, cronJob(cluster, Purpose.INCREMENT).read()))
+            : Optional.empty();
+    BackupStatus status = history.status(cluster.getSpec().backup().keep(), increments);
+    Optional.ofNullable(status.increments())
+        .map(BackupStatus.Increments::leftOut)
+        .ifPresent(
+            names ->
+                events.warn(
+                    cluster,
+                    "KeyspaceLeftOut",
+                    "increments lack the keyspaces %s, so only full backups have them. A keyspace with mode raft gets increments by a history with historyKeeps: renewals"
+                        .formatted(String.join(", ", names))));
     if (!Objects.equals(before.lastVerifiedTime(), status.lastVerifiedTime())) {
       announce(cluster, status, history.warnings());
     }
     try {
       Optional<Step.Refuse> refused =
-          cluster.getSpec().pause() ? Optional.empty() : apply(cluster, history, observation);
+          cluster.getSpec().pause()
+              ? Optional.empty()
+              : apply(cluster, history, increments, observation);
       if (refused.isPresent()) {
         return BackupReport.refused(Optional.of(status), refused.get(), metadata);
       }
@@ -107,33 +119,68 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
   }
 
   private Optional<Step.Refuse> apply(
-      KVCluster cluster, BackupHistory history, Observation observation) {
-    CronJob wanted = BackupObjects.cronJob(cluster);
-    if (InitialRestore.isAwaited(cluster, observation)) {
-      wanted.getSpec().setSuspend(true);
-    }
-    // A CronJob that is resumed starts the run that it has missed at once.
-    if (history.cronJob().filter(ScheduledBackups::isSuspended).isPresent()
-        && observation
-            .observed()
-            .cluster()
-            .filter(ObservedState.Cluster::coordinatorHeard)
-            .isEmpty()) {
-      wanted.getSpec().setSuspend(true);
-    }
+      KVCluster cluster,
+      BackupHistory history,
+      Optional<IncrementHistory> increments,
+      Observation observation) {
     Optional<Step.Refuse> refused =
-        new BackupCronJob(client, applier, cluster).apply(wanted, history.cronJob());
-    if (refused.isPresent()) {
+        schedule(
+                cronJob(cluster, Purpose.BACKUP),
+                BackupObjects.cronJob(cluster),
+                history.cronJob(),
+                history.jobs(),
+                observation)
+            .or(() -> applyUser(cluster));
+    BackupCronJob ofIncrements = cronJob(cluster, Purpose.INCREMENT);
+    if (increments.isEmpty()) {
+      ofIncrements.remove();
       return refused;
     }
-    history.jobs().deleteOutdated(client, wanted);
-    history.jobs().deleteHeld(client);
+    return refused.or(
+        () ->
+            schedule(
+                ofIncrements,
+                BackupObjects.incrementCronJob(cluster),
+                increments.get().cronJob(),
+                increments.get().jobs(),
+                observation));
+  }
+
+  private Optional<Step.Refuse> schedule(
+      BackupCronJob cronJob,
+      CronJob wanted,
+      Optional<CronJob> found,
+      BackupJobs jobs,
+      Observation observation) {
+    // A CronJob that is resumed starts the run that it has missed at once.
+    if (InitialRestore.isAwaited(cronJob.cluster(), observation)
+        || found.filter(ScheduledBackups::isSuspended).isPresent()
+            && observation
+                .observed()
+                .cluster()
+                .filter(ObservedState.Cluster::coordinatorHeard)
+                .isEmpty()) {
+      wanted.getSpec().setSuspend(true);
+    }
+    Optional<Step.Refuse> refused = cronJob.apply(wanted, found);
+    if (refused.isEmpty()) {
+      jobs.deleteOutdated(client, wanted);
+      jobs.deleteHeld(client);
+    }
+    return refused;
+  }
+
+  private Optional<Step.Refuse> applyUser(KVCluster cluster) {
     BackupUser user = new BackupUser(client, applier, cluster);
     if (JobPod.needsUser(cluster)) {
       return user.apply();
     }
     user.remove();
     return Optional.empty();
+  }
+
+  private BackupCronJob cronJob(KVCluster cluster, Purpose purpose) {
+    return new BackupCronJob(client, applier, cluster, purpose);
   }
 
   private void announce(KVCluster cluster, BackupStatus status, List<String> warnings) {
@@ -150,7 +197,10 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
   private BackupReport remove(KVCluster cluster, ConditionMetadata metadata) {
     try {
       if (!cluster.getSpec().pause()) {
-        new BackupCronJob(client, applier, cluster).remove();
+        cronJob(cluster, Purpose.BACKUP).remove();
+        if (cluster.getStatus() != null && cluster.getStatus().backup() != null) {
+          cronJob(cluster, Purpose.INCREMENT).remove();
+        }
         new BackupUser(client, applier, cluster).remove();
       }
     } catch (KubernetesClientException e) {

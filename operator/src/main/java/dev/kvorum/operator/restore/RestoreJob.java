@@ -1,5 +1,6 @@
 package dev.kvorum.operator.restore;
 
+import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVRestore;
@@ -12,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,8 +53,16 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
         .collect(Collectors.joining("."));
   }
 
-  /** Those of the backup and of other salvaged volumes; the cluster records the first. */
-  static List<String> backupIds(KVRestore restore) {
+  /** What the cluster's record has for the backup. */
+  static String recordedBackup(KVRestore restore) {
+    String before = restore.getSpec().before();
+    return before == null
+        ? backupIds(restore).getFirst()
+        : RestoreInfo.backupBefore(OffsetDateTime.parse(before).toInstant());
+  }
+
+  /** Those of the backup and of other salvaged volumes. */
+  private static List<String> backupIds(KVRestore restore) {
     Stream<String> others =
         Optional.ofNullable(restore.getSpec().salvage())
             .map(KVRestoreSpec.Salvage::otherBackups)
@@ -100,7 +110,8 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
   private List<String> arguments(String in) {
     KVRestoreSpec spec = restore.getSpec();
     List<String> arguments = new ArrayList<>(List.of("backup", "restore"));
-    arguments.addAll(backupIds(restore));
+    arguments.addAll(
+        spec.before() == null ? backupIds(restore) : List.of("--before=" + spec.before()));
     arguments.add(in);
     arguments.add("--record=" + recordName(restore));
     arguments.add(spec.keyspace() == null ? "--all" : "--keyspace=" + spec.keyspace());
@@ -120,9 +131,7 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
   }
 
   private ObjectMeta metadata() {
-    ObjectMeta metadata = ObjectNames.owned(cluster, name(restore));
-    metadata.getLabels().remove(ObjectNames.CLUSTER_LABEL);
-    metadata.getLabels().putAll(JobPod.Purpose.RESTORE.labels(cluster.getMetadata().getName()));
+    ObjectMeta metadata = JobPod.jobMetadata(cluster, JobPod.Purpose.RESTORE, name(restore));
     metadata.setOwnerReferences(List.of(ObjectNames.owner(restore)));
     return metadata;
   }

@@ -2,7 +2,9 @@ package dev.kvorum.operator.restore;
 
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.KVRestore;
+import dev.kvorum.operator.api.KVRestoreSpec;
 import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
+import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.backup.JobState;
 import java.io.IOException;
 import java.time.Instant;
@@ -26,10 +28,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
   }
 
   RestoreState restored() {
-    return new RestoreState(
-        RestorePhase.COMPLETED,
-        "Restored",
-        "backup %s is restored".formatted(restore.getSpec().backup()));
+    return new RestoreState(RestorePhase.COMPLETED, "Restored", source() + " is restored");
   }
 
   RestoreState restoredEarlier() {
@@ -37,8 +36,21 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
     return new RestoreState(
         RestorePhase.COMPLETED,
         "AlreadyRestored",
-        "nothing was changed: a KVRestore of this name restored backup %s at %s. To restore it once more, choose another name"
-            .formatted(restore.getSpec().backup(), time.truncatedTo(ChronoUnit.SECONDS)));
+        "nothing was changed: a KVRestore of this name restored %s at %s. To restore it once more, choose another name"
+            .formatted(source(), time.truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  private String source() {
+    KVRestoreSpec spec = restore.getSpec();
+    if (spec.before() == null) {
+      return "backup " + spec.backup();
+    }
+    return record
+        .map(
+            each ->
+                "the point of "
+                    + Instant.ofEpochMilli(each.backupAtMillis()).truncatedTo(ChronoUnit.SECONDS))
+        .orElse("the last point before " + spec.before());
   }
 
   RestoreState of(JobState job) throws IOException {
@@ -46,15 +58,15 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
     return switch (job) {
       case JobState.Starting _ -> RestoreState.starting(restore);
       case JobState.Stuck(String cause) ->
-          RestoreState.running(RestoreState.STUCK, name + " can't start: " + cause);
+          RestoreState.running(KVRestoreStatus.STUCK, name + " can't start: " + cause);
       case JobState.Lost(String cause) ->
-          RestoreState.running(RestoreState.RETRYING, name + " is replaced: " + cause);
+          RestoreState.running(KVRestoreStatus.RETRYING, name + " is replaced: " + cause);
       // Kubernetes marks a Job as failed a moment after its pod has ended.
       case JobState.Running(Optional<String> failure, Set<Integer> exitCodes)
           when failure.isPresent()
               && Collections.disjoint(exitCodes, RestoreJob.FINAL_EXIT_CODES) ->
           RestoreState.running(
-              RestoreState.RETRYING,
+              KVRestoreStatus.RETRYING,
               name + " tries again; its last attempt failed: " + failure.get());
       // The node that answered may not have the end of the record yet.
       case JobState.Complete _ when record.isEmpty() -> restored();
@@ -108,12 +120,16 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
                     .collect(Collectors.joining(", ")));
   }
 
+  /** The operator itself repeats the restore that a cluster begins with. */
   private RestoreState failed(String cause) {
+    boolean isRepeated = restore.hasOwnerReferenceFor(cluster.resource().getMetadata().getUid());
     return new RestoreState(
         RestorePhase.FAILED,
         "Failed",
-        "%s %s To try again, delete this KVRestore and apply it again"
-            .formatted(sentence(cause), changes()));
+        sentence(cause)
+            + " "
+            + changes()
+            + (isRepeated ? "" : " To try again, delete this KVRestore and apply it again"));
   }
 
   private String changes() {

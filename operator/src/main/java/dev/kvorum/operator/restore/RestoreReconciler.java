@@ -1,6 +1,7 @@
 package dev.kvorum.operator.restore;
 
 import dev.kvorum.operator.api.KVRestore;
+import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.backup.JobReader;
 import dev.kvorum.operator.backup.JobState;
@@ -117,7 +118,7 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
         throw e;
       }
       return new RestoreState(
-          phase, RestoreState.STUCK, "the API server refuses: " + ApiErrors.message(e));
+          phase, KVRestoreStatus.STUCK, "the API server refuses: " + ApiErrors.message(e));
     }
   }
 

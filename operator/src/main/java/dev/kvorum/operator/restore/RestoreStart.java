@@ -8,6 +8,7 @@ import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVRestore;
+import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.JobPod;
@@ -33,13 +34,14 @@ final class RestoreStart {
             .or(() -> Optional.ofNullable(cluster.getSpec().backup()).map(BackupSpec::target));
     if (location.isEmpty()) {
       return RestoreState.waiting(
-          "TargetMissing", "the KVCluster has no spec.backup, and this KVRestore no spec.target");
+          KVRestoreStatus.TARGET_MISSING,
+          "the KVCluster has no spec.backup, and this KVRestore no spec.target");
     }
     var job = new RestoreJob(restore, cluster, location.get());
     Optional<RestoreState> wait =
         new LocationCheck(client)
             .missing(restore.getMetadata().getNamespace(), location.get())
-            .map(why -> RestoreState.waiting("TargetMissing", why));
+            .map(why -> RestoreState.waiting(KVRestoreStatus.TARGET_MISSING, why));
     if (wait.isEmpty()) {
       wait = awaitNodes(cluster, target.info());
     }

@@ -25,9 +25,6 @@ record RestoreState(
     Optional<RestoreInfo> record,
     Optional<Replacement> replace) {
 
-  static final String STUCK = "Stuck";
-  static final String RETRYING = "Retrying";
-
   RestoreState(RestorePhase phase, String reason, String message) {
     this(phase, reason, message, Optional.empty(), Optional.empty());
   }
@@ -49,7 +46,9 @@ record RestoreState(
   }
 
   boolean isWarning() {
-    return phase.isFailure() || reason.equals(STUCK) || reason.equals(RETRYING);
+    return phase.isFailure()
+        || reason.equals(KVRestoreStatus.STUCK)
+        || reason.equals(KVRestoreStatus.RETRYING);
   }
 
   /** Whether the resource's status doesn't say this yet. A wait's message may change often. */

@@ -25,7 +25,7 @@ record TargetCluster(KVCluster resource, ClusterNodes nodes) {
 
   Optional<RestoreInfo> recordOf(KVRestore restore) throws IOException {
     return get(AdminRoutes.RESTORES)
-        .find(RestoreJob.recordName(restore), RestoreJob.backupIds(restore).getFirst());
+        .find(RestoreJob.recordName(restore), RestoreJob.recordedBackup(restore));
   }
 
   ClusterInfo info() throws IOException {

@@ -32,7 +32,7 @@ class InitialRestoreLiveTest {
       assertTrue(
           cluster
               .awaitReason("Ready", "RestoreFailed")
-              .contains("Set restoreFrom.clusterId to one: a; b."));
+              .contains("Name the id of one: a; b. Set restoreFrom.clusterId"));
       cluster.await("Accepted", false);
 
       Job first = backups.all(Job.class).withName(FINDER).require();

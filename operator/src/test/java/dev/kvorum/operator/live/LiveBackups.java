@@ -74,7 +74,10 @@ record LiveBackups(LiveCluster cluster) {
 
   /** Like {@code kubectl create job --from=cronjob/…}, for one attempt. */
   Job start(String name) {
-    CronJob cronJob = cronJob().require();
+    return start(name, cronJob().require());
+  }
+
+  Job start(String name, CronJob cronJob) {
     var template = cronJob.getSpec().getJobTemplate();
     return all(Job.class)
         .resource(

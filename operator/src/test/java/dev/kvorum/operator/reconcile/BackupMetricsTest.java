@@ -26,6 +26,21 @@ class BackupMetricsTest {
   }
 
   @Test
+  void incrementIsOverdueFromItsStartUntilItHasMadeAPoint() {
+    String status =
+        ENABLED
+            + "  newestPointTime: '2026-01-01T00:08:00Z'\n  increments: {lastVerifiedTime: '2026-01-01T00:08:09Z', lastScheduleTime: '2026-01-01T00:%s:00Z'}";
+
+    assertEquals(
+        List.of(
+            "kvorum_operator_restore_point_age_seconds 120.0",
+            "kvorum_operator_increment_overdue 0.0"),
+        samples("", status.formatted("08")).subList(2, 4));
+    assertEquals(
+        "kvorum_operator_increment_overdue 1.0", samples("", status.formatted("09")).getLast());
+  }
+
+  @Test
   void clusterWhoseFieldWasDroppedIsNotScheduled() {
     assertEquals(List.of("scheduled 0.0"), samples("", "conditions: [{type: BackedUp}]"));
   }

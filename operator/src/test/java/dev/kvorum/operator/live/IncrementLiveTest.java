@@ -1,0 +1,92 @@
+package dev.kvorum.operator.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The CronJob and the status of {@code spec.backup.incrementSchedule}. */
+@ExtendWith(K3s.class)
+class IncrementLiveTest {
+  private static final String POINT =
+      "{\"id\":\"20261229T140200Z-5f0c\",\"atMillis\":1798552920400,\"leftOut\":[{\"name\":\"carts\",\"reason\":\"leaderless\"}]}";
+
+  @Test
+  void statusHasTheNewestPointWhatIsLeftOutAndAFailure(LiveCluster cluster) throws Exception {
+    var backups = new LiveBackups(cluster);
+    cluster.create(
+        3,
+        "storage: {size: 1Gi}",
+        "backup: {schedule: '%1$s', incrementSchedule: '%1$s', target: {url: 's3://backups/kv'}}"
+            .formatted(LiveBackups.NEVER));
+    try (LiveOperator _ = cluster.startOperator()) {
+      backups.until("there are two CronJobs", () -> backups.names(CronJob.class).size() == 2);
+      CronJob increments = backups.all(CronJob.class).withName("kv-increment").require();
+      assertEquals(
+          List.of("backup", "create", "--to", "s3://backups/kv", "--incremental"),
+          increments
+              .getSpec()
+              .getJobTemplate()
+              .getSpec()
+              .getTemplate()
+              .getSpec()
+              .getContainers()
+              .getFirst()
+              .getArgs());
+
+      backups.start("first", increments);
+      backups.end("first", 3, "{\"error\":\"no keyspace has increments\"}");
+      assertTrue(backups.await("IncrementFailed").contains("no keyspace has increments"));
+
+      backups.start("skipped", increments);
+      backups.end("skipped", 0, "{\"skipped\":\"another run is under way\"}");
+      backups.start("second", increments);
+      backups.end("second", 0, POINT);
+      backups.until("the point is known", () -> backups.status().newestPointTime() != null);
+      assertEquals("2026-12-29T14:02:00Z", backups.status().newestPointTime());
+      assertEquals("20261229T140200Z-5f0c", backups.status().increments().lastVerifiedId());
+      assertEquals(List.of("carts"), backups.status().increments().leftOut());
+      assertNull(backups.status().lastVerifiedTime());
+      assertTrue(
+          backups
+              .events("KeyspaceLeftOut")
+              .getFirst()
+              .startsWith("Warning: increments lack the keyspaces carts"));
+      backups.await("NoBackupYet");
+
+      cluster.patchSpec("{\"backup\":{\"incrementSchedule\":null}}");
+      backups.until(
+          "CronJob and status are gone",
+          () ->
+              backups.names(CronJob.class).equals(List.of(LiveBackups.NAME))
+                  && backups.status().increments() == null);
+    }
+  }
+
+  @Test
+  void aRestoreTakesEitherABackupOrATimeWithItsZone(LiveCluster cluster) {
+    var backups = new LiveBackups(cluster);
+    String restore =
+        "{apiVersion: kvorum.dev/v1alpha1, kind: KVRestore, metadata: {name: r}, spec: {cluster: kv, %s}}";
+    for (String wrong :
+        List.of(
+            "keyspace: a",
+            "before: '2026-12-29T14:03:00'",
+            "before: '2026-02-30T14:03:00Z'",
+            "before: '2026-12-29T14:03:00Z', backup: 20261229T140200Z-5f0c")) {
+      var refusal =
+          assertThrows(
+              KubernetesClientException.class,
+              () -> backups.create(restore.formatted(wrong)),
+              wrong);
+      assertTrue(refusal.getMessage().contains("before"), refusal::getMessage);
+    }
+    backups.create(restore.formatted("before: '2026-12-29T15:03:00+01:00'"));
+  }
+}

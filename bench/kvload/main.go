@@ -206,7 +206,8 @@ func main() {
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
-	rate := flag.Int("rate", 1000, "puts a second, with -watches or -rolling")
+	allChanges := flag.Bool("all-changes", false, "as -watches, with one client that gets every change of keys that are overwritten")
+	rate := flag.Int("rate", 1000, "puts a second, with -watches, -all-changes or -rolling")
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
 	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
 	pids := flag.String("pids", "", "processes of the servers, separated by blanks: also measure their processor time")
@@ -251,7 +252,7 @@ func main() {
 		}
 		return
 	}
-	if *watches > 0 {
+	if *watches > 0 || *allChanges {
 		cpuBefore := cpuTime(servers)
 		base, _, _ := strings.Cut(flag.Arg(0), ",")
 		events, begin := measureWatches(clients, base, *watches, *rate, *duration)

@@ -51,6 +51,10 @@ var loads = []load{
 	}},
 	{"watched", 10, 5, func(s session, n int) { s.putWatched(n%watchedKeys, fmt.Sprint(n)) }},
 	{"large", 4, 2, func(s session, n int) { s.putAndGet(fmt.Sprint("default/large/", n%96), (1+n%4)<<18) }},
+	{"transfers", 10, 5, func(s session, _ int) {
+		pair := anyKeys(2, 100)
+		s.send("POST", "bank?atomic=true", transferLines(pair[0], pair[1]), 200)
+	}},
 	{"leaderless", 15, 5, func(s session, n int) { s.putAndGet(fmt.Sprint("carts/", n%1000), 1<<10) }},
 	{"memory", 15, 5, func(s session, n int) { s.putAndGet(fmt.Sprint("cache/", n%1000), 1<<10) }},
 }

@@ -30,9 +30,11 @@ func transferAmong(accounts int) func(client) error {
 	}
 }
 
-func (c *kvorum) transfer(from, to string) error {
+func (c *kvorum) transfer(from, to string) error { return c.batch(transferLines(from, to)) }
+
+func transferLines(from, to string) []byte {
 	const add = "{\"op\":\"add\",\"key\":%q,\"by\":%d}\n"
-	return c.batch(fmt.Appendf(nil, add+add, from, -1, to, 1))
+	return fmt.Appendf(nil, add+add, from, -1, to, 1)
 }
 
 // Reads both accounts in one request, and begins again after a conflict.

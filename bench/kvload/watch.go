@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,9 +10,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-const groups = 100
+const (
+	groups = 100
+	// With a watch of all changes, so many keys are overwritten.
+	overwrittenKeys = 1000
+)
 
 // Writes at a constant rate while clients watch, each a hundredth of the keys, and measures the time from the answer to a put until a
 // watching client has the change.
@@ -26,8 +33,8 @@ type watching struct {
 func (w *watching) fail(what string) { w.failed.CompareAndSwap(nil, &what) }
 
 // The URL of a keyspace's keys, as http://127.0.0.1:8081/kv/default.
-func (w *watching) watch(base string, group int) {
-	response, err := http.Get(strings.Replace(base, "/kv/", "/watch/", 1) + fmt.Sprintf("?prefix=w%02d/", group))
+func (w *watching) watch(base, query string) {
+	response, err := http.Get(strings.Replace(base, "/kv/", "/watch/", 1) + query)
 	if err != nil {
 		w.fail(err.Error())
 		return
@@ -43,22 +50,49 @@ func (w *watching) watch(base string, group int) {
 		if !ok {
 			continue
 		}
-		now := time.Now()
 		var change struct{ Value string }
 		if json.Unmarshal([]byte(data), &change) == nil {
-			w.mutex.Lock()
-			w.arrived[change.Value] = append(w.arrived[change.Value], now)
-			w.mutex.Unlock()
+			w.arrive(change.Value)
 		}
 	}
 	w.fail("a watch has ended: " + response.Status)
 }
 
-// Returns the latencies of all changes to all clients that should have them, and when the puts began.
+func (w *watching) watchEtcd(c etcd) {
+	for response := range c.kv.Watch(context.Background(), "w", clientv3.WithPrefix(), clientv3.WithCreatedNotify()) {
+		if response.Created {
+			w.connected.Add(1)
+		}
+		for _, event := range response.Events {
+			w.arrive(string(event.Kv.Value))
+		}
+	}
+	w.fail("etcd's watch has ended")
+}
+
+func (w *watching) arrive(value string) {
+	now := time.Now()
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.arrived[value] = append(w.arrived[value], now)
+}
+
+// Returns the latencies of all changes to all clients that should have them, and when the puts began. With a count of 0, one client
+// watches all changes.
 func measureWatches(clients []client, base string, count, rate int, duration time.Duration) (tally, time.Time) {
 	w := &watching{answered: map[string]time.Time{}, arrived: map[string][]time.Time{}}
+	total := int(duration.Seconds() * float64(rate))
+	keys, receivers := total, count/groups
 	for i := range count {
-		go w.watch(base, i%groups)
+		go w.watch(base, fmt.Sprintf("?prefix=w%02d/", i%groups))
+	}
+	if count == 0 {
+		count, keys, receivers = 1, overwrittenKeys, 1
+		if c, isEtcd := clients[0].(etcd); isEtcd {
+			go w.watchEtcd(c)
+		} else {
+			go w.watch(base, "?changes=all")
+		}
 	}
 	for begun := time.Now(); int(w.connected.Load()) < count && w.failed.Load() == nil && time.Since(begun) < time.Minute; {
 		time.Sleep(10 * time.Millisecond)
@@ -67,13 +101,12 @@ func measureWatches(clients []client, base string, count, rate int, duration tim
 	var errors atomic.Int32
 	var all sync.WaitGroup
 	begin := time.Now()
-	total := int(duration.Seconds() * float64(rate))
 	for i, c := range clients {
 		all.Go(func() {
 			for n := i; n < total; n += len(clients) {
 				time.Sleep(time.Until(begin.Add(time.Duration(n) * time.Second / time.Duration(rate))))
 				value := fmt.Sprint(n)
-				if err := c.put(fmt.Sprintf("w%02d/%d", n%groups, n), value); err != nil {
+				if err := c.put(fmt.Sprintf("w%02d/%d", n%groups, n%keys), value); err != nil {
 					errors.Add(1)
 					w.fail(err.Error())
 					continue
@@ -94,7 +127,7 @@ func measureWatches(clients []client, base string, count, rate int, duration tim
 		for _, arrived := range w.arrived[value] {
 			mine.latencies = append(mine.latencies, max(0, arrived.Sub(answered)))
 		}
-		if missing := count/groups - len(w.arrived[value]); missing > 0 {
+		if missing := receivers - len(w.arrived[value]); missing > 0 {
 			errors.Add(int32(missing))
 			w.fail(fmt.Sprintf("%d clients were not told of change %s", missing, value))
 		}

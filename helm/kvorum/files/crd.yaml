@@ -1314,12 +1314,13 @@ spec:
                   increments:
                     description: "Absent without spec.backup.incrementSchedule."
                     properties:
+                      dueTime:
+                        description: "Since when a point is due; absent while none\
+                          \ is."
+                        type: "string"
                       lastFailure:
                         description: "Why the last run failed or can't start, until\
                           \ a later one has made a point."
-                        type: "string"
-                      lastScheduleTime:
-                        description: "When the last run was started."
                         type: "string"
                       lastVerifiedId:
                         description: "The id of that point."
@@ -1329,6 +1330,12 @@ spec:
                         type: "string"
                       leftOut:
                         description: "The keyspaces that only full backups have."
+                        items:
+                          type: "string"
+                        type: "array"
+                      whole:
+                        description: "The keyspaces of which the last increment has\
+                          \ all keys, not only the changed ones."
                         items:
                           type: "string"
                         type: "array"
@@ -1361,7 +1368,8 @@ spec:
                     type: "array"
                   newestPointTime:
                     description: "The moment of the newest verified backup or increment:\
-                      \ a lost cluster lacks later writes."
+                      \ a lost cluster lacks later writes, and more in keyspaces without\
+                      \ increments."
                     type: "string"
                 type: "object"
               clusterId:

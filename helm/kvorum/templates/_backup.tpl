@@ -40,6 +40,12 @@
       {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "" .) }}
         {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
       {{- end }}
+      {{- $known := dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "properties" dict . }}
+      {{- range $member, $_ := pick ($value | default dict) "incrementSchedule" "timeZone" "before" }}
+        {{- if not (hasKey $known $member) }}
+          {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.%s, and crd.install is false: apply manifests/00-*.yaml first" $field $member) }}
+        {{- end }}
+      {{- end }}
     {{- end }}
   {{- end }}
 {{- end }}

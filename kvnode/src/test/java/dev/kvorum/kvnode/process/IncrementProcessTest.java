@@ -171,9 +171,7 @@ class IncrementProcessTest {
     assertEquals(2, create(" --incremental").path("rows").asInt());
     assertEquals(3, kv("backup cat latest" + in()).lines().count());
 
-    for (String id : ids) {
-      Files.delete(file(id + "/manifest.json"));
-    }
+    Files.delete(file(ids.getFirst() + "/manifest.json"));
     assertFails(3, "manifest.json is missing", "backup restore latest --replace" + in());
     assertEquals("[\"default\"]", create(" --incremental").path("whole").toString());
     kv("backup verify latest" + in());

@@ -19,7 +19,7 @@ public record BackupStatus(
     @JsonPropertyDescription("The latest verified backups in that target, the newest first.")
         List<Backup> latest,
     @JsonPropertyDescription(
-            "The moment of the newest verified backup or increment: a lost cluster lacks later writes.")
+            "The moment of the newest verified backup or increment: a lost cluster lacks later writes, and more in keyspaces without increments.")
         String newestPointTime,
     @JsonPropertyDescription("Absent without spec.backup.incrementSchedule.")
         Increments increments) {
@@ -31,15 +31,17 @@ public record BackupStatus(
   /** The state of scheduled increments. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record Increments(
-      @JsonPropertyDescription("When the last run was started.") String lastScheduleTime,
+      @JsonPropertyDescription("Since when a point is due; absent while none is.") String dueTime,
       @JsonPropertyDescription("When the last run that has made a point ended.")
           String lastVerifiedTime,
       @JsonPropertyDescription("The id of that point.") String lastVerifiedId,
       @JsonPropertyDescription(
               "Why the last run failed or can't start, until a later one has made a point.")
           String lastFailure,
-      @JsonPropertyDescription("The keyspaces that only full backups have.")
-          List<String> leftOut) {}
+      @JsonPropertyDescription("The keyspaces that only full backups have.") List<String> leftOut,
+      @JsonPropertyDescription(
+              "The keyspaces of which the last increment has all keys, not only the changed ones.")
+          List<String> whole) {}
 
   /** A verified backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)

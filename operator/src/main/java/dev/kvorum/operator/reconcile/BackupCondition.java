@@ -10,11 +10,14 @@ import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.plan.Reason;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** The condition {@code BackedUp} of a cluster whose {@code spec.backup} can be carried out. */
 record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetadata metadata) {
   private static final String MISSED = "BackupMissed";
+  private static final Duration INCREMENT_DELAY_MAX = Duration.ofMinutes(15);
 
   /**
    * @param missing an object of the target that doesn't exist
@@ -28,11 +31,7 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
                 Optional.ofNullable(status.lastFailure()).map(why -> failure("BackupFailed", why)))
         .or(this::suspended)
         .or(this::missed)
-        .or(
-            () ->
-                Optional.ofNullable(status.increments())
-                    .map(BackupStatus.Increments::lastFailure)
-                    .map(why -> failure("IncrementFailed", why)))
+        .or(() -> Optional.ofNullable(status.increments()).flatMap(this::ofIncrements))
         .or(() -> elsewhere(status))
         .orElseGet(
             () ->
@@ -67,6 +66,19 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
                     .map(Condition::getMessage)
                     .findFirst())
         .map(message -> failure(MISSED, message));
+  }
+
+  private Optional<Condition> ofIncrements(BackupStatus.Increments increments) {
+    if (increments.lastFailure() != null) {
+      return Optional.of(failure("IncrementFailed", increments.lastFailure()));
+    }
+    return Optional.ofNullable(increments.dueTime())
+        .filter(due -> Instant.parse(due).plus(INCREMENT_DELAY_MAX).isBefore(metadata.now()))
+        .map(
+            due ->
+                failure(
+                    "IncrementOverdue",
+                    "an increment has been due since %s: see the log of its Job".formatted(due)));
   }
 
   private static boolean hasActiveJob(CronJob cronJob) {

@@ -4,7 +4,6 @@ import dev.kvorum.operator.api.BackupStatus;
 import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.backup.BackupHistory;
-import dev.kvorum.operator.backup.IncrementHistory;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.model.JobPod;
 import io.prometheus.client.Collector;
@@ -75,7 +74,11 @@ final class BackupMetrics extends Collector {
                         Objects.requireNonNullElse(each.newestPointTime(), each.enabledTime()));
                 pointAge.addMetric(
                     own, (double) Duration.between(point, clock.instant()).toSeconds());
-                overdue.addMetric(own, IncrementHistory.isOverdue(each.increments()) ? 1 : 0);
+                overdue.addMetric(
+                    own,
+                    each.increments().dueTime() != null || each.increments().lastFailure() != null
+                        ? 1
+                        : 0);
               });
     }
     return List.of(age, scheduled, pointAge, overdue);

@@ -27,6 +27,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reconciles {@code spec.backup}. Its failures are reported, and block no step. */
 record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher events) {
@@ -84,18 +85,14 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
         Purpose.INCREMENT.isIn(cluster.getSpec())
             ? Optional.of(
                 IncrementHistory.read(
-                    client, cluster, before, cronJob(cluster, Purpose.INCREMENT).read()))
+                    client,
+                    cluster,
+                    before,
+                    cronJob(cluster, Purpose.INCREMENT).read(),
+                    metadata.now()))
             : Optional.empty();
     BackupStatus status = history.status(cluster.getSpec().backup().keep(), increments);
-    Optional.ofNullable(status.increments())
-        .map(BackupStatus.Increments::leftOut)
-        .ifPresent(
-            names ->
-                events.warn(
-                    cluster,
-                    "KeyspaceLeftOut",
-                    "increments lack the keyspaces %s, so only full backups have them. A keyspace with mode raft gets increments by a history with historyKeeps: renewals"
-                        .formatted(String.join(", ", names))));
+    increments.ifPresent(each -> warn(cluster, status.increments().leftOut(), each.wholeAgain()));
     if (!Objects.equals(before.lastVerifiedTime(), status.lastVerifiedTime())) {
       announce(cluster, status, history.warnings());
     }
@@ -181,6 +178,23 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
 
   private BackupCronJob cronJob(KVCluster cluster, Purpose purpose) {
     return new BackupCronJob(client, applier, cluster, purpose);
+  }
+
+  private void warn(KVCluster cluster, @Nullable List<String> leftOut, List<String> wholeAgain) {
+    if (leftOut != null) {
+      events.warn(
+          cluster,
+          "KeyspaceLeftOut",
+          "increments lack the keyspaces %s, so only full backups have them. A keyspace with mode raft gets increments by a history with historyKeeps: renewals"
+              .formatted(String.join(", ", leftOut)));
+    }
+    if (!wholeAgain.isEmpty()) {
+      events.warn(
+          cluster,
+          "IncrementsAreWhole",
+          "two increments in a row have all keys of %s. The log of the Job says why; a longer history or more frequent increments may help"
+              .formatted(String.join(", ", wholeAgain)));
+    }
   }
 
   private void announce(KVCluster cluster, BackupStatus status, List<String> warnings) {

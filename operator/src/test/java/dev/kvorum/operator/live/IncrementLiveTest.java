@@ -71,9 +71,8 @@ class IncrementLiveTest {
 
   @Test
   void aRestoreTakesEitherABackupOrATimeWithItsZone(LiveCluster cluster) {
-    var backups = new LiveBackups(cluster);
     String restore =
-        "{apiVersion: kvorum.dev/v1alpha1, kind: KVRestore, metadata: {name: r}, spec: {cluster: kv, %s}}";
+        "apiVersion: kvorum.dev/v1alpha1\nkind: KVRestore\nmetadata: {name: r}\nspec: {cluster: kv, %s}";
     for (String wrong :
         List.of(
             "keyspace: a",
@@ -83,10 +82,14 @@ class IncrementLiveTest {
       var refusal =
           assertThrows(
               KubernetesClientException.class,
-              () -> backups.create(restore.formatted(wrong)),
+              () -> create(cluster, restore.formatted(wrong)),
               wrong);
       assertTrue(refusal.getMessage().contains("before"), refusal::getMessage);
     }
-    backups.create(restore.formatted("before: '2026-12-29T15:03:00+01:00'"));
+    create(cluster, restore.formatted("before: '2026-12-29T15:03:00+01:00'"));
+  }
+
+  private static void create(LiveCluster cluster, String yaml) {
+    cluster.client().resource(yaml).inNamespace(cluster.namespace()).create();
   }
 }

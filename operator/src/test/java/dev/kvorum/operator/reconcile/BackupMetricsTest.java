@@ -27,17 +27,16 @@ class BackupMetricsTest {
 
   @Test
   void incrementIsOverdueFromItsStartUntilItHasMadeAPoint() {
-    String status =
-        ENABLED
-            + "  newestPointTime: '2026-01-01T00:08:00Z'\n  increments: {lastVerifiedTime: '2026-01-01T00:08:09Z', lastScheduleTime: '2026-01-01T00:%s:00Z'}";
+    String status = ENABLED + "  newestPointTime: '2026-01-01T00:08:00Z'\n  increments: {%s}";
 
     assertEquals(
         List.of(
             "kvorum_operator_restore_point_age_seconds 120.0",
             "kvorum_operator_increment_overdue 0.0"),
-        samples("", status.formatted("08")).subList(2, 4));
+        samples("", status.formatted("")).subList(2, 4));
     assertEquals(
-        "kvorum_operator_increment_overdue 1.0", samples("", status.formatted("09")).getLast());
+        "kvorum_operator_increment_overdue 1.0",
+        samples("", status.formatted("dueTime: '2026-01-01T00:09:00Z'")).getLast());
   }
 
   @Test

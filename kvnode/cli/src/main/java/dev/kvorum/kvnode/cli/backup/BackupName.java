@@ -19,9 +19,6 @@ import java.util.regex.Pattern;
  * @param base the id of the full backup that an increment belongs to; for a full one its own
  */
 record BackupName(String cluster, String id, String base) {
-  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
-  static final String INCREMENTS = "increments";
-
   private static final int IDS_PER_MILLI = 65;
   private static final String CLUSTER = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
@@ -35,7 +32,16 @@ record BackupName(String cluster, String id, String base) {
       Pattern.compile("(" + CLUSTER + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
   private static final Pattern INCREMENT_FILE =
       Pattern.compile(
-          INCREMENTS + "/(" + CLUSTER + ")/(" + ID + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
+          BackupTarget.INCREMENTS
+              + "/("
+              + CLUSTER
+              + ")/("
+              + ID
+              + ")/("
+              + ID
+              + ")/(?:"
+              + OWN_FILE
+              + ")");
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -101,7 +107,7 @@ record BackupName(String cluster, String id, String base) {
   }
 
   String path(String file) {
-    return (isIncrement() ? INCREMENTS + "/" + cluster + "/" + base : cluster)
+    return (isIncrement() ? BackupTarget.INCREMENTS + "/" + cluster + "/" + base : cluster)
         + "/"
         + id
         + "/"

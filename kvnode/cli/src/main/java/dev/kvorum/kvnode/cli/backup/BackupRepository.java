@@ -147,7 +147,7 @@ final class BackupRepository implements AutoCloseable {
   }
 
   private static String incrementsFolder(String cluster) {
-    return BackupName.INCREMENTS + "/" + cluster + "/";
+    return BackupTarget.INCREMENTS + "/" + cluster + "/";
   }
 
   /** The folders of a cluster that have no manifest. */
@@ -160,7 +160,7 @@ final class BackupRepository implements AutoCloseable {
     return folders(
         paths,
         name ->
-            name.isIncrement() == below.startsWith(BackupName.INCREMENTS)
+            name.isIncrement() == below.startsWith(BackupTarget.INCREMENTS)
                 && paths.contains(name.path(BackupFolder.MANIFEST)) == withManifest);
   }
 
@@ -198,7 +198,7 @@ final class BackupRepository implements AutoCloseable {
     Optional<BackupFolder> backup = backups.stream().filter(hasId).findFirst();
     return backup.isPresent()
         ? backup
-        : folders(BackupName.INCREMENTS + "/", true).stream().filter(hasId).findFirst();
+        : folders(BackupTarget.INCREMENTS + "/", true).stream().filter(hasId).findFirst();
   }
 
   static Optional<BackupFolder> firstVerified(List<BackupFolder> points) throws IOException {

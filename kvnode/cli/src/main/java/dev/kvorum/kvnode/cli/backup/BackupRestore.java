@@ -107,7 +107,12 @@ final class BackupRestore implements Callable<Integer> {
       }
       var sequence = new RestoreSequence(admin, options, recorder, commandEnvironment.err());
       return location.use(
-          commandEnvironment, repository -> restore(plans(repository, admin), sequence, report));
+          commandEnvironment,
+          repository -> {
+            List<RestorePlan> plans = plans(repository, admin, report);
+            recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
+            restore(plans, sequence, report);
+          });
     }
   }
 
@@ -189,7 +194,8 @@ final class BackupRestore implements Callable<Integer> {
     }
   }
 
-  private List<RestorePlan> plans(BackupRepository repository, BackupClient admin)
+  private List<RestorePlan> plans(
+      BackupRepository repository, BackupClient admin, RestoreReport report)
       throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
     List<BackupFolder> folders = new ArrayList<>();
@@ -205,21 +211,15 @@ final class BackupRestore implements Callable<Integer> {
                   () -> admin.read(AdminRoutes.CLUSTER.of()).clusterId()));
     }
     return before.isPresent() || folders.size() == 1 && folders.getFirst().name().isIncrement()
-        ? plans(new RestorePoints(repository, folders.getFirst(), err))
+        ? plans(new RestorePoints(repository, folders.getFirst(), err), report)
         : plans(folders, repository);
   }
 
-  private List<RestorePlan> plans(RestorePoints points) throws IOException, DamagedBackupException {
+  private List<RestorePlan> plans(RestorePoints points, RestoreReport report)
+      throws IOException, DamagedBackupException {
     List<KeyspaceChain> chains = new ArrayList<>();
     for (String name : isAll ? points.keyspaceNames() : List.<String>of()) {
-      points
-          .chainOf(name)
-          .ifPresentOrElse(
-              chains::add,
-              () ->
-                  commandEnvironment
-                      .err()
-                      .println("left out: keyspace %s is in no backup".formatted(name)));
+      points.chainOf(name).ifPresentOrElse(chains::add, () -> report.leftOut(name));
     }
     if (!isAll) {
       chains.add(points.requireChainOf(oneKeyspace()));

@@ -10,6 +10,8 @@ import java.util.Optional;
  * names. The message of an {@link IOException} says what the store has answered.
  */
 public interface BackupTarget extends AutoCloseable {
+  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
+  String INCREMENTS = "increments";
 
   /** When it returns, the whole file is durable. Before, a reader finds none, or the former one. */
   void put(String path, byte[] content) throws IOException;
@@ -18,7 +20,8 @@ public interface BackupTarget extends AutoCloseable {
   Optional<byte[]> get(String path) throws IOException;
 
   /**
-   * The paths of all files below a folder.
+   * The paths of all files below a folder. The top one may leave out {@link #INCREMENTS}, which has
+   * many thousands.
    *
    * @param folder empty, or ends with {@code /}
    */

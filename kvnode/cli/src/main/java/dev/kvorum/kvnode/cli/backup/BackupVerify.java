@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  kv backup verify latest --in /backups",
       "",
-      "It needs no cluster. For an increment it also reads all that this builds on. A backup that is",
+      "It needs no cluster. For an increment it also reads its full backup and its chain. A backup that is",
       "damaged no longer counts as verified, nor do the increments that build on it."
     })
 final class BackupVerify implements Callable<Integer> {
@@ -87,6 +87,8 @@ final class BackupVerify implements Callable<Integer> {
           .links()
           .forEach(link -> byId.put(link.manifest().id(), link));
     }
+    // A restore takes the keyspaces that an increment leaves out from there.
+    byId.put(backup.name().base(), manifests.open(backup.withId(backup.name().base())));
     return List.copyOf(byId.values());
   }
 

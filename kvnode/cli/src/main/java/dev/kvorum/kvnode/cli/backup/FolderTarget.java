@@ -104,10 +104,9 @@ final class FolderTarget implements BackupTarget {
     }
   }
 
-  /** Increments are listed only for a request of their own: there may be many thousands. */
   private static boolean mayHaveFiles(Path folder) {
     String top = folder.getName(0).toString();
-    return top.equals(BackupName.INCREMENTS)
+    return top.equals(INCREMENTS)
         ? folder.getNameCount() > 1 && folder.getNameCount() < INCREMENT_DEPTH_MAX
         : folder.getNameCount() < DEPTH_MAX && BackupName.isCluster(top);
   }

@@ -43,7 +43,7 @@ record IncrementBase(BackupFolder backup, List<BackupFolder> increments) {
           parent.isEmpty()
               ? Optional.of("backup %s doesn't have it".formatted(backup.name().id()))
               : missingLink(parent.get(), keyspace.name())
-                  .or(() -> cut.follow(parent.get(), keyspace));
+                  .or(() -> cut.follow(parent.get(), keyspace, increments.size()));
       obstacle.ifPresent(
           why -> err.println("keyspace %s is written whole: %s".formatted(keyspace.name(), why)));
     }
@@ -65,10 +65,23 @@ record IncrementBase(BackupFolder backup, List<BackupFolder> increments) {
     return Optional.empty();
   }
 
-  /** Only counts: reading each link would take longer than the increment. */
-  private Optional<String> missingLink(RestorePoint parent, String keyspace) {
-    return increments.size() < parent.manifest().contents(keyspace).chain().length()
-        ? Optional.of("an increment before %s is missing".formatted(parent.manifest().id()))
-        : Optional.empty();
+  /**
+   * Reads the manifests of the chain only if the number of increments before the parent has
+   * changed.
+   */
+  private Optional<String> missingLink(RestorePoint parent, String keyspace) throws IOException {
+    long earlier =
+        increments.stream()
+            .filter(each -> each.name().id().compareTo(parent.manifest().id()) < 0)
+            .count();
+    if (earlier == parent.manifest().contents(keyspace).chain().earlier()) {
+      return Optional.empty();
+    }
+    try {
+      KeyspaceChain.of(parent, keyspace, new ManifestCache());
+      return Optional.empty();
+    } catch (DamagedBackupException e) {
+      return Optional.ofNullable(e.getMessage());
+    }
   }
 }

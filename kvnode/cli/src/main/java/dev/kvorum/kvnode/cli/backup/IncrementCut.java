@@ -27,8 +27,12 @@ final class IncrementCut implements CutSource {
     this.cut = cut;
   }
 
-  /** Lets a keyspace follow a point; returns why it can't. */
-  Optional<String> follow(RestorePoint parent, CutKeyspace keyspace) {
+  /**
+   * Lets a keyspace follow a point; returns why it can't.
+   *
+   * @param earlier the number of increments that the full backup has
+   */
+  Optional<String> follow(RestorePoint parent, CutKeyspace keyspace, int earlier) {
     Manifest.Contents before = parent.manifest().contents(keyspace.name());
     String id = parent.manifest().id();
     if (!before.keyspace().id().equals(keyspace.id())) {
@@ -51,7 +55,7 @@ final class IncrementCut implements CutSource {
         return Optional.of("its increments would have over " + BackupSummary.rows(CHAIN_ROWS_MAX));
       }
     }
-    chains.put(keyspace.name(), new Manifest.Chain(id, before.chain().length() + 1, rows));
+    chains.put(keyspace.name(), new Manifest.Chain(id, before.chain().length() + 1, rows, earlier));
     keyspace.shards().forEach(shard -> cursors.put(shard, after));
     return Optional.empty();
   }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Makes the next increment in a target, or the full backup that increments can follow. */
 record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long bytesPerSecond) {
@@ -45,13 +47,28 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
       throw e;
     }
     Manifest written = writer.makeIncrement(cut, base.backup(), cut.chains());
-    if (base.backup().verifiedManifest().isEmpty()) {
-      throw BackupFailures.failed(
-          "backup %s was deleted or found damaged meanwhile, so its increment is of no use"
-              .formatted(base.backup().name().id()),
-          "Run it again.");
-    }
+    checkParents(written, base.backup());
     return written;
+  }
+
+  /**
+   * Otherwise all later increments follow one whose parent was found damaged while it was written.
+   */
+  private static void checkParents(Manifest written, BackupFolder base) throws IOException {
+    Set<String> parents = new TreeSet<>(Set.of(base.name().id()));
+    written.keyspaces().stream()
+        .map(Manifest.Contents::chain)
+        .filter(chain -> !chain.isWhole())
+        .forEach(chain -> parents.add(chain.parent()));
+    for (String parent : parents) {
+      if (base.withId(parent).verifiedManifest().isEmpty()) {
+        base.withId(written.id()).markDamaged();
+        throw BackupFailures.failed(
+            "%s was deleted or found damaged meanwhile, and this increment builds on it"
+                .formatted(parent),
+            "Run it again.");
+      }
+    }
   }
 
   private static void check(Cut cut, BackupName base) {

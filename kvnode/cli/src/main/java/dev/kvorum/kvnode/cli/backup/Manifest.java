@@ -104,9 +104,10 @@ record Manifest(
    * @param parent the id of the point since which they have changed; empty if they are all keys
    * @param length the increments since the last point with all keys, with this one
    * @param rows of these increments
+   * @param earlier how many increments the full backup had when this one was made
    */
-  record Chain(String parent, int length, long rows) {
-    static final Chain WHOLE = new Chain("", 0, 0);
+  record Chain(String parent, int length, long rows, int earlier) {
+    static final Chain WHOLE = new Chain("", 0, 0, 0);
 
     boolean isWhole() {
       return parent.isEmpty();

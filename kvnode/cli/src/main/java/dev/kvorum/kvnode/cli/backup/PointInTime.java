@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,28 +45,45 @@ record PointInTime(String url, PrintStream err) {
    * The newest verified point of a running cluster whose cut was complete by then.
    *
    * @param all the points, the oldest first
-   * @param preferred the cluster that counts if several have such a point
+   * @param own the cluster that counts if the points are of several
    */
-  BackupFolder find(String text, List<BackupFolder> all, Supplier<String> preferred)
-      throws IOException {
-    Instant time = checkedTime(text, all);
-    Map<String, BackupFolder> found = new TreeMap<>();
-    for (BackupFolder point : all.reversed()) {
-      if (point.name().isBefore(time)
-          && !found.containsKey(point.name().cluster())
-          && counts(point, time)) {
-        found.put(point.name().cluster(), point);
+  BackupFolder find(String text, List<BackupFolder> all, Supplier<String> own) throws IOException {
+    Map<String, List<BackupFolder>> byCluster =
+        all.stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> each.name().cluster(), TreeMap::new, Collectors.toList()));
+    List<BackupFolder> points =
+        byCluster.size() > 1 ? byCluster.getOrDefault(own.get(), List.of()) : all;
+    Instant time = checkedTime(text, points.isEmpty() ? all : points);
+    for (BackupFolder point : points.reversed()) {
+      if (point.name().isBefore(time) && counts(point, time)) {
+        return point;
       }
     }
-    if (found.isEmpty()) {
-      throw new CommandFailedException(
-          ExitCode.NOT_FOUND,
-          "%s has no verified backup from before %s".formatted(url, time),
-          whatThereIs(all));
+    List<String> others = new ArrayList<>();
+    for (List<BackupFolder> ofCluster : byCluster.values()) {
+      // By their ids alone, which have no milliseconds: another cluster may have another key.
+      BackupRepository.firstVerified(
+              ofCluster.reversed().stream()
+                  .filter(each -> each.name().isBefore(time.minus(CUT_MAX)))
+                  .toList())
+          .ifPresent(
+              each ->
+                  others.add(
+                      "%s of cluster %s".formatted(each.name().id(), each.name().cluster())));
     }
-    return found.size() == 1
-        ? List.copyOf(found.values()).getFirst()
-        : choose(found, preferred.get());
+    if (byCluster.size() > 1 && !others.isEmpty()) {
+      throw CommandFailedException.usage(
+          url + " has backups of several clusters",
+          "Name the last point of the right one in place of the time: "
+              + String.join("; ", others)
+              + ".");
+    }
+    throw new CommandFailedException(
+        ExitCode.NOT_FOUND,
+        "%s has no verified backup from before %s".formatted(url, time),
+        whatThereIs(all));
   }
 
   private Instant checkedTime(String text, List<BackupFolder> all) throws IOException {
@@ -97,18 +115,6 @@ record PointInTime(String url, PrintStream err) {
     } catch (DamagedBackupException e) {
       throw e.asFailure();
     }
-  }
-
-  private BackupFolder choose(Map<String, BackupFolder> byCluster, String preferred) {
-    BackupFolder own = byCluster.get(preferred);
-    if (own == null) {
-      throw CommandFailedException.usage(
-          url + " has backups of several clusters from before that time",
-          byCluster.values().stream()
-              .map(each -> "%s of cluster %s".formatted(each.name().id(), each.name().cluster()))
-              .collect(Collectors.joining("; ", "Name one in place of the time: ", ".")));
-    }
-    return own;
   }
 
   private String whatThereIs(List<BackupFolder> all) throws IOException {

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * The points of one cluster up to a chosen one. An increment leaves some keyspaces out, so each
- * keyspace comes from the newest point that has it.
+ * keyspace comes from the newest point that has it, back to the last full backup of all keyspaces:
+ * an older one could only have a keyspace that was dropped since.
  */
 final class RestorePoints {
   /** The reasons for which an increment lacks a keyspace that a full backup may have. */
@@ -71,7 +72,8 @@ final class RestorePoints {
     if (chain.isEmpty()) {
       throw new CommandFailedException(
           ExitCode.NOT_FOUND,
-          "no verified backup up to %s has keyspace %s".formatted(newest.manifest().id(), keyspace),
+          "there is no keyspace %2$s in %1$s, nor back to the last backup of all keyspaces"
+              .formatted(newest.manifest().id(), keyspace),
           "The cluster had " + String.join(", ", keyspaceNames()) + " then.");
     }
     return chain.get();
@@ -82,9 +84,13 @@ final class RestorePoints {
     if (isWanted.test(newest)) {
       return Optional.of(newest);
     }
+    RestorePoint point = newest;
     for (BackupFolder folder : older) {
+      if (point.manifest().source().equals(Manifest.CUT) && point.manifest().allKeyspaces()) {
+        break;
+      }
       if (folder.isVerified()) {
-        RestorePoint point = manifests.open(folder);
+        point = manifests.open(folder);
         if (!point.manifest().isSalvage() && isWanted.test(point)) {
           return Optional.of(point);
         }

@@ -43,6 +43,30 @@ final class RestoreRecorder {
         .filter(record -> record.phase().equals("completed"));
   }
 
+  /**
+   * A time may mean another point in a later run, whose keyspaces would not fit those of the first.
+   */
+  void checkSamePoint(List<RestorePlan> plans) {
+    admin
+        .read(AdminRoutes.RESTORES.of())
+        .find(run.name(), run.backup())
+        .filter(
+            record -> record.keyspaces().stream().anyMatch(each -> each.phase().equals("restored")))
+        .filter(record -> record.backupAtMillis() != newestMillis(plans))
+        .ifPresent(
+            record -> {
+              throw new CommandFailedException(
+                  ExitCode.REFUSED,
+                  "an earlier run has restored keyspaces as of %s, and the time now means another point"
+                      .formatted(BackupSummary.time(record.backupAtMillis())),
+                  "Restore the others by the id of a point, under another name.");
+            });
+  }
+
+  private static long newestMillis(Collection<RestorePlan> plans) {
+    return plans.stream().mapToLong(RestorePlan::atMillis).max().orElse(0);
+  }
+
   /** A completed record takes no more keyspaces, so success would be claimed for a missing one. */
   static void checkHas(RestoreInfo record, Collection<String> keyspaces) {
     List<String> missing = new ArrayList<>(keyspaces);
@@ -68,7 +92,7 @@ final class RestoreRecorder {
         new AdminBodies.RunStart(
             run,
             cluster.map(UUID::toString),
-            plans.values().stream().mapToLong(RestorePlan::atMillis).max().orElse(0),
+            newestMillis(plans.values()),
             plans.entrySet().stream()
                 .map(plan -> new AdminBodies.RowCount(plan.getKey(), plan.getValue().rows()))
                 .toList());

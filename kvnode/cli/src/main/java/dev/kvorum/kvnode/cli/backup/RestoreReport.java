@@ -14,6 +14,7 @@ final class RestoreReport {
   private final CommandEnvironment commandEnvironment;
   private final Output output;
   private final ArrayNode keyspaces = Manifest.JSON.createArrayNode();
+  private final ArrayNode leftOut = Manifest.JSON.createArrayNode();
 
   RestoreReport(CommandEnvironment commandEnvironment, Output output) {
     this.commandEnvironment = commandEnvironment;
@@ -30,9 +31,19 @@ final class RestoreReport {
     keyspaces.add(json(result));
   }
 
+  void leftOut(String keyspace) {
+    println(
+        "keyspace %s is left out: it has no increments, and is newer than the last full backup"
+            .formatted(keyspace));
+    leftOut.add(keyspace);
+  }
+
   /** Has the keyspaces that this run has restored. */
   void all(List<String> backups) {
     ObjectNode json = Manifest.JSON.createObjectNode().set("keyspaces", keyspaces);
+    if (!leftOut.isEmpty()) {
+      json.set("leftOut", leftOut);
+    }
     end(json.set("backups", Manifest.JSON.valueToTree(backups)));
   }
 

@@ -53,26 +53,34 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
         delete(folder, "unfinished backup");
       }
     }
-    deleteOrphans(newest.cluster());
+    deleteIncrements(newest.cluster(), abandoned);
   }
 
   /**
-   * The increments are listed first: otherwise those of a backup that is new meanwhile would go.
+   * Deletes those whose backup is gone, and the parts of killed runs. The increments are listed
+   * first: otherwise those of a backup that is new meanwhile would go.
    */
-  private void deleteOrphans(String cluster) throws IOException {
+  private void deleteIncrements(String cluster, Instant abandoned) throws IOException {
     List<BackupFolder> increments = repository.incrementFolders(cluster);
+    Set<BackupName> finished =
+        repository.pointsOf(cluster).stream().map(BackupFolder::name).collect(Collectors.toSet());
     Set<String> backups = new HashSet<>();
-    repository.backupsOf(cluster).forEach(backup -> backups.add(backup.name().id()));
-    repository.brokenLinks().forEach(link -> backups.add(link.substring(link.indexOf('/') + 1)));
+    finished.forEach(point -> backups.add(point.base()));
+    List<String> unmounted = repository.brokenLinks();
     int deleted = 0;
     for (BackupFolder increment : increments.reversed()) {
-      if (!backups.contains(increment.name().base()) && increment.linkedFile().isEmpty()) {
+      BackupName name = increment.name();
+      boolean isUseless =
+          !backups.contains(name.base()) || !finished.contains(name) && name.isBefore(abandoned);
+      if (isUseless
+          && !unmounted.contains(cluster + "/" + name.base())
+          && increment.linkedFile().isEmpty()) {
         increment.delete();
         deleted++;
       }
     }
     if (deleted > 0) {
-      err.println("deleted %d increments of backups that are gone".formatted(deleted));
+      err.println("deleted %d increments".formatted(deleted));
     }
   }
 

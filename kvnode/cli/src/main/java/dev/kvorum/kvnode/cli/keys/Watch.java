@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
       "Text is one change a line: put, delete or expire, then key and value, between tabs. Two"
           + " quick",
       "changes of a key may be one line; the last state always comes. With --changes all each",
-      "change comes, and may come again: drop it unless its etag is above the last one of its key."
+      "change comes, and may come again: --json has the etag by which a consumer drops repeats."
     })
 public final class Watch implements Callable<Integer> {
   private static final int UNAVAILABLE = 503;

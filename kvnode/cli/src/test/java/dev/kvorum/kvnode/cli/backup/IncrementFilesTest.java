@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,7 +83,8 @@ class IncrementFilesTest {
   @Test
   void aLinkOfAnotherChainIsRefusedBeforeAnyRow() throws Exception {
     writeChain();
-    Manifest wrong = increment(3, new Manifest.Chain(points.getFirst().id(), 3, 6), row("a", "3"));
+    Manifest wrong =
+        increment(3, new Manifest.Chain(points.getFirst().id(), 3, 6, 0), row("a", "3"));
 
     var refusal = assertThrows(DamagedBackupException.class, () -> chain(wrong.id()));
 
@@ -98,6 +100,62 @@ class IncrementFilesTest {
       assertEquals(points.get(1).id(), repository.find("latest").name().id());
       assertEquals(points.get(1).id(), before(FULL.plusSeconds(600).toString()));
     }
+  }
+
+  @Test
+  void aRunThatEndsAtAnyWriteLeavesThePointBefore() throws Exception {
+    writeChain();
+    var chain = new Manifest.Chain(points.getLast().id(), 3, 7, 2);
+    for (int writes = 0; writes < 3; writes++) {
+      target.changesLeft = writes;
+      assertThrows(IOException.class, () -> increment(3, chain, row("e", "1")));
+      assertEquals(List.of("b=2", "c=1", "d=1"), rows("latest"));
+    }
+    target.changesLeft = Integer.MAX_VALUE;
+
+    new Retention(repository, 2, FixedCut.SILENT).apply(cut(25 * 60, List.of()).backUp(repository));
+    assertEquals(
+        repository.incrementsOf(repository.backups().getFirst().name()).size(),
+        repository.incrementFolders(FixedCut.CLUSTER).size());
+  }
+
+  @Test
+  void aKeyspaceOfABackupBeforeTheLastOfAllKeyspacesStaysDropped() throws Exception {
+    new FixedCut(FixedCut.CLUSTER, FixedCut.AT - MINUTE, "dropped", List.of(), RowChecksum.ZERO)
+        .backUp(repository);
+    Manifest all = cut(0, List.of()).backUp(repository);
+    BackupFolder last = repository.find(all.id());
+    assertTrue(new RestorePoints(repository, last, FixedCut.SILENT).chainOf("dropped").isPresent());
+
+    target.files.compute(
+        last.name().path(BackupFolder.MANIFEST),
+        (_, text) ->
+            new String(text, UTF_8)
+                .replace("\"allKeyspaces\" : false", "\"allKeyspaces\" : true")
+                .getBytes(UTF_8));
+    target.files.remove(last.name().path(BackupFolder.VERIFIED));
+    assertTrue(new RestorePoints(repository, last, FixedCut.SILENT).chainOf("dropped").isEmpty());
+  }
+
+  @Test
+  void aTimeNeverTakesThePointOfAnotherCluster() throws Exception {
+    writeChain();
+    String own = new UUID(3, 4).toString();
+    Manifest first =
+        new FixedCut(own, FixedCut.AT + 10 * MINUTE, "default", List.of(), RowChecksum.ZERO)
+            .backUp(repository);
+    List<BackupFolder> all = repository.points("", repository.backups());
+    var finder = new PointInTime("memory", FixedCut.SILENT);
+
+    assertEquals(
+        first.id(), finder.find(FULL.plusSeconds(700).toString(), all, () -> own).name().id());
+    var refusal =
+        assertThrows(
+            CommandFailedException.class,
+            () -> finder.find(FULL.plusSeconds(100).toString(), all, () -> own));
+    assertTrue(
+        refusal.advice().contains(points.get(1).id() + " of cluster " + FixedCut.CLUSTER),
+        refusal::advice);
   }
 
   @Test
@@ -154,14 +212,14 @@ class IncrementFilesTest {
     points.add(
         increment(
             1,
-            new Manifest.Chain(points.get(0).id(), 1, 3),
+            new Manifest.Chain(points.get(0).id(), 1, 3, 0),
             row("d", "1"),
             row("a", "2"),
             deletion("b")));
     points.add(
         increment(
             2,
-            new Manifest.Chain(points.get(1).id(), 2, 6),
+            new Manifest.Chain(points.get(1).id(), 2, 6, 0),
             deletion("a"),
             row("b", "2"),
             row("b", "2")));

@@ -234,7 +234,6 @@ final class ChangeIndex {
   void findDue(HashRange own, long version, long nowMillis) {
     oldestVersion = Long.MAX_VALUE;
     dueMillis = StoredValue.NEVER;
-    oldestStampMillis = StoredValue.NEVER;
     try (View view = engine.view();
         Cursor rows = rows(view)) {
       for (int skipped = 0; rows.hasNext(); skipped++) {
@@ -250,6 +249,7 @@ final class ChangeIndex {
         }
       }
     }
+    oldestStampMillis = StoredValue.NEVER;
   }
 
   /** The shard serves nothing, so nothing is removed. */

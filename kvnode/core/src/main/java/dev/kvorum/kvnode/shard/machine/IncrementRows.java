@@ -6,11 +6,14 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -73,6 +76,7 @@ record IncrementRows(
 
   private final class Page {
     private final List<BackupRow> rows = new ArrayList<>();
+    private final Set<ByteBuffer> keys = new HashSet<>();
     private final int bytesMax;
     private long bytes;
 
@@ -82,7 +86,7 @@ record IncrementRows(
 
     /** False if the page is full. */
     boolean add(byte[] engineKey, Optional<byte[]> key) {
-      Optional<BackupRow> row = key.map(rowOf);
+      Optional<BackupRow> row = key.filter(each -> keys.add(ByteBuffer.wrap(each))).map(rowOf);
       int size = engineKey.length + row.map(BackupRow::bytes).orElse(0);
       if (bytes > 0 && bytes + size > bytesMax) {
         return false;

@@ -211,7 +211,9 @@ final class VersionedValues {
   /** Value and version stay. The row in the history has a version of its own (safety rule H2). */
   private void setDeadline(byte[] key, byte[] live, long deadline, long nowMillis, Batch batch) {
     long indexed = index(key, deadline, Optional.of(live), nowMillis, batch);
-    if (changes.keeps(HistoryKeeps.RENEWALS)) {
+    boolean staysPermanent =
+        deadline == StoredValue.NEVER && StoredValue.deadlineOf(live) == deadline;
+    if (changes.keeps(HistoryKeeps.RENEWALS) && !staysPermanent) {
       changed(new ChangedRow(new ChangedRow.Renewal(deadline), nowMillis, key), NO_VALUE, batch);
     }
     StoredValue before = StoredValue.decode(live);

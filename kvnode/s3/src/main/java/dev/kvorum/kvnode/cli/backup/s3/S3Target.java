@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -77,15 +78,26 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
 
   @Override
   public List<String> list(String folder) throws IOException {
-    return call(
-        "listing",
-        () ->
-            client
-                .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix + folder))
-                .stream()
-                .flatMap(page -> objects(page).stream())
-                .map(object -> object.key().substring(prefix.length()))
-                .toList());
+    return call("listing", () -> paths(folder));
+  }
+
+  /** The top folder is listed folder by folder, which leaves the increments out. */
+  private List<String> paths(String folder) {
+    List<String> paths = new ArrayList<>();
+    for (ListObjectsV2Response page :
+        client.listObjectsV2Paginator(
+            request ->
+                request
+                    .bucket(bucket)
+                    .prefix(prefix + folder)
+                    .delimiter(folder.isEmpty() ? "/" : null))) {
+      objects(page).forEach(object -> paths.add(object.key().substring(prefix.length())));
+      page.commonPrefixes().stream()
+          .map(below -> below.prefix().substring(prefix.length()))
+          .filter(below -> !below.equals(INCREMENTS + "/"))
+          .forEach(below -> paths.addAll(paths(below)));
+    }
+    return paths;
   }
 
   /** The SDK reads any XML as an empty listing, also a login page or a list of buckets. */

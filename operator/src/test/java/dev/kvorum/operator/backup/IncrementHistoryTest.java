@@ -1,0 +1,83 @@
+package dev.kvorum.operator.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.operator.api.BackupStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class IncrementHistoryTest {
+  private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
+
+  private Optional<BackupStatus.Increments> status = Optional.empty();
+
+  @Test
+  void aPointIsDueFromTheFirstRunThatHasMadeNone() {
+    assertEquals(NOW.toString(), next(Optional.empty()).dueTime());
+    assertNull(next(Optional.of(new CronJob())).dueTime());
+    assertNull(next(startedAt("00:01"), ended("00:02", "{\"id\":\"a\"}")).dueTime());
+
+    assertEquals(time("00:03"), next(startedAt("00:03")).dueTime());
+    assertEquals(
+        time("00:03"),
+        next(startedAt("00:05"), ended("00:06", "{\"skipped\":\"busy\"}")).dueTime());
+    assertEquals("a", status.orElseThrow().lastVerifiedId());
+
+    assertEquals(
+        time("00:09"), next(startedAt("00:09"), ended("00:08", "{\"id\":\"b\"}")).dueTime());
+  }
+
+  @Test
+  void aKeyspaceIsNamedWhenItIsWholeTwiceInARow() {
+    next(startedAt("00:01"), ended("00:02", "{\"id\":\"a\",\"whole\":[\"orders\"]}"));
+
+    assertEquals(
+        List.of("orders"),
+        history(
+                startedAt("00:03"),
+                ended("00:04", "{\"id\":\"b\",\"whole\":[\"carts\",\"orders\"]}"))
+            .wholeAgain());
+  }
+
+  private BackupStatus.Increments next(Optional<CronJob> cronJob, BackupJobs.Run... runs) {
+    status = Optional.of(history(cronJob, runs).status());
+    return status.get();
+  }
+
+  private IncrementHistory history(Optional<CronJob> cronJob, BackupJobs.Run... runs) {
+    return new IncrementHistory(
+        status, cronJob, new BackupJobs(List.of(runs), Optional.empty()), NOW);
+  }
+
+  private static Optional<CronJob> startedAt(String minute) {
+    return Optional.of(
+        new CronJobBuilder()
+            .withNewStatus()
+            .withLastScheduleTime(time(minute))
+            .endStatus()
+            .build());
+  }
+
+  private static BackupJobs.Run ended(String minute, String result) {
+    return new BackupJobs.Run(
+        new JobBuilder()
+            .withNewMetadata()
+            .withCreationTimestamp(time(minute))
+            .endMetadata()
+            .build(),
+        new JobState.Complete(
+            Instant.parse(time(minute)), Serialization.unmarshal(result, JsonNode.class)));
+  }
+
+  private static String time(String minute) {
+    return "2026-01-01T%s:00Z".formatted(minute);
+  }
+}

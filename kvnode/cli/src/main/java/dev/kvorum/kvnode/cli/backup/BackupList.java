@@ -99,19 +99,17 @@ final class BackupList implements Callable<Integer> {
     commandEnvironment
         .out()
         .print(output.isJson() ? all + "\n" : all.isEmpty() ? "" : table.toString());
-    if (points.size() > backups.size()) {
+    List<BackupName> hidden =
+        points.stream()
+            .map(BackupFolder::name)
+            .filter(name -> name.isIncrement() && !hasIncrements)
+            .toList();
+    if (!hidden.isEmpty()) {
       commandEnvironment
           .err()
           .println(
-              "and %d increments, up to %s: --increments shows them"
-                  .formatted(
-                      points.size() - backups.size(),
-                      points.reversed().stream()
-                          .map(BackupFolder::name)
-                          .filter(BackupName::isIncrement)
-                          .findFirst()
-                          .orElseThrow()
-                          .time()));
+              "increments: %d, up to %s; --increments shows them"
+                  .formatted(hidden.size(), hidden.getLast().time()));
     }
     ObjectNode result = Manifest.JSON.createObjectNode().put("backups", all.size());
     if (isOne()) {

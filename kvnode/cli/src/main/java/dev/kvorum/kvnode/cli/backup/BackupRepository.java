@@ -60,6 +60,10 @@ final class BackupRepository implements AutoCloseable {
     }
   }
 
+  String url() {
+    return url;
+  }
+
   BackupFolder folder(BackupName name) {
     return new BackupFolder(target, key, name);
   }

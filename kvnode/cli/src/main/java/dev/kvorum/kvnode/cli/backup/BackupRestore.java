@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -109,11 +108,24 @@ final class BackupRestore implements Callable<Integer> {
       return location.use(
           commandEnvironment,
           repository -> {
-            List<RestorePlan> plans = plans(repository, admin, report);
+            List<RestorePlan> plans =
+                planner(repository)
+                    .plans(() -> admin.read(AdminRoutes.CLUSTER.of()).clusterId(), report::leftOut);
+            options.checkNames(
+                plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
             restore(plans, sequence, report);
           });
     }
+  }
+
+  private RestorePlanner planner(BackupRepository repository) {
+    return new RestorePlanner(
+        repository,
+        new RestorePlanner.Choice(ids, before, Optional.of(oneKeyspace()).filter(_ -> !isAll)),
+        Optional.of(record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED)
+            .filter(_ -> !isIncomplete),
+        commandEnvironment.err());
   }
 
   /** Empty for a text that is no time: the target then says which times there are. */
@@ -131,26 +143,11 @@ final class BackupRestore implements Callable<Integer> {
     if (completed.keyspaces().size() > 1 && ids.size() <= 1) {
       return List.of(); // only --all records several, so the backup need not be readable
     }
-    List<RestorePoint> backups = new ArrayList<>();
-    location.use(commandEnvironment, repository -> backups.addAll(openRemaining(repository)));
-    return keyspaceNames(backups);
-  }
-
-  private List<RestorePoint> openRemaining(BackupRepository repository)
-      throws IOException, DamagedBackupException {
-    List<RestorePoint> backups = new ArrayList<>();
-    for (String id : ids) {
-      if (repository.has(id)) {
-        backups.add(open(repository.find(id)));
-      } else {
-        commandEnvironment
-            .err()
-            .println(
-                "%s has no backup %s, so it is unknown whether that had more keyspaces than were restored"
-                    .formatted(location.url(), id));
-      }
-    }
-    return backups;
+    List<String> names = new ArrayList<>();
+    location.use(
+        commandEnvironment,
+        repository -> names.addAll(planner(repository).remainingKeyspaces(completed)));
+    return names;
   }
 
   private void checkUsage() {
@@ -192,128 +189,5 @@ final class BackupRestore implements Callable<Integer> {
     } else {
       report.only(sequence.one(plans.getFirst()));
     }
-  }
-
-  private List<RestorePlan> plans(
-      BackupRepository repository, BackupClient admin, RestoreReport report)
-      throws IOException, DamagedBackupException {
-    PrintStream err = commandEnvironment.err();
-    List<BackupFolder> folders = new ArrayList<>();
-    for (String id : ids) {
-      folders.add(repository.find(id));
-    }
-    if (before.isPresent()) {
-      folders.add(
-          new PointInTime(location.url(), err)
-              .find(
-                  before.get(),
-                  repository.points("", repository.backups()),
-                  () -> admin.read(AdminRoutes.CLUSTER.of()).clusterId()));
-    }
-    return before.isPresent() || folders.size() == 1 && folders.getFirst().name().isIncrement()
-        ? plans(new RestorePoints(repository, folders.getFirst(), err), report)
-        : plans(folders, repository);
-  }
-
-  private List<RestorePlan> plans(RestorePoints points, RestoreReport report)
-      throws IOException, DamagedBackupException {
-    List<KeyspaceChain> chains = new ArrayList<>();
-    for (String name : isAll ? points.keyspaceNames() : List.<String>of()) {
-      points.chainOf(name).ifPresentOrElse(chains::add, () -> report.leftOut(name));
-    }
-    if (!isAll) {
-      chains.add(points.requireChainOf(oneKeyspace()));
-    }
-    options.checkNames(chains.stream().map(chain -> options.name(chain.keyspace())).toList());
-    return chains.stream().map(chain -> RestorePlan.of(List.of(chain))).toList();
-  }
-
-  private List<RestorePlan> plans(List<BackupFolder> folders, BackupRepository repository)
-      throws IOException, DamagedBackupException {
-    List<RestorePoint> backups = new ArrayList<>();
-    for (BackupFolder folder : folders) {
-      backups.add(open(folder));
-    }
-    if (ids.contains(BackupRepository.LATEST)
-        && backups.get(ids.indexOf(BackupRepository.LATEST)).manifest().isSalvage()) {
-      repository.checkOneSalvage();
-    }
-    List<String> names = isAll ? keyspaceNames(backups) : List.of(oneKeyspace());
-    options.checkNames(names.stream().map(options::name).toList());
-    List<RestorePlan> plans = new ArrayList<>();
-    for (String name : names) {
-      plans.add(plan(name, backups, repository));
-    }
-    return plans;
-  }
-
-  private static List<String> keyspaceNames(List<RestorePoint> backups) {
-    return backups.stream()
-        .flatMap(backup -> backup.manifest().keyspaceNames().stream())
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  private RestorePoint open(BackupFolder backup) throws IOException, DamagedBackupException {
-    var point = new RestorePoint(backup, backup.readManifest().manifest());
-    Manifest manifest = point.manifest();
-    commandEnvironment
-        .err()
-        .println(
-            "%s, and has %s%s"
-                .formatted(
-                    point.describe(),
-                    String.join(", ", manifest.keyspaceNames()),
-                    isAll && !manifest.leftOut().isEmpty()
-                        ? "; left out: " + BackupSummary.leftOut(manifest)
-                        : ""));
-    return point;
-  }
-
-  private RestorePlan plan(String name, List<RestorePoint> backups, BackupRepository repository)
-      throws IOException {
-    // A salvaged disk may have had no replica of some keyspace.
-    RestorePlan plan =
-        RestorePlan.of(
-            backups.stream()
-                .filter(backup -> !isAll || backup.has(name))
-                .map(backup -> new KeyspaceChain(name, List.of(backup)))
-                .toList());
-    plan.describeSalvage().forEach(commandEnvironment.err()::println);
-    compareWithNewestCut(plan, repository);
-    if (!plan.gaps().isEmpty() && !isIncomplete) {
-      throw new CommandFailedException(
-          record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED,
-          "no backup has " + plan.describeGaps() + (isAll ? " of keyspace " + name : ""),
-          "Salvage more disks and name all ids, or restore the other keys with --incomplete.");
-    }
-    return plan;
-  }
-
-  /** A salvage has the date of its run, but its node may have been down for days before. */
-  private void compareWithNewestCut(RestorePlan plan, BackupRepository repository)
-      throws IOException {
-    Manifest first = plan.sources().getFirst().manifest();
-    if (!first.isSalvage()) {
-      return;
-    }
-    String name = plan.keyspace().name();
-    Optional<Manifest> newer =
-        repository
-            .newestCut(first.cluster(), name)
-            .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
-    if (newer.isEmpty()) {
-      return;
-    }
-    String warning =
-        "backup %s has writes that the salvaged disks lack".formatted(newer.get().id());
-    if (ids.contains(BackupRepository.LATEST)) {
-      throw CommandFailedException.usage(
-          warning,
-          "In place of 'latest' name %s, or %s for the salvaged disk."
-              .formatted(newer.get().id(), first.id()));
-    }
-    commandEnvironment.err().println(warning);
   }
 }

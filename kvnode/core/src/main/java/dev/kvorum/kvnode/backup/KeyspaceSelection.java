@@ -95,7 +95,9 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
                         KeyspaceValidation.unknown(state, name).why()));
     if (lacksRenewals(keyspace, modes)) {
       throw new CutRefusedException(
-          CutRefusedException.Reason.NO_RENEWALS,
+          keyspace.isLeaderless()
+              ? CutRefusedException.Reason.LEADERLESS
+              : CutRefusedException.Reason.NO_RENEWALS,
           keyspace.isLeaderless()
               ? "keyspace %s is leaderless, and has no increments: make a full backup of it"
                   .formatted(name)

@@ -8,10 +8,12 @@ final class DamagedBackupException extends Exception {
   private static final long serialVersionUID = 1;
 
   private final String id;
+  private final boolean isIncrement;
 
   DamagedBackupException(BackupName backup, String what) {
     super((backup.isIncrement() ? "increment " : "backup ") + backup.id() + " is damaged: " + what);
     id = backup.id();
+    isIncrement = backup.isIncrement();
   }
 
   /** Of the damaged backup, which may be one that the wanted increment builds on. */
@@ -22,6 +24,8 @@ final class DamagedBackupException extends Exception {
   CommandFailedException asFailure() {
     return BackupFailures.failed(
         String.valueOf(getMessage()),
-        "Keep the older backups, and check them by 'kv backup verify'.");
+        isIncrement
+            ? "Once 'kv backup verify latest' has marked it, 'latest', --before and the next increment go around it."
+            : "Keep the older backups, and check them by 'kv backup verify'.");
   }
 }

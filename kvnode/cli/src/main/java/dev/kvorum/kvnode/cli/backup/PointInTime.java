@@ -26,11 +26,14 @@ record PointInTime(String url, PrintStream err) {
   /** A cut takes its views within this time after its date. */
   private static final Duration CUT_MAX = Duration.ofSeconds(1);
 
-  /** Also reads a space for the T, UTC for the Z, and an offset without a colon. */
+  /**
+   * Also reads a space for the T, UTC for the Z, a decimal comma, and an offset without a colon.
+   */
   static Optional<Instant> parse(String text) {
     String iso =
         text.strip()
             .toUpperCase(Locale.ROOT)
+            .replace(',', '.')
             .replaceFirst("^(\\S{10}) ", "$1T")
             .replaceFirst(" ?UTC$", "Z")
             .replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2");

@@ -74,7 +74,7 @@ final class RestorePoints {
           ExitCode.NOT_FOUND,
           "there is no keyspace %2$s in %1$s, nor back to the last backup of all keyspaces"
               .formatted(newest.manifest().id(), keyspace),
-          "The cluster had " + String.join(", ", keyspaceNames()) + " then.");
+          "--keyspace takes " + String.join(", ", keyspaceNames()) + ".");
     }
     return chain.get();
   }

@@ -185,8 +185,8 @@ final class ChangeReader {
 
     /** False if the view lacks the value, as while a snapshot replaces the engine's content. */
     private boolean addAsItWas(IndexedChange change, View view) {
-      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why)) {
-        add(new KeyChange(why, change.row().key(), new byte[0], change.version()));
+      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why, _)) {
+        add(new KeyChange(why, change.row().key(), new byte[0], change.version(), change.etag()));
         return true;
       }
       Optional<byte[]> value = view.get(EngineKeys.changedValue(change.version(), change.hash()));
@@ -199,7 +199,7 @@ final class ChangeReader {
         return; // a later row tells it
       }
       byte[] key = change.row().key();
-      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why)) {
+      if (change.row().change() instanceof ChangedRow.Removal(KeyChange.Type why, _)) {
         addAbsent(new KeyChange(why, key, new byte[0], absentAt));
       } else if (!StoredValue.isExpired(StoredValue.deadlineOf(stored.orElseThrow()), stampMillis)
           || locked.contains(key)) {

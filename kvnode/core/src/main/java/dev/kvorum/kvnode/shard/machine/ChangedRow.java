@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 
 /**
  * A row of the change index, little-endian: u8 type, u64 stamp; the rest is the key. Before the
- * key, a put with a reserved version (type 3) has that u64, and a renewal (type 4) its deadline.
- * The highest bit of the type says that the history has the value.
+ * key, a put or a deletion with a reserved version (types 3 and 5) has that u64, and a renewal
+ * (type 4) its deadline. The highest bit of the type says that the history has the value.
  *
  * @param stampMillis when it was changed
  */
@@ -26,8 +26,12 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
    */
   record Put(OptionalLong reserved, boolean hasValue) implements Change {}
 
-  /** The key was deleted, or has expired. */
-  record Removal(KeyChange.Type why) implements Change {}
+  /**
+   * The key was deleted, or has expired.
+   *
+   * @param reserved the version that a transaction has answered for the deletion
+   */
+  record Removal(KeyChange.Type why, OptionalLong reserved) implements Change {}
 
   /** The key has got another deadline, and keeps its value and version. */
   record Renewal(long deadlineMillis) implements Change {}
@@ -42,9 +46,8 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
   private int type() {
     return switch (change) {
       case Put(OptionalLong reserved, boolean hasValue) ->
-          (reserved.isPresent() ? KeyChange.RESERVED_PUT : KeyChange.Type.PUT.ordinal())
-              | (hasValue ? HAS_VALUE : 0);
-      case Removal(KeyChange.Type why) -> why.ordinal();
+          KeyChange.codeOf(KeyChange.Type.PUT, reserved) | (hasValue ? HAS_VALUE : 0);
+      case Removal(KeyChange.Type why, OptionalLong reserved) -> KeyChange.codeOf(why, reserved);
       case Renewal _ -> RENEWAL;
     };
   }
@@ -52,7 +55,7 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
   private OptionalLong number() {
     return switch (change) {
       case Put put -> put.reserved();
-      case Removal _ -> OptionalLong.empty();
+      case Removal removal -> removal.reserved();
       case Renewal(long deadlineMillis) -> OptionalLong.of(deadlineMillis);
     };
   }
@@ -62,15 +65,16 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
     ByteBuffer in = WireBuffer.in(bytes);
     byte type = (byte) (in.get() & ~HAS_VALUE);
     long stampMillis = in.getLong();
-    Change change =
-        switch (type) {
-          case RENEWAL -> new Renewal(in.getLong());
-          case KeyChange.RESERVED_PUT -> new Put(OptionalLong.of(in.getLong()), hasValue(bytes));
-          default ->
-              KeyChange.typeOf(type) == KeyChange.Type.PUT
-                  ? new Put(OptionalLong.empty(), hasValue(bytes))
-                  : new Removal(KeyChange.typeOf(type));
-        };
+    OptionalLong reserved =
+        KeyChange.isReserved(type) ? OptionalLong.of(in.getLong()) : OptionalLong.empty();
+    Change change;
+    if (type == RENEWAL) {
+      change = new Renewal(in.getLong());
+    } else if (KeyChange.typeOf(type) == KeyChange.Type.PUT) {
+      change = new Put(reserved, hasValue(bytes));
+    } else {
+      change = new Removal(KeyChange.typeOf(type), reserved);
+    }
     return new ChangedRow(
         change, stampMillis, Arrays.copyOfRange(bytes, in.position(), bytes.length));
   }

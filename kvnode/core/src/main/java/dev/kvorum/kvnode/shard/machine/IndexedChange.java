@@ -13,9 +13,13 @@ record IndexedChange(long version, int hash, ChangedRow row) {
         ChangedRow.decode(row.value()));
   }
 
-  /** The version of the value that was put; otherwise that of the row. */
+  /** The version that its write has answered. */
   long etag() {
-    return row.change() instanceof ChangedRow.Put put ? put.reserved().orElse(version) : version;
+    return switch (row.change()) {
+      case ChangedRow.Put put -> put.reserved().orElse(version);
+      case ChangedRow.Removal removal -> removal.reserved().orElse(version);
+      case ChangedRow.Renewal _ -> version;
+    };
   }
 
   /** Whether the key is as this change has left it. That holds for its last change at least. */

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  *
  * @param value of a put
  * @param ttlMillis counts from the commit; 0: for ever; empty: the key keeps its deadline
- * @param version that is reserved for a put
+ * @param version that is reserved for a put or a deletion
  */
 record LockedKey(byte[] key, Intent intent, byte[] value, OptionalLong ttlMillis, long version) {
   private static final byte[] NO_VALUE = {};
@@ -27,8 +27,8 @@ record LockedKey(byte[] key, Intent intent, byte[] value, OptionalLong ttlMillis
     return new LockedKey(key, Intent.READ, NO_VALUE, OptionalLong.empty(), 0);
   }
 
-  static LockedKey delete(byte[] key) {
-    return new LockedKey(key, Intent.DELETE, NO_VALUE, OptionalLong.empty(), 0);
+  static LockedKey delete(byte[] key, long version) {
+    return new LockedKey(key, Intent.DELETE, NO_VALUE, OptionalLong.empty(), version);
   }
 
   static LockedKey touch(byte[] key, long ttlMillis) {

@@ -30,7 +30,7 @@ record PreparedWrite(LockedKey lock, Outcome outcome) {
       case Command.Delete _ when live.isEmpty() ->
           new PreparedWrite(LockedKey.read(key), new Outcome.NothingToDelete());
       case Command.Delete _ ->
-          new PreparedWrite(LockedKey.delete(key), new Outcome.Deleted(version));
+          new PreparedWrite(LockedKey.delete(key, version), new Outcome.Deleted(version));
       case Command.Touch touch ->
           new PreparedWrite(
               LockedKey.touch(key, touch.ttlMillis()),

@@ -199,7 +199,12 @@ final class VersionedValues {
       }
       case DELETE -> {
         index(key, StoredValue.NEVER, stored, nowMillis, batch);
-        delete(key, KeyChange.Type.DELETE, nowMillis, batch);
+        // Only a watch of all changes shows the ETag of a deletion.
+        OptionalLong reserved =
+            changes.keeps(HistoryKeeps.VALUES)
+                ? OptionalLong.of(lock.version())
+                : OptionalLong.empty();
+        delete(key, new ChangedRow.Removal(KeyChange.Type.DELETE, reserved), nowMillis, batch);
       }
       case TOUCH ->
           setDeadline(
@@ -222,10 +227,14 @@ final class VersionedValues {
 
   /** Deletes a key and returns the version of the deletion. */
   long delete(byte[] key, KeyChange.Type why, long nowMillis, Batch batch) {
+    return delete(key, new ChangedRow.Removal(why, OptionalLong.empty()), nowMillis, batch);
+  }
+
+  private long delete(byte[] key, ChangedRow.Removal removal, long nowMillis, Batch batch) {
     byte[] engineKey = EngineKeys.data(key);
     batch.delete(engineKey);
     inBatch.put(ByteBuffer.wrap(engineKey), Optional.empty());
-    return changed(new ChangedRow(new ChangedRow.Removal(why), nowMillis, key), NO_VALUE, batch);
+    return changed(new ChangedRow(removal, nowMillis, key), NO_VALUE, batch);
   }
 
   /** Returns the version of the change. */

@@ -197,12 +197,11 @@ public final class ReplyCodec {
     WireBuffer out = begin(CHANGES).hashes(page.covered()).u64(page.version());
     out.u8(page.rest() == Rest.MORE ? 1 : 0).u32(page.changes().size());
     for (KeyChange change : page.changes()) {
-      boolean isReserved = change.etag() != change.version();
-      out.u8(isReserved ? KeyChange.RESERVED_PUT : change.type().ordinal());
+      OptionalLong reserved =
+          change.etag() == change.version() ? OptionalLong.empty() : OptionalLong.of(change.etag());
+      out.u8(KeyChange.codeOf(change.type(), reserved));
       out.bytes(change.key()).bytes(change.value()).u64(change.version());
-      if (isReserved) {
-        out.u64(change.etag());
-      }
+      reserved.ifPresent(out::u64);
     }
     return out.done();
   }
@@ -301,7 +300,7 @@ public final class ReplyCodec {
         key,
         value,
         version,
-        type == KeyChange.RESERVED_PUT ? in.getLong() : version);
+        KeyChange.isReserved(type) ? in.getLong() : version);
   }
 
   static NodeControl.SafeToStop safeToStop(byte[] reply) {

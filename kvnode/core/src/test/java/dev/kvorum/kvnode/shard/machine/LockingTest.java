@@ -187,6 +187,34 @@ class LockingTest {
   }
 
   @Test
+  void aWatchOfAllChangesHasTheEtagsOfThePreparedOutcomes() {
+    log.apply(put("gone", "x"));
+    log.apply(
+        new ShardCommand.Configure(
+            2, new ShardSettings(0, false, 0, 60_000, HistoryKeeps.VALUES, false)));
+    Prepare prepare = prepare(1, delete("gone"), put("new", "n"));
+    var prepared = (Outcome.Prepared) log.apply(prepare);
+    var decided =
+        (Outcome.Decided)
+            log.apply(decide(prepare, prepared, new Check(bytes("home"), new Condition.Absent())));
+    log.apply(finish(prepare, decided.tickets()));
+
+    var request =
+        new ChangesRequest(
+            List.of(new WatchPosition(HashRange.ALL, 2, 2)),
+            KeyRange.ALL,
+            WatchedChanges.ALL,
+            9,
+            999);
+    var page =
+        (ChangesResult.Page)
+            ((ShardChanges.Answered) machine.changes(request).orElseThrow()).result();
+    assertEquals(
+        new Outcome.Prepared(3, List.of(new Outcome.Deleted(4), new Outcome.Created(5))), prepared);
+    assertEquals(List.of(4L, 5L), page.changes().stream().map(KeyChange::etag).sorted().toList());
+  }
+
+  @Test
   void aLockedKeyLivesForAllReadersAndExpiresAfterwards() {
     log.apply(
         new ShardCommand.Configure(

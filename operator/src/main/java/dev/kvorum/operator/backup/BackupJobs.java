@@ -1,5 +1,6 @@
 package dev.kvorum.operator.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.model.JobPod;
@@ -74,6 +75,21 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
             .sorted(Comparator.comparing(Run::created).reversed())
             .toList(),
         cronJob.flatMap(found -> reader.missedRun(found, purpose)));
+  }
+
+  /** With the Jobs of increments that had no backup to follow, and have made one. */
+  public BackupJobs withBackupsOf(BackupJobs increments) {
+    Stream<Run> backups =
+        increments.runs.stream()
+            .filter(
+                run ->
+                    run.state() instanceof JobState.Complete(_, JsonNode result)
+                        && result.path("source").asText().equals("cut"));
+    return new BackupJobs(
+        Stream.concat(runs.stream(), backups)
+            .sorted(Comparator.comparing(Run::created).reversed())
+            .toList(),
+        missedRun);
   }
 
   Stream<JobState.Complete> completed() {

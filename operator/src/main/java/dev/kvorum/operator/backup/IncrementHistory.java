@@ -78,7 +78,10 @@ public record IncrementHistory(
 
   private @Nullable List<String> names(
       Optional<List<String>> news, Function<BackupStatus.Increments, List<String>> known) {
-    return news.or(() -> before.map(known)).filter(names -> !names.isEmpty()).orElse(null);
+    return news.or(() -> before.map(known))
+        .filter(names -> !names.isEmpty())
+        .map(names -> names.stream().sorted().toList())
+        .orElse(null);
   }
 
   /** The start of the first run after the last point, or since when there is no CronJob. */

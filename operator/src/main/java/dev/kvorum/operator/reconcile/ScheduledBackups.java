@@ -80,7 +80,6 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
     Optional<CronJob> found = cronJob(cluster, Purpose.BACKUP).read();
     BackupJobs jobs =
         BackupJobs.read(client, cluster, Purpose.BACKUP, found, BackupHistory.lastVerified(before));
-    BackupHistory history = new BackupHistory(before, found, jobs);
     Optional<IncrementHistory> increments =
         Purpose.INCREMENT.isIn(cluster.getSpec())
             ? Optional.of(
@@ -91,6 +90,9 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
                     cronJob(cluster, Purpose.INCREMENT).read(),
                     metadata.now()))
             : Optional.empty();
+    var history =
+        new BackupHistory(
+            before, found, increments.map(each -> jobs.withBackupsOf(each.jobs())).orElse(jobs));
     BackupStatus status = history.status(cluster.getSpec().backup().keep(), increments);
     increments.ifPresent(each -> warn(cluster, status.increments().leftOut(), each.wholeAgain()));
     if (!Objects.equals(before.lastVerifiedTime(), status.lastVerifiedTime())) {

@@ -60,6 +60,10 @@ class IncrementLiveTest {
               .startsWith("Warning: increments lack the keyspaces carts"));
       backups.await("NoBackupYet");
 
+      backups.start("full", increments);
+      backups.end("full", 0, "{\"id\":\"20261229T140300Z-5f0c\",\"source\":\"cut\"}");
+      assertTrue(backups.await("Verified").contains("20261229T140300Z-5f0c"));
+
       cluster.patchSpec("{\"backup\":{\"incrementSchedule\":null}}");
       backups.until(
           "CronJob and status are gone",

@@ -12,8 +12,15 @@ import java.util.function.UnaryOperator;
  * One keyspace at one point, with the points that it builds on.
  *
  * @param links the newest first; the last has all keys. A full backup is its only link
+ * @param rows too many until a chain with increments is {@link #checked}: they repeat keys, and
+ *     delete some
  */
-record KeyspaceChain(String keyspace, List<RestorePoint> links) {
+record KeyspaceChain(String keyspace, List<RestorePoint> links, long rows) {
+  /** Of a point that has all keys. */
+  KeyspaceChain(String keyspace, RestorePoint whole) {
+    this(keyspace, List.of(whole), whole.manifest().contents(keyspace).rows());
+  }
+
   /** Fails unless all links have their manifest, and are of the same keyspace (safety rule H6). */
   static KeyspaceChain of(RestorePoint newest, String keyspace, ManifestCache manifests)
       throws IOException, DamagedBackupException {
@@ -30,7 +37,8 @@ record KeyspaceChain(String keyspace, List<RestorePoint> links) {
       links.add(parent);
       last = parent.manifest().contents(keyspace);
     }
-    return new KeyspaceChain(keyspace, links);
+    return new KeyspaceChain(
+        keyspace, links, last.rows() + newest.manifest().contents(keyspace).chain().rows());
   }
 
   private static boolean isParent(Manifest.Contents parent, Manifest.Contents child) {
@@ -47,14 +55,20 @@ record KeyspaceChain(String keyspace, List<RestorePoint> links) {
     return manifest().contents(keyspace);
   }
 
-  /** Too many if there are increments: they repeat keys, and delete some. */
-  long rows() {
-    return contents().chain().rows() + links.getLast().manifest().contents(keyspace).rows();
+  boolean hasIncrements() {
+    return links.size() > 1;
+  }
+
+  /** Reads all files of the chain, and counts its keys. */
+  KeyspaceChain checked(PrintStream err) throws IOException, DamagedBackupException {
+    var progress = new RowProgress(err, keyspace + ": checked");
+    read(rows -> progress.add(rows.size()), err);
+    return new KeyspaceChain(keyspace, links, progress.rows());
   }
 
   /** Gives each key of the newest point once. Only those of a single link come in key order. */
   void read(BackupReader.RowSink sink, PrintStream err) throws IOException, DamagedBackupException {
-    if (links.size() == 1) {
+    if (!hasIncrements()) {
       new BackupReader(links.getFirst().folder(), err).read(contents(), sink);
       return;
     }

@@ -95,7 +95,7 @@ record RestorePlan(List<KeyspaceChain> sources, List<Part> parts, List<HashRange
     return sources.stream().map(source -> source.manifest().id()).toList();
   }
 
-  /** Too many where salvaged disks have the same shards, and with increments. */
+  /** Too many where salvaged disks have the same shards. */
   long rows() {
     return needed().stream().mapToLong(KeyspaceChain::rows).sum();
   }

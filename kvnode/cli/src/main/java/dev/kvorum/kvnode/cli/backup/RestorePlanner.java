@@ -84,16 +84,22 @@ record RestorePlanner(
   private List<RestorePlan> ofPoints(RestorePoints points, Consumer<String> leftOut)
       throws IOException, DamagedBackupException {
     if (choice.keyspace().isPresent()) {
-      return List.of(RestorePlan.of(List.of(points.requireChainOf(choice.keyspace().get()))));
+      return List.of(planOf(points.requireChainOf(choice.keyspace().get())));
     }
     List<RestorePlan> plans = new ArrayList<>();
     for (String name : points.keyspaceNames()) {
-      points
-          .chainOf(name)
-          .ifPresentOrElse(
-              chain -> plans.add(RestorePlan.of(List.of(chain))), () -> leftOut.accept(name));
+      Optional<KeyspaceChain> chain = points.chainOf(name);
+      if (chain.isPresent()) {
+        plans.add(planOf(chain.get()));
+      } else {
+        leftOut.accept(name);
+      }
     }
     return plans;
+  }
+
+  private RestorePlan planOf(KeyspaceChain chain) throws IOException, DamagedBackupException {
+    return RestorePlan.of(List.of(chain.hasIncrements() ? chain.checked(err) : chain));
   }
 
   private List<RestorePlan> ofBackups(List<BackupFolder> folders)
@@ -141,7 +147,7 @@ record RestorePlanner(
         RestorePlan.of(
             backups.stream()
                 .filter(backup -> !isAll() || backup.has(name))
-                .map(backup -> new KeyspaceChain(name, List.of(backup)))
+                .map(backup -> new KeyspaceChain(name, backup))
                 .toList());
     plan.describeSalvage().forEach(err::println);
     compareWithNewestCut(plan);

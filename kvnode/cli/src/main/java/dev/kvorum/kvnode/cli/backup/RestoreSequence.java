@@ -119,9 +119,10 @@ record RestoreSequence(
   }
 
   private void verify(RestorePlan plan) throws IOException, DamagedBackupException {
-    var progress = new RowProgress(err, plan.keyspace().name() + ": checked");
     for (KeyspaceChain source : plan.needed()) {
-      source.read(rows -> progress.add(rows.size()), err);
+      if (!source.hasIncrements()) { // the others were read to count their keys
+        var _ = source.checked(err);
+      }
     }
   }
 

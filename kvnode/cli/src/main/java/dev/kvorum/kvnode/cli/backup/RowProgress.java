@@ -29,4 +29,8 @@ final class RowProgress {
       err.println(step + " " + BackupSummary.rows(rows));
     }
   }
+
+  long rows() {
+    return rows;
+  }
 }

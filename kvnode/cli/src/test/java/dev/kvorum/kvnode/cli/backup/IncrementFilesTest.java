@@ -47,6 +47,7 @@ class IncrementFilesTest {
     assertEquals(List.of("a=2", "c=1", "d=1"), rows(points.get(1).id()));
     assertEquals(List.of("b=2", "c=1", "d=1"), rows("latest"));
     assertEquals(1, repository.backups().size());
+    assertEquals(3, chain("latest").checked(FixedCut.SILENT).rows());
   }
 
   /** Record a new one with {@code -Dgolden.record=true} only for a new format. */

@@ -107,7 +107,7 @@ class RestorePlanTest {
             List.of(contents),
             List.of(),
             true);
-    return new KeyspaceChain("default", List.of(new RestorePoint(null, manifest)));
+    return new KeyspaceChain("default", new RestorePoint(null, manifest));
   }
 
   private static List<String> parts(KeyspaceChain... disks) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -19,6 +20,9 @@ import java.util.Set;
 final class ShardReaders {
   /** Between two requests: a page may have the changes of many writes. */
   private static final long PAUSE_NANOS = Duration.ofMillis(25).toNanos();
+
+  /** The same for all changes, which have few consumers, and of which a pause saves none. */
+  private static final long PAUSE_OF_ALL_NANOS = Duration.ofMillis(5).toNanos();
 
   private final WatchedKeyspace keyspace;
   private final ChangeFeed feed;
@@ -138,7 +142,8 @@ final class ShardReaders {
           feed.publish(assignment, page);
         }
         expectsLargePage = page.rest() == ShardScan.Rest.MORE;
-        return expectsLargePage ? 0 : PAUSE_NANOS;
+        long pause = keyspace.changes() == WatchedChanges.ALL ? PAUSE_OF_ALL_NANOS : PAUSE_NANOS;
+        return expectsLargePage ? 0 : pause;
       }
       FeedEnd.of(result, range).ifPresent(why -> feed.endIfCurrent(assignment, why));
       expectsLargePage =

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -100,24 +102,27 @@ final class ChangeIndex {
     return settings.keeps(wanted);
   }
 
-  /** How many versions a change with so many bytes of key and value takes. */
-  int versionsFor(int bytes) {
-    return keeps(HistoryKeeps.VALUES) ? Math.max(1, Math.ceilDiv(bytes, BYTES_PER_VERSION)) : 1;
+  /** How many versions a change takes. */
+  int versionsFor(ChangedRow row) {
+    return keeps(HistoryKeeps.VALUES)
+        ? Math.max(1, Math.ceilDiv(row.bytes(), BYTES_PER_VERSION))
+        : 1;
   }
 
-  /**
-   * Adds a row if changes are kept.
-   *
-   * @param value of a put; otherwise not used
-   */
-  void add(ChangedRow row, byte[] value, long version, Batch batch) {
+  /** The change for a put, with its value if that is kept. */
+  ChangedRow.Put putOf(byte[] value, OptionalLong reserved) {
+    return new ChangedRow.Put(
+        reserved, keeps(HistoryKeeps.VALUES) ? Optional.of(value) : Optional.empty());
+  }
+
+  /** Adds a row if changes are kept. */
+  void add(ChangedRow row, long version, Batch batch) {
     if (!keeps(HistoryKeeps.KEYS)) {
       return;
     }
     var change = new IndexedChange(version, PartitionKey.hash(row.key()), row);
-    if (row.change() instanceof ChangedRow.Put put && put.hasValue()) {
-      batch.put(EngineKeys.changedValue(version, change.hash()), value);
-    }
+    row.largeValue()
+        .ifPresent(value -> batch.put(EngineKeys.changedValue(version, change.hash()), value));
     long nowMillis = row.stampMillis();
     if (nowMillis < oldestStampMillis) {
       oldestStampMillis = nowMillis;
@@ -210,7 +215,7 @@ final class ChangeIndex {
           break;
         }
         batch.delete(row.key());
-        if (ChangedRow.hasValue(row.value())) {
+        if (ChangedRow.hasValueRow(row.value())) {
           batch.delete(EngineKeys.changedValue(changed, hash));
         }
         removed++;

@@ -189,7 +189,10 @@ final class ChangeReader {
         add(new KeyChange(why, change.row().key(), new byte[0], change.version(), change.etag()));
         return true;
       }
-      Optional<byte[]> value = view.get(EngineKeys.changedValue(change.version(), change.hash()));
+      Optional<byte[]> value =
+          ((ChangedRow.Put) change.row().change())
+              .value()
+              .or(() -> view.get(EngineKeys.changedValue(change.version(), change.hash())));
       value.ifPresent(found -> addPut(change, found));
       return value.isPresent();
     }

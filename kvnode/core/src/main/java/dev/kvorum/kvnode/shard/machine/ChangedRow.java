@@ -3,28 +3,38 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
  * A row of the change index, little-endian: u8 type, u64 stamp; the rest is the key. Before the
  * key, a put or a deletion with a reserved version (types 3 and 5) has that u64, and a renewal
- * (type 4) its deadline. The highest bit of the type says that the history has the value.
+ * (type 4) its deadline. Then a small value may follow, after its u32 length.
  *
  * @param stampMillis when it was changed
  */
 record ChangedRow(Change change, long stampMillis, byte[] key) {
+  /**
+   * A larger value has a row of its own, {@link EngineKeys#changedValue}, which is deleted unread.
+   */
+  private static final int VALUE_BYTES_MAX = 256;
+
   private static final int HEADER_BYTES = 1 + Long.BYTES;
   private static final byte RENEWAL = 4;
-  private static final int HAS_VALUE = 0x80;
+
+  /** Bits of the type. */
+  private static final int HAS_VALUE = 0x40;
+
+  private static final int HAS_VALUE_ROW = 0x80;
 
   /** What has happened to the key. */
   sealed interface Change {}
 
   /**
    * @param reserved the version of the value, if a transaction has taken it before that of the row
-   * @param hasValue whether the history has the value, in {@link EngineKeys#changedValue}
+   * @param value if the history keeps it; a row that is decoded has only a small one
    */
-  record Put(OptionalLong reserved, boolean hasValue) implements Change {}
+  record Put(OptionalLong reserved, Optional<byte[]> value) implements Change {}
 
   /**
    * The key was deleted, or has expired.
@@ -36,17 +46,39 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
   /** The key has got another deadline, and keeps its value and version. */
   record Renewal(long deadlineMillis) implements Change {}
 
+  /** The value that needs a row of its own. */
+  Optional<byte[]> largeValue() {
+    return value().filter(value -> value.length > VALUE_BYTES_MAX);
+  }
+
+  /** Of key and value. */
+  int bytes() {
+    return key.length + value().map(value -> value.length).orElse(0);
+  }
+
+  private Optional<byte[]> value() {
+    return change instanceof Put put ? put.value() : Optional.empty();
+  }
+
   byte[] encode() {
-    var out = new WireBuffer(HEADER_BYTES + (number().isPresent() ? Long.BYTES : 0) + key.length);
-    out.u8(type()).u64(stampMillis);
-    number().ifPresent(out::u64);
+    OptionalLong number = number();
+    Optional<byte[]> small = value().filter(value -> value.length <= VALUE_BYTES_MAX);
+    var out =
+        new WireBuffer(
+            HEADER_BYTES
+                + (number.isPresent() ? Long.BYTES : 0)
+                + (small.isPresent() ? Integer.BYTES + small.get().length : 0)
+                + key.length);
+    out.u8(type() | (small.isPresent() ? HAS_VALUE : value().isPresent() ? HAS_VALUE_ROW : 0))
+        .u64(stampMillis);
+    number.ifPresent(out::u64);
+    small.ifPresent(out::bytes);
     return out.raw(key).done();
   }
 
   private int type() {
     return switch (change) {
-      case Put(OptionalLong reserved, boolean hasValue) ->
-          KeyChange.codeOf(KeyChange.Type.PUT, reserved) | (hasValue ? HAS_VALUE : 0);
+      case Put put -> KeyChange.codeOf(KeyChange.Type.PUT, put.reserved());
       case Removal(KeyChange.Type why, OptionalLong reserved) -> KeyChange.codeOf(why, reserved);
       case Renewal _ -> RENEWAL;
     };
@@ -63,7 +95,7 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
   /** Throws {@link IllegalArgumentException} for a type that this build does not know. */
   static ChangedRow decode(byte[] bytes) {
     ByteBuffer in = WireBuffer.in(bytes);
-    byte type = (byte) (in.get() & ~HAS_VALUE);
+    byte type = (byte) (in.get() & ~(HAS_VALUE | HAS_VALUE_ROW));
     long stampMillis = in.getLong();
     OptionalLong reserved =
         KeyChange.isReserved(type) ? OptionalLong.of(in.getLong()) : OptionalLong.empty();
@@ -71,7 +103,10 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
     if (type == RENEWAL) {
       change = new Renewal(in.getLong());
     } else if (KeyChange.typeOf(type) == KeyChange.Type.PUT) {
-      change = new Put(reserved, hasValue(bytes));
+      change =
+          new Put(
+              reserved,
+              (bytes[0] & HAS_VALUE) == 0 ? Optional.empty() : Optional.of(WireBuffer.bytes(in)));
     } else {
       change = new Removal(KeyChange.typeOf(type), reserved);
     }
@@ -84,7 +119,7 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
     return WireBuffer.in(bytes).getLong(1);
   }
 
-  static boolean hasValue(byte[] bytes) {
-    return (bytes[0] & HAS_VALUE) != 0;
+  static boolean hasValueRow(byte[] bytes) {
+    return (bytes[0] & HAS_VALUE_ROW) != 0;
   }
 }

@@ -26,8 +26,6 @@ import java.util.function.LongSupplier;
  */
 final class VersionedValues {
 
-  private static final byte[] NO_VALUE = {};
-
   private final Engine engine;
   private final ChangeIndex changes;
   private final LockTable locks;
@@ -188,13 +186,10 @@ final class VersionedValues {
       case PUT -> {
         long deadline = lock.deadline(stored, nowMillis);
         long indexed = index(key, deadline, stored, nowMillis, batch);
-        var put =
-            new ChangedRow.Put(OptionalLong.of(lock.version()), changes.keeps(HistoryKeeps.VALUES));
-        changes.add(
-            new ChangedRow(put, nowMillis, key),
-            lock.value(),
-            versionOfChange(key, lock.value()),
-            batch);
+        var row =
+            new ChangedRow(
+                changes.putOf(lock.value(), OptionalLong.of(lock.version())), nowMillis, key);
+        changes.add(row, versionOf(row), batch);
         write(key, new StoredValue(lock.version(), deadline, indexed, lock.value()), batch);
       }
       case DELETE -> {
@@ -219,7 +214,7 @@ final class VersionedValues {
     boolean staysPermanent =
         deadline == StoredValue.NEVER && StoredValue.deadlineOf(live) == deadline;
     if (changes.keeps(HistoryKeeps.RENEWALS) && !staysPermanent) {
-      changed(new ChangedRow(new ChangedRow.Renewal(deadline), nowMillis, key), NO_VALUE, batch);
+      changed(new ChangedRow(new ChangedRow.Renewal(deadline), nowMillis, key), batch);
     }
     StoredValue before = StoredValue.decode(live);
     write(key, new StoredValue(before.version(), deadline, indexed, before.value()), batch);
@@ -234,18 +229,18 @@ final class VersionedValues {
     byte[] engineKey = EngineKeys.data(key);
     batch.delete(engineKey);
     inBatch.put(ByteBuffer.wrap(engineKey), Optional.empty());
-    return changed(new ChangedRow(removal, nowMillis, key), NO_VALUE, batch);
+    return changed(new ChangedRow(removal, nowMillis, key), batch);
   }
 
   /** Returns the version of the change. */
-  private long changed(ChangedRow row, byte[] value, Batch batch) {
-    long version = versionOfChange(row.key(), value);
-    changes.add(row, value, version, batch);
+  private long changed(ChangedRow row, Batch batch) {
+    long version = versionOf(row);
+    changes.add(row, version, batch);
     return version;
   }
 
-  private long versionOfChange(byte[] key, byte[] value) {
-    int count = changes.versionsFor(key.length + value.length);
+  private long versionOf(ChangedRow row) {
+    int count = changes.versionsFor(row);
     return reserveVersions(count) + count - 1;
   }
 
@@ -305,8 +300,8 @@ final class VersionedValues {
   /** Returns the version. */
   private long put(
       byte[] key, byte[] value, long deadline, long indexed, long nowMillis, Batch batch) {
-    var put = new ChangedRow.Put(OptionalLong.empty(), changes.keeps(HistoryKeeps.VALUES));
-    long version = changed(new ChangedRow(put, nowMillis, key), value, batch);
+    long version =
+        changed(new ChangedRow(changes.putOf(value, OptionalLong.empty()), nowMillis, key), batch);
     write(key, new StoredValue(version, deadline, indexed, value), batch);
     return version;
   }

@@ -11,8 +11,7 @@ final class BrokenLocks {
     return tickets.byHash().containsKey(hash);
   }
 
-  static void addUnderReserved(
-      ChangeIndex index, ChangedRow row, byte[] value, long version, Batch batch) {
-    index.add(row, value, new IndexedChange(version, 0, row).etag(), batch);
+  static void addUnderReserved(ChangeIndex index, ChangedRow row, long version, Batch batch) {
+    index.add(row, new IndexedChange(version, 0, row).etag(), batch);
   }
 }

@@ -279,21 +279,24 @@ class ChangesTest {
     var batch = new Batch(engine.appliedIndex());
     index.add(
         new ChangedRow(
-            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("first")),
-        new byte[0],
+            new ChangedRow.Put(OptionalLong.empty(), Optional.empty()),
+            log.nowMillis(),
+            bytes("first")),
         2,
         batch);
     index.add(
         new ChangedRow(
-            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("second")),
-        new byte[0],
+            new ChangedRow.Put(OptionalLong.empty(), Optional.empty()),
+            log.nowMillis(),
+            bytes("second")),
         4,
         batch);
     assertEquals(log.nowMillis() + HISTORY + HISTORY / 10, index.dueMillis());
     index.add(
         new ChangedRow(
-            new ChangedRow.Put(OptionalLong.empty(), false), log.nowMillis(), bytes("x")),
-        new byte[0],
+            new ChangedRow.Put(OptionalLong.empty(), Optional.empty()),
+            log.nowMillis(),
+            bytes("x")),
         2 * many,
         batch);
     assertEquals(log.nowMillis(), index.dueMillis());

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A history with renewals or values: watches of all changes, and the rows of increments. */
 class FullHistoryTest {
@@ -42,6 +44,18 @@ class FullHistoryTest {
         List.of("PUT a=1 2", "PUT a=3 3", "DELETE a= 5", "PUT a= 6", "EXPIRE a= 7"),
         changes(from, WatchedChanges.ALL));
     assertEquals(List.of("EXPIRE a= 7"), changes(from, WatchedChanges.LATEST));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {256, 257})
+  void onlyALargeValueHasARowOfItsOwn(int bytes) {
+    long from = keep(HistoryKeeps.VALUES);
+    log.applyAll(put("a", "v".repeat(bytes)), delete("a"));
+
+    assertEquals(
+        List.of("PUT a=" + "v".repeat(bytes) + " 3", "DELETE a= 4"),
+        changes(from, WatchedChanges.ALL));
+    assertEquals(bytes - 256, valuesInHistory());
   }
 
   @Test

@@ -23,7 +23,7 @@ class PeerRequestKindTest {
             3,
             "8a 8b 8c a5 a6 a7",
             4,
-            "93 94 95 96 97"),
+            "93 94 95 96 97 98 99"),
         Stream.of(PeerRequestKind.values())
             .sorted(Comparator.comparing(PeerRequestKind::code))
             .collect(

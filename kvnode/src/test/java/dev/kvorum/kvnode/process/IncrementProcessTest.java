@@ -177,6 +177,24 @@ class IncrementProcessTest {
     kv("backup verify latest" + in());
   }
 
+  /** The number of rows then depends on the size of the pages. */
+  @Test
+  void aKeyThatIsDeletedInManyPagesLeavesTheChainWhole() throws Exception {
+    start(1);
+    kv("keyspaces set default --shards 1 --history 1h --history-keeps renewals");
+    create("");
+    try (Kvorum client = client()) {
+      for (int i = 0; i < 20; i++) {
+        client.keyspace("default").put("lock", "held");
+        client.keyspace("default").delete("lock");
+        client.keyspace("default").put("large" + i, "v".repeat(100_000));
+      }
+    }
+    create(" --incremental");
+
+    assertEquals(20, kv("backup cat latest" + in()).lines().count());
+  }
+
   @Test
   void anIncrementRunsBesideABackupAndLeavesAnotherIncrementAlone() throws Exception {
     start(1);

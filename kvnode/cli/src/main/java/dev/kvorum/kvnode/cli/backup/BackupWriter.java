@@ -22,7 +22,7 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
    * After a failure it deletes what it has written, as the target may be full.
    *
    * @param kind a {@link Manifest#source}
-   * @param chains of the keyspaces whose rows are changes, by name
+   * @param chains of the keyspaces whose rows are changes, by name; without these rows
    */
   Manifest write(CutSource source, String kind, String version, Map<String, Manifest.Chain> chains)
       throws IOException {
@@ -75,7 +75,8 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
         keyspace.isLeaderless()
             ? keyspace.with(List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion)))
             : keyspace;
-    return new Manifest.Contents(written, rows.sum().rows(), rows.sum().hex(), parts, chain);
+    return new Manifest.Contents(
+        written, rows.sum().rows(), rows.sum().hex(), parts, chain.plus(rows.sum().rows()));
   }
 
   private void deleteUnfinished() {

@@ -150,7 +150,10 @@ final class ClusterCut implements CutSource {
         shard);
   }
 
-  /** The number of these rows; empty if the shard's history lacks some. No row leaves its node. */
+  /**
+   * The number of these rows, to which smaller pages may add repeats; empty if the shard's history
+   * lacks some. No row leaves its node.
+   */
   OptionalLong countChanges(CutShard shard, WatchCursor after) {
     var page = new RowPage(List.of(), RowChecksum.ZERO, true);
     try {

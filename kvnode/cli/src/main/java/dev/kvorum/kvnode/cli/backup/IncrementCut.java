@@ -55,12 +55,14 @@ final class IncrementCut implements CutSource {
         return Optional.of("its increments would have over " + BackupSummary.rows(CHAIN_ROWS_MAX));
       }
     }
-    chains.put(keyspace.name(), new Manifest.Chain(id, before.chain().length() + 1, rows, earlier));
+    chains.put(
+        keyspace.name(),
+        new Manifest.Chain(id, before.chain().length() + 1, before.chain().rows(), earlier));
     keyspace.shards().forEach(shard -> cursors.put(shard, after));
     return Optional.empty();
   }
 
-  /** Of the keyspaces that follow a point, by name. */
+  /** Of the keyspaces that follow a point, by name; without the rows of this cut. */
   Map<String, Manifest.Chain> chains() {
     return chains;
   }

@@ -112,6 +112,11 @@ record Manifest(
     boolean isWhole() {
       return parent.isEmpty();
     }
+
+    /** With the rows of its own increment, which are known once they are written. */
+    Chain plus(long written) {
+      return isWhole() ? this : new Chain(parent, length, rows + written, earlier);
+    }
   }
 
   /**

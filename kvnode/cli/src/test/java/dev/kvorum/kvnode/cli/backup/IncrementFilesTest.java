@@ -106,7 +106,7 @@ class IncrementFilesTest {
   @Test
   void aRunThatEndsAtAnyWriteLeavesThePointBefore() throws Exception {
     writeChain();
-    var chain = new Manifest.Chain(points.getLast().id(), 3, 7, 2);
+    var chain = new Manifest.Chain(points.getLast().id(), 3, 6, 2);
     for (int writes = 0; writes < 3; writes++) {
       target.changesLeft = writes;
       assertThrows(IOException.class, () -> increment(3, chain, row("e", "1")));
@@ -214,14 +214,14 @@ class IncrementFilesTest {
     points.add(
         increment(
             1,
-            new Manifest.Chain(points.get(0).id(), 1, 3, 0),
+            new Manifest.Chain(points.get(0).id(), 1, 0, 0),
             row("d", "1"),
             row("a", "2"),
             deletion("b")));
     points.add(
         increment(
             2,
-            new Manifest.Chain(points.get(1).id(), 2, 6, 0),
+            new Manifest.Chain(points.get(1).id(), 2, 3, 0),
             deletion("a"),
             row("b", "2"),
             row("b", "2")));

@@ -93,16 +93,17 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
                     new CutRefusedException(
                         CutRefusedException.Reason.NO_SUCH_KEYSPACE,
                         KeyspaceValidation.unknown(state, name).why()));
+    if (keyspace.isLeaderless() && modes == Modes.INCREMENTAL) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.LEADERLESS,
+          "keyspace %s is leaderless, and has no increments: make a full backup of it"
+              .formatted(name));
+    }
     if (lacksRenewals(keyspace, modes)) {
       throw new CutRefusedException(
-          keyspace.isLeaderless()
-              ? CutRefusedException.Reason.LEADERLESS
-              : CutRefusedException.Reason.NO_RENEWALS,
-          keyspace.isLeaderless()
-              ? "keyspace %s is leaderless, and has no increments: make a full backup of it"
-                  .formatted(name)
-              : "increments need a history with renewals: 'kv keyspaces set %s --history 1h --history-keeps renewals' turns it on"
-                  .formatted(name));
+          CutRefusedException.Reason.NO_RENEWALS,
+          "increments need a history with renewals: 'kv keyspaces set %s --history 1h --history-keeps renewals' turns it on"
+              .formatted(name));
     }
     if (keyspace.isLeaderless() && modes == Modes.RAFT) {
       throw new CutRefusedException(

@@ -90,6 +90,8 @@ class BackupsOverHttpTest {
     assertAnswer(200, "", changes, "");
     assertEquals(positions, servers.cluster.backups.pageRequests.getFirst().after());
     assertAnswer(400, "after takes the cursor", changes + "x", "");
+    String foreign = ROWS + "&page=0&after=" + new WatchCursor(5, positions).text();
+    assertAnswer(400, "another keyspace", foreign, "");
     servers.cluster.backups.page = new CutReply.HistoryGone();
     assertAnswer(410, "history-gone", changes, "");
   }

@@ -24,6 +24,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.watch.WatchCursor;
@@ -124,14 +125,15 @@ final class CutService {
   }
 
   private Answer<byte[]> rows(long cut, QueryParameters query) {
+    long shard = number(query, "shard");
     var page =
         new CutRequest.ReadPage(
             cut,
-            number(query, "shard"),
+            shard,
             Math.clamp(number(query, "page"), -1, Integer.MAX_VALUE),
             bytesMax(query),
             query.flag("sum-only"),
-            query.text("after").map(CutService::positions).orElse(List.of()));
+            query.text("after").map(cursor -> positions(cursor, shard)).orElse(List.of()));
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
     if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
@@ -144,10 +146,20 @@ final class CutService {
     }
   }
 
-  private static List<WatchPosition> positions(String cursor) {
-    return WatchCursor.parse(cursor)
-        .orElseThrow(() -> QueryParameters.bad("after", "takes the cursor of a watch."))
-        .positions();
+  /** The view of a shard doesn't know its keyspace, so the map is asked. */
+  private List<WatchPosition> positions(String text, long shard) {
+    WatchCursor cursor =
+        WatchCursor.parse(text)
+            .orElseThrow(() -> QueryParameters.bad("after", "takes the cursor of a watch."));
+    ClusterState state = ClusterService.member(cluster.state());
+    if (state
+        .shard(shard)
+        .flatMap(found -> state.keyspace(found.keyspace()))
+        .filter(keyspace -> keyspace.id() != cursor.keyspace())
+        .isPresent()) {
+      throw QueryParameters.bad("after", "has the cursor of another keyspace than the shard's.");
+    }
+    return cursor.positions();
   }
 
   private Answer<byte[]> read(long node, CutRequest.ReadPage page) {

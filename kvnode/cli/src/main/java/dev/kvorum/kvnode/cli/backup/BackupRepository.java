@@ -145,9 +145,17 @@ final class BackupRepository implements AutoCloseable {
     return points;
   }
 
-  /** The folders of a cluster's increments, also unfinished ones and those whose backup is gone. */
-  List<BackupFolder> incrementFolders(String cluster) throws IOException {
-    return folders(target.list(incrementsFolder(cluster)), _ -> true);
+  /** The folder of an increment, and whether it has a manifest. */
+  record ListedIncrement(BackupFolder folder, boolean isFinished) {}
+
+  /** All of a cluster, also unfinished ones and those whose backup is gone. */
+  List<ListedIncrement> allIncrementsOf(String cluster) throws IOException {
+    Set<String> paths = Set.copyOf(target.list(incrementsFolder(cluster)));
+    return folders(paths, _ -> true).stream()
+        .map(
+            each ->
+                new ListedIncrement(each, paths.contains(each.name().path(BackupFolder.MANIFEST))))
+        .toList();
   }
 
   private static String incrementsFolder(String cluster) {

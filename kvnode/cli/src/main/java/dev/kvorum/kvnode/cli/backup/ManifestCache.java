@@ -11,7 +11,7 @@ final class ManifestCache {
   RestorePoint open(BackupFolder folder) throws IOException, DamagedBackupException {
     RestorePoint point = read.get(folder.name());
     if (point == null) {
-      point = new RestorePoint(folder, folder.readManifest().manifest());
+      point = RestorePoint.open(folder);
       read.put(folder.name(), point);
     }
     return point;

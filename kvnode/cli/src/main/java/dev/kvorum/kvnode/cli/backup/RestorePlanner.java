@@ -128,7 +128,7 @@ record RestorePlanner(
   }
 
   private RestorePoint open(BackupFolder backup) throws IOException, DamagedBackupException {
-    var point = new RestorePoint(backup, backup.readManifest().manifest());
+    RestorePoint point = RestorePoint.open(backup);
     Manifest manifest = point.manifest();
     err.println(
         "%s, and has %s%s"

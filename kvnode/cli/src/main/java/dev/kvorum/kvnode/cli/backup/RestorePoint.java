@@ -1,7 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import java.io.IOException;
+
 /** A backup or an increment whose manifest is read. */
 record RestorePoint(BackupFolder folder, Manifest manifest) {
+  static RestorePoint open(BackupFolder folder) throws IOException, DamagedBackupException {
+    return new RestorePoint(folder, folder.readManifest().manifest());
+  }
+
   boolean has(String keyspace) {
     return manifest.keyspaceNames().contains(keyspace);
   }

@@ -61,17 +61,18 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
    * first: otherwise those of a backup that is new meanwhile would go.
    */
   private void deleteIncrements(String cluster, Instant abandoned) throws IOException {
-    List<BackupFolder> increments = repository.incrementFolders(cluster);
-    Set<BackupName> finished =
-        repository.pointsOf(cluster).stream().map(BackupFolder::name).collect(Collectors.toSet());
-    Set<String> backups = new HashSet<>();
-    finished.forEach(point -> backups.add(point.base()));
+    List<BackupRepository.ListedIncrement> increments = repository.allIncrementsOf(cluster);
+    Set<String> backups =
+        repository.backupsOf(cluster).stream()
+            .map(each -> each.name().id())
+            .collect(Collectors.toSet());
     List<String> unmounted = repository.brokenLinks();
     int deleted = 0;
-    for (BackupFolder increment : increments.reversed()) {
+    for (BackupRepository.ListedIncrement listed : increments.reversed()) {
+      BackupFolder increment = listed.folder();
       BackupName name = increment.name();
       boolean isUseless =
-          !backups.contains(name.base()) || !finished.contains(name) && name.isBefore(abandoned);
+          !backups.contains(name.base()) || !listed.isFinished() && name.isBefore(abandoned);
       if (isUseless
           && !unmounted.contains(cluster + "/" + name.base())
           && increment.linkedFile().isEmpty()) {

@@ -117,7 +117,7 @@ class IncrementFilesTest {
     new Retention(repository, 2, FixedCut.SILENT).apply(cut(25 * 60, List.of()).backUp(repository));
     assertEquals(
         repository.incrementsOf(repository.backups().getFirst().name()).size(),
-        repository.incrementFolders(FixedCut.CLUSTER).size());
+        repository.allIncrementsOf(FixedCut.CLUSTER).size());
   }
 
   @Test

@@ -2,12 +2,14 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.RestoreRun;
@@ -104,7 +106,7 @@ final class BackupRestore implements Callable<Integer> {
         report.completedEarlier(completed.get(), ids);
         return ExitCode.OK.number();
       }
-      var sequence = new RestoreSequence(admin, options, recorder, commandEnvironment.err());
+
       return location.use(
           commandEnvironment,
           repository -> {
@@ -114,9 +116,36 @@ final class BackupRestore implements Callable<Integer> {
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
+            var sequence =
+                new RestoreSequence(
+                    admin, options, recorder, featureLevel(admin, plans), commandEnvironment.err());
             restore(plans, sequence, report);
           });
     }
+  }
+
+  /** Asks the cluster only if the answer matters, and then says what it can't restore. */
+  private int featureLevel(BackupClient admin, List<RestorePlan> plans) {
+    List<String> withRenewals =
+        plans.stream()
+            .map(RestorePlan::keyspace)
+            .filter(CutKeyspace::keepsRenewals)
+            .map(saved -> options.name(saved.name()))
+            .toList();
+    int level =
+        withRenewals.isEmpty()
+            ? FeatureLevel.FULL_HISTORIES
+            : admin.read(AdminRoutes.UPGRADE.of()).level();
+    if (level < FeatureLevel.FULL_HISTORIES) {
+      commandEnvironment
+          .err()
+          .println(
+              "the history of %s will keep only keys: set --history-keeps again once the upgrade to %s is finished"
+                  .formatted(
+                      String.join(", ", withRenewals),
+                      FeatureLevel.release(FeatureLevel.FULL_HISTORIES)));
+    }
+    return level;
   }
 
   private RestorePlanner planner(BackupRepository repository) {

@@ -6,6 +6,7 @@ import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,10 +105,10 @@ final class RestoreOptions {
   }
 
   /** Without conditions: it takes a free name, or with {@code --replace} that of any keyspace. */
-  Restore.Destination plain(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
+  Restore.Destination plain(CutKeyspace saved, Optional<KeyspaceInfo> holder, int featureLevel) {
     return new Restore.Destination(
         name(saved.name()),
-        settings(saved, Optional.empty()),
+        settings(saved, Optional.empty(), featureLevel),
         holder.map(KeyspaceInfo::id),
         Optional.empty());
   }
@@ -116,18 +117,25 @@ final class RestoreOptions {
    * @param run of a recorded restore
    */
   Restore.Destination guarded(
-      CutKeyspace saved, Optional<KeyspaceInfo> holder, Optional<AdminBodies.Run> run) {
+      CutKeyspace saved,
+      Optional<KeyspaceInfo> holder,
+      Optional<AdminBodies.Run> run,
+      int featureLevel) {
     Optional<String> replaced = Optional.ofNullable(replacedIds.get(name(saved.name())));
     var conditions = new AdminBodies.Conditions(cluster.map(UUID::toString), replaced, run);
     return new Restore.Destination(
-        name(saved.name()), settings(saved, holder), replaced, Optional.of(conditions));
+        name(saved.name()),
+        settings(saved, holder, featureLevel),
+        replaced,
+        Optional.of(conditions));
   }
 
   /**
    * @param holder was created for this cluster, so it gives the settings that are fixed or depend
    *     on the nodes
    */
-  private KeyspaceSettings settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
+  private KeyspaceSettings settings(
+      CutKeyspace saved, Optional<KeyspaceInfo> holder, int featureLevel) {
     Optional<Integer> fixedShards =
         holder.filter(_ -> saved.isLeaderless()).map(KeyspaceInfo::shardsWanted);
     String newEngine = engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine());
@@ -135,7 +143,7 @@ final class RestoreOptions {
         Optional.of(shards.or(() -> fixedShards).orElse(saved.shardsWanted())),
         Optional.of(DurationText.of(Duration.ofMillis(saved.defaultTtlMillis()))),
         Optional.of(DurationText.of(Duration.ofMillis(saved.historyMillis()))),
-        historyKeeps(saved, newEngine),
+        historyKeeps(saved, newEngine).filter(_ -> featureLevel >= FeatureLevel.FULL_HISTORIES),
         Optional.of(saved.quotaBytes()),
         Optional.of(saved.mode()).filter(_ -> saved.isLeaderless()),
         Optional.of(newEngine),
@@ -145,7 +153,7 @@ final class RestoreOptions {
                 .orElse(saved.replicationFactor())));
   }
 
-  /** Nodes of earlier releases refuse the member, and the engine memory keeps no values. */
+  /** The engine memory keeps no values. */
   private static Optional<String> historyKeeps(CutKeyspace saved, String engine) {
     return saved.keepsRenewals()
         ? Optional.of(engine.equalsIgnoreCase("memory") ? "renewals" : saved.historyKeeps())

@@ -231,6 +231,7 @@ class CrdLiveTest {
             "Survives",
             "Version",
             "Backup",
+            "Restore point",
             "Age"),
         columns);
     assertEquals("kv", table.at("/rows/0/cells/0").asText());

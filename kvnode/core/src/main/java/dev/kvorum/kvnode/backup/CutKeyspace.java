@@ -62,7 +62,15 @@ public record CutKeyspace(
         .toList();
   }
 
+  public CutKeyspace withHistoryOfKeys() {
+    return with("keys", shards);
+  }
+
   public CutKeyspace with(List<CutShard> otherShards) {
+    return with(historyKeeps, otherShards);
+  }
+
+  private CutKeyspace with(String otherHistoryKeeps, List<CutShard> otherShards) {
     return new CutKeyspace(
         name,
         id,
@@ -72,7 +80,7 @@ public record CutKeyspace(
         shardsWanted,
         defaultTtlMillis,
         historyMillis,
-        historyKeeps,
+        otherHistoryKeeps,
         quotaBytes,
         otherShards);
   }

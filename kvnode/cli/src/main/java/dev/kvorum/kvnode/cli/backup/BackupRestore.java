@@ -106,7 +106,7 @@ final class BackupRestore implements Callable<Integer> {
         report.completedEarlier(completed.get(), ids);
         return ExitCode.OK.number();
       }
-
+      var sequence = new RestoreSequence(admin, options, recorder, commandEnvironment.err());
       return location.use(
           commandEnvironment,
           repository -> {
@@ -116,36 +116,31 @@ final class BackupRestore implements Callable<Integer> {
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
-            var sequence =
-                new RestoreSequence(
-                    admin, options, recorder, featureLevel(admin, plans), commandEnvironment.err());
-            restore(plans, sequence, report);
+            restore(withSupportedSettings(admin, plans), sequence, report);
           });
     }
   }
 
   /** Asks the cluster only if the answer matters, and then says what it can't restore. */
-  private int featureLevel(BackupClient admin, List<RestorePlan> plans) {
+  private List<RestorePlan> withSupportedSettings(BackupClient admin, List<RestorePlan> plans) {
     List<String> withRenewals =
         plans.stream()
             .map(RestorePlan::keyspace)
             .filter(CutKeyspace::keepsRenewals)
             .map(saved -> options.name(saved.name()))
             .toList();
-    int level =
-        withRenewals.isEmpty()
-            ? FeatureLevel.FULL_HISTORIES
-            : admin.read(AdminRoutes.UPGRADE.of()).level();
-    if (level < FeatureLevel.FULL_HISTORIES) {
-      commandEnvironment
-          .err()
-          .println(
-              "the history of %s will keep only keys: set --history-keeps again once the upgrade to %s is finished"
-                  .formatted(
-                      String.join(", ", withRenewals),
-                      FeatureLevel.release(FeatureLevel.FULL_HISTORIES)));
+    if (withRenewals.isEmpty()
+        || admin.read(AdminRoutes.UPGRADE.of()).level() >= FeatureLevel.FULL_HISTORIES) {
+      return plans;
     }
-    return level;
+    commandEnvironment
+        .err()
+        .println(
+            "the history of %s will keep only keys: set --history-keeps again once the upgrade to %s is finished"
+                .formatted(
+                    String.join(", ", withRenewals),
+                    FeatureLevel.release(FeatureLevel.FULL_HISTORIES)));
+    return plans.stream().map(RestorePlan::withHistoryOfKeys).toList();
   }
 
   private RestorePlanner planner(BackupRepository repository) {

@@ -6,7 +6,6 @@ import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,10 +104,10 @@ final class RestoreOptions {
   }
 
   /** Without conditions: it takes a free name, or with {@code --replace} that of any keyspace. */
-  Restore.Destination plain(CutKeyspace saved, Optional<KeyspaceInfo> holder, int featureLevel) {
+  Restore.Destination plain(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
     return new Restore.Destination(
         name(saved.name()),
-        settings(saved, Optional.empty(), featureLevel),
+        settings(saved, Optional.empty()),
         holder.map(KeyspaceInfo::id),
         Optional.empty());
   }
@@ -117,25 +116,18 @@ final class RestoreOptions {
    * @param run of a recorded restore
    */
   Restore.Destination guarded(
-      CutKeyspace saved,
-      Optional<KeyspaceInfo> holder,
-      Optional<AdminBodies.Run> run,
-      int featureLevel) {
+      CutKeyspace saved, Optional<KeyspaceInfo> holder, Optional<AdminBodies.Run> run) {
     Optional<String> replaced = Optional.ofNullable(replacedIds.get(name(saved.name())));
     var conditions = new AdminBodies.Conditions(cluster.map(UUID::toString), replaced, run);
     return new Restore.Destination(
-        name(saved.name()),
-        settings(saved, holder, featureLevel),
-        replaced,
-        Optional.of(conditions));
+        name(saved.name()), settings(saved, holder), replaced, Optional.of(conditions));
   }
 
   /**
    * @param holder was created for this cluster, so it gives the settings that are fixed or depend
    *     on the nodes
    */
-  private KeyspaceSettings settings(
-      CutKeyspace saved, Optional<KeyspaceInfo> holder, int featureLevel) {
+  private KeyspaceSettings settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
     Optional<Integer> fixedShards =
         holder.filter(_ -> saved.isLeaderless()).map(KeyspaceInfo::shardsWanted);
     String newEngine = engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine());
@@ -143,7 +135,7 @@ final class RestoreOptions {
         Optional.of(shards.or(() -> fixedShards).orElse(saved.shardsWanted())),
         Optional.of(DurationText.of(Duration.ofMillis(saved.defaultTtlMillis()))),
         Optional.of(DurationText.of(Duration.ofMillis(saved.historyMillis()))),
-        historyKeeps(saved, newEngine).filter(_ -> featureLevel >= FeatureLevel.FULL_HISTORIES),
+        historyKeeps(saved, newEngine),
         Optional.of(saved.quotaBytes()),
         Optional.of(saved.mode()).filter(_ -> saved.isLeaderless()),
         Optional.of(newEngine),
@@ -153,7 +145,7 @@ final class RestoreOptions {
                 .orElse(saved.replicationFactor())));
   }
 
-  /** The engine memory keeps no values. */
+  /** Nodes of earlier releases refuse the member, and the engine memory keeps no values. */
   private static Optional<String> historyKeeps(CutKeyspace saved, String engine) {
     return saved.keepsRenewals()
         ? Optional.of(engine.equalsIgnoreCase("memory") ? "renewals" : saved.historyKeeps())

@@ -21,10 +21,12 @@ import java.util.stream.Collectors;
  * salvaged disks, each shard comes from the log with the highest last term, and then the highest
  * index: as in an election, that one has all committed entries that any of them has.
  *
+ * @param keyspace has the settings to restore
  * @param parts in the order of their hashes
  * @param gaps the hashes that no backup has
  */
-record RestorePlan(List<KeyspaceChain> sources, List<Part> parts, List<HashRange> gaps) {
+record RestorePlan(
+    CutKeyspace keyspace, List<KeyspaceChain> sources, List<Part> parts, List<HashRange> gaps) {
 
   private static final Comparator<CutShard> BY_LOG =
       Comparator.comparingLong(CutShard::term).thenComparingLong(CutShard::index);
@@ -53,7 +55,8 @@ record RestorePlan(List<KeyspaceChain> sources, List<Part> parts, List<HashRange
           .forEach(range -> parts.add(new Part(copy.source(), copy.shard().within(range))));
     }
     parts.sort(Comparator.comparingLong(part -> part.shard().from()));
-    return new RestorePlan(sources, parts, coverage.gaps());
+    return new RestorePlan(
+        sources.getFirst().contents().keyspace(), sources, parts, coverage.gaps());
   }
 
   private static boolean hasOlderLog(CutShard shard, List<Part> copies) {
@@ -86,9 +89,8 @@ record RestorePlan(List<KeyspaceChain> sources, List<Part> parts, List<HashRange
     }
   }
 
-  /** The settings of the keyspace. */
-  CutKeyspace keyspace() {
-    return sources.getFirst().contents().keyspace();
+  RestorePlan withHistoryOfKeys() {
+    return new RestorePlan(keyspace.withHistoryOfKeys(), sources, parts, gaps);
   }
 
   List<String> ids() {

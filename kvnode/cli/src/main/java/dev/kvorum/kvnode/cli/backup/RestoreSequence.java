@@ -24,13 +24,11 @@ import java.util.function.Consumer;
  * Restores keyspaces one after the other, after it has checked all of them.
  *
  * @param recorder of a recorded restore
- * @param featureLevel of the cluster, which refuses settings of a later one
  */
 record RestoreSequence(
     BackupClient admin,
     RestoreOptions options,
     Optional<RestoreRecorder> recorder,
-    int featureLevel,
     PrintStream err) {
 
   /** Of nodes that don't know the check yet, or may not use it. */
@@ -44,7 +42,7 @@ record RestoreSequence(
     Restore.refuseSecondRestore(keyspaces, name);
     Optional<KeyspaceInfo> holder = holder(keyspaces, name);
     if (options.cluster().isEmpty() && (holder.isEmpty() || options.replacesAny())) {
-      return restore.run(plan, options.plain(plan.keyspace(), holder, featureLevel));
+      return restore.run(plan, options.plain(plan.keyspace(), holder));
     }
     try {
       admin.repeat(check(List.of(plan), keyspaces));
@@ -139,10 +137,9 @@ record RestoreSequence(
     Optional<KeyspaceInfo> holder = holder(keyspaces, name);
     if (options.replacesAny() && holder.isPresent()) {
       Restore.refuseSecondRestore(keyspaces, name);
-      return options.plain(plan.keyspace(), holder, featureLevel);
+      return options.plain(plan.keyspace(), holder);
     }
-    return options.guarded(
-        plan.keyspace(), holder, recorder.map(RestoreRecorder::run), featureLevel);
+    return options.guarded(plan.keyspace(), holder, recorder.map(RestoreRecorder::run));
   }
 
   private static Optional<KeyspaceInfo> holder(KeyspaceList keyspaces, String name) {

@@ -62,14 +62,15 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
 
   byte[] encode() {
     OptionalLong number = number();
-    Optional<byte[]> small = value().filter(value -> value.length <= VALUE_BYTES_MAX);
+    boolean hasValueRow = largeValue().isPresent();
+    Optional<byte[]> small = hasValueRow ? Optional.empty() : value();
     var out =
         new WireBuffer(
             HEADER_BYTES
                 + (number.isPresent() ? Long.BYTES : 0)
                 + (small.isPresent() ? Integer.BYTES + small.get().length : 0)
                 + key.length);
-    out.u8(type() | (small.isPresent() ? HAS_VALUE : value().isPresent() ? HAS_VALUE_ROW : 0))
+    out.u8(type() | (small.isPresent() ? HAS_VALUE : 0) | (hasValueRow ? HAS_VALUE_ROW : 0))
         .u64(stampMillis);
     number.ifPresent(out::u64);
     small.ifPresent(out::bytes);

@@ -186,10 +186,8 @@ final class VersionedValues {
       case PUT -> {
         long deadline = lock.deadline(stored, nowMillis);
         long indexed = index(key, deadline, stored, nowMillis, batch);
-        var row =
-            new ChangedRow(
-                changes.putOf(lock.value(), OptionalLong.of(lock.version())), nowMillis, key);
-        changes.add(row, versionOf(row), batch);
+        ChangedRow.Change put = changes.putOf(lock.value(), OptionalLong.of(lock.version()));
+        changed(new ChangedRow(put, nowMillis, key), batch);
         write(key, new StoredValue(lock.version(), deadline, indexed, lock.value()), batch);
       }
       case DELETE -> {
@@ -234,14 +232,10 @@ final class VersionedValues {
 
   /** Returns the version of the change. */
   private long changed(ChangedRow row, Batch batch) {
-    long version = versionOf(row);
+    int count = changes.versionsFor(row);
+    long version = reserveVersions(count) + count - 1;
     changes.add(row, version, batch);
     return version;
-  }
-
-  private long versionOf(ChangedRow row) {
-    int count = changes.versionsFor(row);
-    return reserveVersions(count) + count - 1;
   }
 
   /** The stored value of a key as of the last command, whether it has expired or not. */

@@ -91,7 +91,7 @@ final class TransactionMutations {
   static Mutation indexesUnderTheReservedVersion() {
     return broken(
         "shard.machine.VersionedValues",
-        "commit",
+        "changed",
         "shard.machine.ChangeIndex.add",
         "addUnderReserved");
   }

@@ -116,7 +116,7 @@ public final class DirectedCluster implements AutoCloseable {
     return nodes.get(ordinal);
   }
 
-  void boot(SimNode node) {
+  public void boot(SimNode node) {
     node.boot(record);
   }
 

@@ -298,6 +298,7 @@ public final class SimNetwork {
         var request = new SimRequest(from, handler);
         nodes.stream()
             .filter(other -> other != from && other.id() == node)
+            .filter(other -> context.hasFaults() || !other.refusesLanes())
             .findFirst()
             .ifPresentOrElse(
                 to -> carryRequest(from, to, payload, request),

@@ -25,10 +25,25 @@ class SimNetworkTest {
 
   @Test
   void aRequestToANodeThatIsLostForGoodIsRefusedAtOnce() {
+    assertRefusedAtOnce(cluster.leader(), LOST_NODE);
+  }
+
+  /** Otherwise each sweep waits for its timeouts, and those of other shards wait behind it. */
+  @Test
+  void aRequestToANodeThatRunsWithoutItsDataIsRefusedAtOnce() {
     SimNode node = cluster.leader();
+    SimNode lost = cluster.others(node).getFirst();
+    long formerId = lost.id();
+    lost.wipe();
+    cluster.boot(lost);
+
+    assertRefusedAtOnce(node, formerId);
+  }
+
+  private void assertRefusedAtOnce(SimNode from, long to) {
     List<PeerResponse> responses = new ArrayList<>();
 
-    cluster.network().peersOf(node).request(LOST_NODE, new byte[] {0}, responses::add);
+    cluster.network().peersOf(from).request(to, new byte[] {0}, responses::add);
     cluster.pass(1);
 
     assertEquals(List.of(new PeerResponse.NotTaken("no lane is open")), responses);

@@ -320,6 +320,11 @@ public final class SimNode {
     return process.filter(SimProcess::isSuspended).isPresent();
   }
 
+  /** Whether the node runs, but is suspended or may not use its disk in the cluster. */
+  boolean refusesLanes() {
+    return runs() && local().isEmpty();
+  }
+
   /** Puts a flipped bit of the log back; the node has to start again. */
   public void mend() {
     if (logDamage.isPresent()) {

@@ -41,6 +41,9 @@ final class ScenarioGenerator {
   /** Meta's entries of comparisons go on in a healed cluster, and must leave room for writes. */
   private static final long ENTRY_BYTES_MIN_WITH_COMPARISONS = 16 << 10;
 
+  /** Half of it must hold those entries for as long as a snapshot of meta takes. */
+  private static final long LOG_BYTES_HARD_MIN_WITH_COMPARISONS = 128 << 10;
+
   private final Kind kind;
   private final RandomStreams streams;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -123,16 +126,15 @@ final class ScenarioGenerator {
   private ReplicaContext.Limits limits(WalOptions wal) {
     SplittableRandom random = streams.of("limits");
     long soft = LOG_BYTES_MIN << random.nextInt(6);
+    boolean compares = features.contains(Feature.COMPARISONS);
     return new ReplicaContext.Limits(
         64,
         soft,
-        64 * soft,
+        Math.max(compares ? LOG_BYTES_HARD_MIN_WITH_COMPARISONS : 0, 64 * soft),
         random.nextInt(100, 4000),
         Math.max(chunkBytesMin(), CHUNK_BYTES_MIN << random.nextInt(8)),
         DiskSpaceLimits.of(wal).clearBytes(),
-        Math.max(
-            features.contains(Feature.COMPARISONS) ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0,
-            8 * soft));
+        Math.max(compares ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0, 8 * soft));
   }
 
   private int chunkBytesMin() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -137,6 +138,15 @@ final class BackupFolder {
 
   boolean isVerified() throws IOException {
     return state() == State.VERIFIED;
+  }
+
+  /** For a search that goes on to an earlier point. It warns only of damage. */
+  boolean isVerifiedOrWarn(PrintStream err) throws IOException {
+    State state = state();
+    if (state == State.DAMAGED) {
+      err.println("%s is marked as damaged, so an earlier point is taken".formatted(name.id()));
+    }
+    return state == State.VERIFIED;
   }
 
   /** Without members if there is none, or it can't be read: a new verification replaces it. */

@@ -85,9 +85,7 @@ final class BackupList implements Callable<Integer> {
         addUnreadable(backup.name(), state, e.getMessage(), all, table);
       }
     }
-    repository
-        .brokenLinks()
-        .forEach(link -> commandEnvironment.err().println(link + BackupRepository.BROKEN_LINK));
+    repository.brokenLinks().forEach(link -> commandEnvironment.err().println(link.describe()));
     if (all.isEmpty()) {
       commandEnvironment
           .err()
@@ -135,7 +133,7 @@ final class BackupList implements Callable<Integer> {
   private BackupFolder one(BackupRepository repository, List<BackupFolder> full)
       throws IOException {
     return before.isPresent()
-        ? new PointInTime(location.url(), commandEnvironment.err())
+        ? new PointInTime(repository, commandEnvironment.err())
             .find(before.get(), repository.points(cluster, full), () -> "")
         : repository.latestOf(cluster, full);
   }

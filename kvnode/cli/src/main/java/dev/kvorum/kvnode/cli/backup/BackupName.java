@@ -92,9 +92,10 @@ record BackupName(String cluster, String id, String base) {
     return folder.matches(CLUSTER);
   }
 
-  /** Whether the path is that of the folder of a cluster or a backup. */
+  /** Whether the path is that of the folder of a cluster or a backup, or of increments. */
   static boolean isFolder(String path) {
-    return path.matches(CLUSTER + "(/" + ID + ")?");
+    return path.matches(CLUSTER + "(/" + ID + ")?")
+        || path.matches(BackupTarget.INCREMENTS + "(/" + CLUSTER + "(/" + ID + "){0,2})?");
   }
 
   /** To the second. */
@@ -103,15 +104,20 @@ record BackupName(String cluster, String id, String base) {
   }
 
   boolean isBefore(Instant time) {
+    return isBefore(id, time);
+  }
+
+  static boolean isBefore(String id, Instant time) {
     return id.compareTo(moment(time)) < 0;
   }
 
+  /** The path of the folder with all increments of the full backup. */
+  String incrementsFolder() {
+    return BackupTarget.INCREMENTS + "/" + cluster + "/" + base;
+  }
+
   String path(String file) {
-    return (isIncrement() ? BackupTarget.INCREMENTS + "/" + cluster + "/" + base : cluster)
-        + "/"
-        + id
-        + "/"
-        + file;
+    return (isIncrement() ? incrementsFolder() : cluster) + "/" + id + "/" + file;
   }
 
   private static String moment(Instant time) {

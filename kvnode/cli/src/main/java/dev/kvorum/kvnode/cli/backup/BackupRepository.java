@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The backups in one target. A folder without a manifest is no backup (safety rule B4). */
 final class BackupRepository implements AutoCloseable {
@@ -26,8 +27,6 @@ final class BackupRepository implements AutoCloseable {
   /** For a user who has named the folder of one backup, or has copied only that. */
   static final String LAYOUT =
       "A backup is a folder CLUSTER-ID/BACKUP-ID below it, with a manifest.json.";
-
-  static final String BROKEN_LINK = " is a symbolic link to a folder that doesn't exist";
 
   private final String url;
   private final BackupTarget target;
@@ -125,7 +124,7 @@ final class BackupRepository implements AutoCloseable {
 
   /** The increments of a backup, or of the same one as an increment; the oldest first. */
   List<BackupFolder> incrementsOf(BackupName backup) throws IOException {
-    return folders(incrementsFolder(backup.cluster()) + backup.base() + "/", true);
+    return folders(backup.incrementsFolder() + "/", true);
   }
 
   /** The backups of a cluster and their increments, the oldest first. */
@@ -133,12 +132,17 @@ final class BackupRepository implements AutoCloseable {
     return withIncrements(backupsOf(cluster));
   }
 
+  /**
+   * Increments of a backup before the oldest one wait for their deletion. All others count even if
+   * their backup is missing: otherwise a restore takes a much older point without a word.
+   */
   private List<BackupFolder> withIncrements(List<BackupFolder> backups) throws IOException {
-    Set<BackupName> names = backups.stream().map(BackupFolder::name).collect(Collectors.toSet());
+    Map<String, String> oldestByCluster = new TreeMap<>();
+    backups.forEach(each -> oldestByCluster.putIfAbsent(each.name().cluster(), each.name().id()));
     List<BackupFolder> points = new ArrayList<>(backups);
-    for (String cluster : names.stream().map(BackupName::cluster).distinct().toList()) {
-      folders(incrementsFolder(cluster), true).stream()
-          .filter(each -> names.contains(each.name().withId(each.name().base())))
+    for (Map.Entry<String, String> oldest : oldestByCluster.entrySet()) {
+      folders(incrementsFolder(oldest.getKey()), true).stream()
+          .filter(each -> each.name().base().compareTo(oldest.getValue()) >= 0)
           .forEach(points::add);
     }
     points.sort(Comparator.comparing(each -> each.name().id()));
@@ -230,19 +234,30 @@ final class BackupRepository implements AutoCloseable {
           "Name one of the ids that 'kv backup list' shows.");
     }
     Optional<BackupFolder> found = firstVerified(withIncrements(all).reversed());
-    String id = found.map(backup -> backup.name().id()).orElse("");
-    for (String link : brokenLinks()) {
-      if (BackupName.isCluster(link) || link.substring(link.indexOf('/') + 1).compareTo(id) > 0) {
-        throw BackupFailures.failed(
-            url + ": " + link + BROKEN_LINK,
-            "It may have the latest backup: mount its disk, remove the link, or name an id.");
-      }
-    }
+    refuseBrokenLinks(
+        link -> found.stream().map(BackupFolder::name).allMatch(link::mayHidePointAfter));
     return found;
   }
 
-  List<String> brokenLinks() throws IOException {
-    return target.brokenLinks();
+  void refuseBrokenLinks(Predicate<BrokenLink> mayHideWantedPoint) throws IOException {
+    Optional<BrokenLink> link = brokenLinks().stream().filter(mayHideWantedPoint).findFirst();
+    if (link.isPresent()) {
+      throw BackupFailures.failed(
+          url + ": " + link.get().describe(),
+          "It may have a newer backup: mount its disk, remove the link, or name an id.");
+    }
+  }
+
+  List<BrokenLink> brokenLinks() throws IOException {
+    return Stream.of(unmountedBackups(), target.brokenLinks(BackupTarget.INCREMENTS + "/"))
+        .flatMap(List::stream)
+        .map(BrokenLink::new)
+        .toList();
+  }
+
+  /** The paths of the broken links that are not within the folder of increments. */
+  List<String> unmountedBackups() throws IOException {
+    return target.brokenLinks("");
   }
 
   /**

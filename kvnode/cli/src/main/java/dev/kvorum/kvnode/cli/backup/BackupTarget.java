@@ -35,8 +35,8 @@ public interface BackupTarget extends AutoCloseable {
     return false;
   }
 
-  /** The paths of links that stand for the folder of a cluster or a backup, and lead to none. */
-  default List<String> brokenLinks() throws IOException {
+  /** Those paths of {@link #list} that are links in the place of a folder, and lead to none. */
+  default List<String> brokenLinks(String folder) throws IOException {
     return List.of();
   }
 

@@ -131,8 +131,8 @@ final class FolderTarget implements BackupTarget {
   }
 
   @Override
-  public List<String> brokenLinks() throws IOException {
-    return list("").stream()
+  public List<String> brokenLinks(String folder) throws IOException {
+    return list(folder).stream()
         .filter(path -> BackupName.isFolder(path) && isLink(path))
         .sorted()
         .toList();

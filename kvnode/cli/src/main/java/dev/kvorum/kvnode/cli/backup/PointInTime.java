@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Finds the last point before the time of {@code --before}. */
-record PointInTime(String url, PrintStream err) {
+record PointInTime(BackupRepository repository, PrintStream err) {
   static final String FORM =
       "a time with its zone, as 2026-12-29T14:03:00Z or 2026-12-29T15:03+01:00";
 
@@ -61,6 +61,8 @@ record PointInTime(String url, PrintStream err) {
     Instant time = checkedTime(text, points.isEmpty() ? all : points);
     for (BackupFolder point : points.reversed()) {
       if (point.name().isBefore(time) && counts(point, time)) {
+        repository.refuseBrokenLinks(
+            link -> link.mayHidePointAfter(point.name()) && link.mayHidePointBefore(time));
         return point;
       }
     }
@@ -78,14 +80,14 @@ record PointInTime(String url, PrintStream err) {
     }
     if (byCluster.size() > 1 && !others.isEmpty()) {
       throw CommandFailedException.usage(
-          url + " has backups of several clusters",
+          repository.url() + " has backups of several clusters",
           "Name the last point of the right one in place of the time: "
               + String.join("; ", others)
               + ".");
     }
     throw new CommandFailedException(
         ExitCode.NOT_FOUND,
-        "%s has no verified backup from before %s".formatted(url, time),
+        "%s has no verified backup from before %s".formatted(repository.url(), time),
         whatThereIs(all));
   }
 
@@ -103,13 +105,8 @@ record PointInTime(String url, PrintStream err) {
   }
 
   private boolean counts(BackupFolder point, Instant time) throws IOException {
-    BackupFolder.State state = point.state();
-    if (state == BackupFolder.State.DAMAGED) {
-      err.println(
-          "%s is marked as damaged, so an earlier point is taken".formatted(point.name().id()));
-    }
     try {
-      if (state != BackupFolder.State.VERIFIED) {
+      if (!point.isVerifiedOrWarn(err)) {
         return false;
       }
       Manifest manifest = point.readManifest().manifest();
@@ -124,7 +121,7 @@ record PointInTime(String url, PrintStream err) {
     Optional<BackupFolder> first = BackupRepository.firstVerified(all);
     Optional<BackupFolder> last = BackupRepository.firstVerified(all.reversed());
     return first.isEmpty() || last.isEmpty()
-        ? "%s has no verified backup.".formatted(url)
+        ? "%s has no verified backup.".formatted(repository.url())
         : "Its points reach from %s to %s: 'kv backup list --increments' shows them."
             .formatted(first.get().name().time(), last.get().name().time());
   }

@@ -38,7 +38,7 @@ record RestorePlanner(
     }
     if (choice.before().isPresent()) {
       folders.add(
-          new PointInTime(repository.url(), err)
+          new PointInTime(repository, err)
               .find(
                   choice.before().get(), repository.points("", repository.backups()), ownCluster));
     }

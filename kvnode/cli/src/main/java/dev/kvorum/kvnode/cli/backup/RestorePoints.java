@@ -4,9 +4,12 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -32,13 +35,17 @@ final class RestorePoints {
     this.err = err;
     newest = manifests.open(chosen);
     BackupName name = chosen.name();
-    older =
-        repository.pointsOf(name.cluster()).reversed().stream()
-            .filter(
-                each ->
-                    each.name().id().compareTo(name.id()) < 0
-                        || name.isIncrement() && each.name().id().equals(name.base()))
-            .toList();
+    NavigableMap<String, BackupFolder> byId = new TreeMap<>();
+    for (BackupFolder point : repository.pointsOf(name.cluster())) {
+      if (point.name().id().compareTo(name.id()) < 0) {
+        byId.put(point.name().id(), point);
+        byId.put(point.name().base(), point.withId(point.name().base())); // it may be missing
+      }
+    }
+    if (name.isIncrement()) {
+      byId.put(name.base(), chosen.withId(name.base()));
+    }
+    older = List.copyOf(byId.reversed().values());
   }
 
   /** Those that the cluster had at the chosen point. */
@@ -79,17 +86,23 @@ final class RestorePoints {
     return chain.get();
   }
 
+  /**
+   * Never passes over the backup of an increment that it has read. A missing one fails here, and a
+   * damaged one when its damaged keyspace is read.
+   */
   private Optional<RestorePoint> first(Predicate<RestorePoint> isWanted)
       throws IOException, DamagedBackupException {
     if (isWanted.test(newest)) {
       return Optional.of(newest);
     }
     RestorePoint point = newest;
+    Set<String> bases = new HashSet<>();
     for (BackupFolder folder : older) {
       if (point.manifest().source().equals(Manifest.CUT) && point.manifest().allKeyspaces()) {
         break;
       }
-      if (folder.isVerified()) {
+      bases.add(point.folder().name().base());
+      if (bases.contains(folder.name().id()) || folder.isVerifiedOrWarn(err)) {
         point = manifests.open(folder);
         if (!point.manifest().isSalvage() && isWanted.test(point)) {
           return Optional.of(point);

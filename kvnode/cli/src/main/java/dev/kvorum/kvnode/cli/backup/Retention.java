@@ -66,7 +66,7 @@ record Retention(BackupRepository repository, int keep, PrintStream err) {
         repository.backupsOf(cluster).stream()
             .map(each -> each.name().id())
             .collect(Collectors.toSet());
-    List<String> unmounted = repository.brokenLinks();
+    List<String> unmounted = repository.unmountedBackups();
     int deleted = 0;
     for (BackupRepository.ListedIncrement listed : increments.reversed()) {
       BackupFolder increment = listed.folder();

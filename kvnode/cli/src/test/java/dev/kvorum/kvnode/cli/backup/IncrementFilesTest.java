@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +82,88 @@ class IncrementFilesTest {
       assertThrows(DamagedBackupException.class, () -> rows(newest), path);
       target.files.put(path, whole);
     }
+  }
+
+  @Test
+  void aMissingBackupIsNotReplacedByAnOlderOne() throws Exception {
+    writeChain();
+    cut(-60, List.of()).backUp(repository);
+    repository.find(points.getFirst().id()).delete();
+
+    for (String id : List.of("latest", before(FULL.plusSeconds(100).toString()))) {
+      assertEquals(
+          points.getFirst().id(), assertThrows(DamagedBackupException.class, () -> chain(id)).id());
+    }
+  }
+
+  @Test
+  void theIncrementsOfADeletedOldestBackupAreNoPoints() throws Exception {
+    writeChain();
+    cut(60, List.of()).backUp(repository);
+    repository.find(points.getFirst().id()).delete();
+
+    assertEquals(1, repository.pointsOf(FixedCut.CLUSTER).size());
+  }
+
+  @Test
+  void aKeyspaceWithoutIncrementsComesFromTheirBackupOrFails() throws Exception {
+    Manifest base = backUpCarts(0);
+    BackupFolder chosen = repository.find(increment(1, Manifest.Chain.WHOLE).id());
+    backUpCarts(-60);
+    Callable<String> source =
+        () ->
+            new RestorePoints(repository, chosen, FixedCut.SILENT)
+                .requireChainOf("carts")
+                .manifest()
+                .id();
+
+    repository.find(base.id()).markDamaged();
+    assertEquals(base.id(), source.call());
+
+    repository.find(base.id()).delete();
+    assertEquals(base.id(), assertThrows(DamagedBackupException.class, source::call).id());
+  }
+
+  private Manifest backUpCarts(int minute) throws Exception {
+    return new FixedCut(
+            FixedCut.CLUSTER, FixedCut.AT + minute * MINUTE, "carts", List.of(), RowChecksum.ZERO)
+        .backUp(repository);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void noSearchPassesOverIncrementsBehindABrokenLink(int depth, @TempDir Path root)
+      throws Exception {
+    repository = new BackupRepository("folder", new FolderTarget(root), Optional.empty());
+    writeChain();
+    unmount(root, Path.of(repository.find("latest").name().path("")).subpath(0, depth));
+
+    assertNamesLink(() -> repository.find("latest"));
+    assertNamesLink(() -> before(FULL.plusSeconds(600).toString()));
+  }
+
+  @Test
+  void aBackupBehindABrokenLinkConcernsOnlyTheTimesUpToTheNextOne(@TempDir Path root)
+      throws Exception {
+    repository = new BackupRepository("folder", new FolderTarget(root), Optional.empty());
+    for (int minute = 0; minute < 3; minute++) {
+      points.add(cut(minute, List.of()).backUp(repository));
+    }
+    unmount(root, Path.of(FixedCut.CLUSTER, points.get(1).id()));
+
+    assertEquals(points.get(0).id(), before(FULL.plusSeconds(30).toString()));
+    assertNamesLink(() -> before(FULL.plusSeconds(90).toString()));
+    assertEquals(points.get(2).id(), before(FULL.plusSeconds(150).toString()));
+  }
+
+  private static void unmount(Path root, Path folder) throws IOException {
+    Files.move(root.resolve(folder), root.resolve("unmounted"));
+    Files.createSymbolicLink(root.resolve(folder), root.resolve("disk"));
+  }
+
+  private static void assertNamesLink(Executable search) {
+    var refusal = assertThrows(CommandFailedException.class, search);
+    assertTrue(refusal.getMessage().contains("symbolic link"), refusal::getMessage);
   }
 
   @Test
@@ -146,7 +231,7 @@ class IncrementFilesTest {
         new FixedCut(own, FixedCut.AT + 10 * MINUTE, "default", List.of(), RowChecksum.ZERO)
             .backUp(repository);
     List<BackupFolder> all = repository.points("", repository.backups());
-    var finder = new PointInTime("memory", FixedCut.SILENT);
+    var finder = new PointInTime(repository, FixedCut.SILENT);
 
     assertEquals(
         first.id(), finder.find(FULL.plusSeconds(700).toString(), all, () -> own).name().id());
@@ -247,7 +332,7 @@ class IncrementFilesTest {
   }
 
   private String before(String time) throws IOException {
-    return new PointInTime("memory", FixedCut.SILENT)
+    return new PointInTime(repository, FixedCut.SILENT)
         .find(time, repository.pointsOf(FixedCut.CLUSTER), () -> "")
         .name()
         .id();

@@ -101,10 +101,19 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
 
   /** The newest failure of a Job that began after the last success. */
   Optional<String> failureAfter(Optional<Instant> success) {
-    return runs.stream()
-        .filter(run -> success.filter(run.created()::isBefore).isEmpty())
-        .flatMap(run -> run.failure().stream())
-        .findFirst();
+    return runsAfter(success).flatMap(run -> run.failure().stream()).findFirst();
+  }
+
+  /** When the first Job began that follows the last success, and has not completed. */
+  Optional<Instant> firstIncompleteAfter(Optional<Instant> success) {
+    return runsAfter(success)
+        .filter(run -> !(run.state() instanceof JobState.Complete))
+        .map(Run::created)
+        .min(Comparator.naturalOrder());
+  }
+
+  private Stream<Run> runsAfter(Optional<Instant> success) {
+    return runs.stream().filter(run -> success.filter(run.created()::isBefore).isEmpty());
   }
 
   /** Why a Job can't start now. */

@@ -84,7 +84,11 @@ public record IncrementHistory(
         .orElse(null);
   }
 
-  /** The start of the first run after the last point, or since when there is no CronJob. */
+  /**
+   * The start of the first run after the last point, or since when there is no CronJob. The CronJob
+   * has only the time for which a run was scheduled, so one that has waited for its predecessor
+   * counts by its Job.
+   */
   private Optional<String> dueTime(Optional<Instant> verified) {
     Predicate<String> isOpen =
         time -> verified.filter(point -> !point.isBefore(Instant.parse(time))).isEmpty();
@@ -94,6 +98,7 @@ public record IncrementHistory(
             : cronJob.flatMap(JobReader::lastScheduleTime);
     return started
         .filter(isOpen)
+        .or(() -> jobs.firstIncompleteAfter(verified).map(Instant::toString))
         .map(time -> before.map(BackupStatus.Increments::dueTime).filter(isOpen).orElse(time));
   }
 

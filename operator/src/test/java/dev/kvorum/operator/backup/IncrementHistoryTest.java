@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class IncrementHistoryTest {
@@ -33,6 +34,16 @@ class IncrementHistoryTest {
 
     assertEquals(
         time("00:09"), next(startedAt("00:09"), ended("00:08", "{\"id\":\"b\"}")).dueTime());
+  }
+
+  @Test
+  void aRunThatHasWaitedForASlowOneIsDueFromItsStart() {
+    BackupJobs.Run slow = ended("00:07", "{\"id\":\"a\"}");
+    var hung = new BackupJobs.Run(slow.job(), new JobState.Running(Optional.empty(), Set.of()));
+
+    assertEquals(time("00:07"), next(startedAt("00:05"), hung, slow).dueTime());
+    assertEquals(time("00:07"), next(startedAt("00:05"), hung).dueTime());
+    assertNull(next(startedAt("00:05"), ended("00:09", "{\"id\":\"b\"}")).dueTime());
   }
 
   @Test

@@ -99,10 +99,10 @@ record InitialRestore(
         .isPresent()) {
       return failure("KVRestore %s belongs to something else: delete it".formatted(name()));
     }
-    if (restore.flatMap(found -> ended(found, "Complete")).isPresent()) {
+    Optional<Condition> complete = restore.flatMap(found -> ended(found, "Complete"));
+    if (complete.isPresent()) {
       new JournalWriter(client).restored(record);
-      String message = "backup %s is restored".formatted(restore.get().getSpec().backup());
-      return new StepOutcome(StepOutcome.Phase.DONE, "Restored", message);
+      return new StepOutcome(StepOutcome.Phase.DONE, "Restored", complete.get().getMessage());
     }
     RestoreSource source = cluster.getSpec().restoreFrom();
     if (source == null) {

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.restore;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec;
@@ -7,6 +8,7 @@ import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
 import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.backup.JobState;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -22,6 +24,9 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
 
   private static final int IDS_IN_MESSAGE_MAX = 4;
 
+  /** A Job ends within this time after its record is completed, unless its pod is lost. */
+  private static final Duration JOB_END_MAX = Duration.ofSeconds(30);
+
   /** The record decides: a pod may be killed after its last keyspace is open. */
   boolean isCompleted() {
     return record.filter(each -> each.phase().equals("completed")).isPresent();
@@ -31,13 +36,41 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
     return new RestoreState(RestorePhase.COMPLETED, "Restored", source() + " is restored");
   }
 
+  private RestoreState restored(JsonNode result) {
+    List<String> leftOut = result.path("leftOut").valueStream().map(JsonNode::asText).toList();
+    return leftOut.isEmpty()
+        ? restored()
+        : new RestoreState(
+            RestorePhase.COMPLETED,
+            RestoreState.KEYSPACE_LEFT_OUT,
+            "%s is restored without the keyspaces %s: they have no increments, and are newer than the last full backup"
+                .formatted(source(), String.join(", ", leftOut)));
+  }
+
+  /** Waits a moment for the Job's result, as only that names the keyspaces that it left out. */
+  RestoreState restoredBy(JobState job, Instant now) {
+    if (job instanceof JobState.Complete(_, JsonNode result)) {
+      return restored(result);
+    }
+    boolean mayEndSoon = Duration.between(recordTime(), now).abs().compareTo(JOB_END_MAX) < 0;
+    return mayEndSoon ? loading() : restored();
+  }
+
+  private RestoreState loading() {
+    return RestoreState.running(
+        "Loading", "Job %s loads the backup".formatted(RestoreJob.name(restore)));
+  }
+
+  private Instant recordTime() {
+    return Instant.ofEpochMilli(record.orElseThrow().updatedAtMillis());
+  }
+
   RestoreState restoredEarlier() {
-    Instant time = Instant.ofEpochMilli(record.orElseThrow().updatedAtMillis());
     return new RestoreState(
         RestorePhase.COMPLETED,
         "AlreadyRestored",
         "nothing was changed: a KVRestore of this name restored %s at %s. To restore it once more, choose another name"
-            .formatted(source(), time.truncatedTo(ChronoUnit.SECONDS)));
+            .formatted(source(), recordTime().truncatedTo(ChronoUnit.SECONDS)));
   }
 
   private String source() {
@@ -69,9 +102,8 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
               KVRestoreStatus.RETRYING,
               name + " tries again; its last attempt failed: " + failure.get());
       // The node that answered may not have the end of the record yet.
-      case JobState.Complete _ when record.isEmpty() -> restored();
-      case JobState.Running _, JobState.Complete _ ->
-          RestoreState.running("Loading", name + " loads the backup");
+      case JobState.Complete(_, JsonNode result) when record.isEmpty() -> restored(result);
+      case JobState.Running _, JobState.Complete _ -> loading();
       case JobState.Failed(String cause, Set<Integer> exitCodes) ->
           exitCodes.contains(RestoreJob.REFUSED) ? refused(cause) : failed(cause);
     };

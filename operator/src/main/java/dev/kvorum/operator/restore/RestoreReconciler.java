@@ -127,8 +127,10 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
     Optional<Job> job = Optional.ofNullable(own(Job.class, restore).get());
     var outcome = new RestoreOutcome(restore, cluster, cluster.recordOf(restore));
     RestoreState state;
-    if (outcome.isCompleted()) {
-      boolean hasRun = job.isPresent() || RestorePhase.of(restore) == RestorePhase.RUNNING;
+    if (outcome.isCompleted() && job.isPresent()) {
+      state = outcome.restoredBy(new JobReader(client).state(job.get()), Instant.now());
+    } else if (outcome.isCompleted()) {
+      boolean hasRun = RestorePhase.of(restore) == RestorePhase.RUNNING;
       state = hasRun ? outcome.restored() : outcome.restoredEarlier();
     } else if (job.isPresent()) {
       JobState found = new JobReader(client).state(job.get());

@@ -25,6 +25,8 @@ record RestoreState(
     Optional<RestoreInfo> record,
     Optional<Replacement> replace) {
 
+  static final String KEYSPACE_LEFT_OUT = "KeyspaceLeftOut";
+
   RestoreState(RestorePhase phase, String reason, String message) {
     this(phase, reason, message, Optional.empty(), Optional.empty());
   }
@@ -47,6 +49,7 @@ record RestoreState(
 
   boolean isWarning() {
     return phase.isFailure()
+        || reason.equals(KEYSPACE_LEFT_OUT)
         || reason.equals(KVRestoreStatus.STUCK)
         || reason.equals(KVRestoreStatus.RETRYING);
   }

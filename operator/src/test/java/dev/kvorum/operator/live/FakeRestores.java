@@ -8,6 +8,7 @@ import java.util.TreeMap;
 final class FakeRestores {
 
   private final Map<String, String> records = new TreeMap<>();
+  private long updatedAtMillis = 60_000;
 
   synchronized void loading(String name, String backup, int rowsLoaded) {
     record(name, backup, "running", "loading", rowsLoaded);
@@ -21,14 +22,19 @@ final class FakeRestores {
     record(name, backup, "completed", "restored", 90);
   }
 
+  synchronized void completedNow(String name, String backup) {
+    updatedAtMillis = System.currentTimeMillis();
+    completed(name, backup);
+  }
+
   private void record(String name, String backup, String phase, String keyspacePhase, int loaded) {
     records.put(
         name + " " + backup,
         """
-        {"name":"%s","backup":"%s","phase":"%s","startedAtMillis":0,"updatedAtMillis":60000,
+        {"name":"%s","backup":"%s","phase":"%s","startedAtMillis":0,"updatedAtMillis":%d,
          "keyspaces":[{"name":"orders","phase":"%s","rows":90,"rowsLoaded":%d}]}
         """
-            .formatted(name, backup, phase, keyspacePhase, loaded));
+            .formatted(name, backup, phase, updatedAtMillis, keyspacePhase, loaded));
   }
 
   synchronized Answer answer() {

@@ -114,6 +114,22 @@ class RestoreLiveTest {
   }
 
   @Test
+  void waitsForTheJobsResultAndNamesAKeyspaceThatIsLeftOut(LiveCluster cluster) throws Exception {
+    cluster.create(3);
+    var restore = LiveRestore.create(cluster, "drill", TARGET);
+    try (LiveOperator _ = cluster.startOperator()) {
+      restore.awaitPod();
+      cluster.nodes().restores().completedNow("drill", BACKUP);
+      restore.await("Running", "Loading");
+
+      restore.endPod(0, "{\"leftOut\":[\"carts\"]}");
+
+      assertHas("without the keyspaces carts", restore.await("Completed", "KeyspaceLeftOut"));
+      assertHas("Warning KeyspaceLeftOut", restore.events().toString());
+    }
+  }
+
+  @Test
   void showsTheCauseOfAFailureAndNeverStartsAgain(LiveCluster cluster) throws Exception {
     cluster.create(3);
     var restore = LiveRestore.create(cluster, "drill", TARGET);

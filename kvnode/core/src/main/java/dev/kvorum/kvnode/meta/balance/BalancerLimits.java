@@ -8,7 +8,7 @@ package dev.kvorum.kvnode.meta.balance;
  * @param caughtUpEntries entries that a replica may lack and still count as caught up: under load
  *     it always lacks those that are on their way
  * @param receivingMax moves into one node at a time, as they compete with its requests
- * @param splitsMax shards that split at a time
+ * @param splitsMax shards that split at a time, with the children that have no leader yet
  * @param mergesMax shards that merge at a time, each of which serves nothing for a moment
  * @param freezeMillis how long a donor may be frozen before its merge is given up
  * @param mergeAgainMillis between two tries to merge the same shards
@@ -40,5 +40,5 @@ public record BalancerLimits(
   }
 
   public static final BalancerLimits DEFAULT =
-      new BalancerLimits(60_000, 1_000, 1, 8, 4, 400, 5_000, 3_600_000, 86_400_000);
+      new BalancerLimits(60_000, 1_000, 1, 4, 4, 400, 5_000, 3_600_000, 86_400_000);
 }

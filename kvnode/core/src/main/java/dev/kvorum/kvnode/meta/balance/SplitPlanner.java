@@ -19,14 +19,30 @@ final class SplitPlanner {
         balancerContext.state().shards().stream()
             .filter(shard -> shard.change() instanceof ShardChange.Split)
             .count();
-    return running >= balancerContext.limits().splitsMax()
-        ? Optional.empty()
-        : balancerContext
-            .state()
-            .reshards()
-            .map(reshard -> next(balancerContext, reshard))
-            .flatMap(Optional::stream)
-            .findFirst();
+    List<ShardDescriptor> withoutLeader = withoutLeader(balancerContext);
+    if (running + withoutLeader.size() >= balancerContext.limits().splitsMax()) {
+      withoutLeader.forEach(shard -> balancerContext.addBlocked("it needs a leader first", shard));
+      return Optional.empty();
+    }
+    return balancerContext
+        .state()
+        .reshards()
+        .map(reshard -> next(balancerContext, reshard))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  /**
+   * A split counts until its child has a leader. Nodes open one replica at a time, which is slow
+   * among hundreds: otherwise the last of many children wait for longer than their requests can.
+   */
+  private static List<ShardDescriptor> withoutLeader(BalancerContext balancerContext) {
+    ClusterState state = balancerContext.state();
+    return state
+        .reshards()
+        .flatMap(reshard -> state.shardsOf(reshard.keyspace()).stream())
+        .filter(shard -> shard.isSettled() && balancerContext.seenOf(shard).isEmpty())
+        .toList();
   }
 
   private static Optional<BalancerStep> next(BalancerContext balancerContext, Reshard reshard) {

@@ -75,6 +75,7 @@ final class BalancerFixture {
   final Set<Long> thawed = new HashSet<>();
 
   final Map<Long, Long> leaders = new HashMap<>();
+  final Set<Long> withoutLeader = new HashSet<>();
 
   /** In microseconds, from node to node. */
   final Map<Long, Map<Long, Long>> roundTrips = new HashMap<>();
@@ -163,6 +164,7 @@ final class BalancerFixture {
     for (ShardDescriptor shard : state.shards()) {
       shards.put(shard.id(), seen(shard));
     }
+    shards.keySet().removeAll(withoutLeader);
     return new ClusterObservation(
         now,
         nodes,

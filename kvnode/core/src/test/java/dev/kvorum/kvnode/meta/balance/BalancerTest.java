@@ -195,6 +195,21 @@ class BalancerTest {
   }
 
   @Test
+  void aSplitCountsTowardsTheLimitUntilItsChildHasALeader() {
+    BalancerFixture cluster = new BalancerFixture(3, 3, 1).does(wanted(16));
+    for (long child = 2; child < 2 + BalancerFixture.RULES.splitsMax(); child++) {
+      cluster.next(BeginSplit.class);
+      cluster.reaches(1).withoutLeader.add(child);
+    }
+    cluster.assertNoStep();
+    cluster.assertBlocked("it needs a leader first");
+
+    cluster.withoutLeader.remove(2L);
+
+    cluster.next(BeginSplit.class);
+  }
+
+  @Test
   void aShardThatStillTakesDataOverIsNotSplit() {
     BalancerFixture cluster = new BalancerFixture(3, 3, 1).does(wanted(2));
     cluster.adopting.add(cluster.shard(1).replicas().getFirst().replica());

@@ -317,6 +317,9 @@ public final class LocalReplicas {
         if (place.node() == self) {
           placed.add(place.replica());
           reconcile(state, shard, place.replica());
+          if (lacksEngine(place.replica())) {
+            return; // damage has closed it, and a later review opens it first
+          }
         }
       }
     }
@@ -353,13 +356,14 @@ public final class LocalReplicas {
             .allMatch(
                 shard ->
                     shard.replicaOn(self).stream()
-                        .filter(
-                            replica ->
-                                recovered.containsKey(replica)
-                                    && !engines.replicas().contains(replica))
+                        .filter(this::lacksEngine)
                         .allMatch(
                             replica ->
                                 findsRoom(replica, () -> prepareEngine(state, shard, replica))));
+  }
+
+  private boolean lacksEngine(long replica) {
+    return recovered.containsKey(replica) && !engines.replicas().contains(replica);
   }
 
   /** Lets the lineage read what the engine depends on. */

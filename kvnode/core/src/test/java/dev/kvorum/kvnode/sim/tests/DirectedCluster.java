@@ -328,10 +328,14 @@ public final class DirectedCluster implements AutoCloseable {
   void createKeyspace(String name, int shards, KeyspaceMode mode, LongPredicate isReachable) {
     List<List<Long>> places =
         new InitialPlacement(map(), isReachable).choose(shards, 3).orElseThrow();
+    createKeyspace(name, EngineKind.MEMORY, places, mode);
+  }
+
+  void createKeyspace(String name, EngineKind engine, List<List<Long>> places, KeyspaceMode mode) {
     propose(
         new KeyspaceCommand.Create(
             name,
-            EngineKind.MEMORY,
+            engine,
             places.stream().map(KeyspaceCommand.ShardNodes::new).toList(),
             0,
             0,

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,9 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.OperationCommand;
+import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.Scenario;
@@ -109,6 +114,44 @@ class RepairRulesTest {
     assertHasAllKeys(node);
   }
 
+  /**
+   * Otherwise the parent can't be opened while the store is stopped, and its child begins empty: no
+   * other replica can send it the keys.
+   */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MEMORY")
+  void aChildWaitsForItsParentWhileOtherDamageStopsTheirStore(EngineKind engine) {
+    cluster = DirectedCluster.ofOne(engine, DirectedCluster.ROOMY);
+    cluster.raiseLevel();
+    SimNode node = cluster.leader();
+    long damaged = cluster.replica(node).id();
+    cluster.createKeyspace("orders", engine, List.of(List.of(node.id())), KeyspaceMode.RAFT);
+    cluster.until("it serves", () -> cluster.isServing("orders"));
+    long parent = cluster.map().shardsOf("orders").getFirst().replicaOn(node.id()).orElseThrow();
+    for (int i = 0; i < KEYS; i++) {
+      Command put = put("k" + i, VALUE);
+      cluster.ask(node, (store, deadline) -> store.write("orders", put, deadline));
+    }
+    node.disk().faults().slowBackground(3_600 * SECOND);
+    cluster.propose(new OperationCommand.WantShards("orders", 2, "asked", OperationImpact.NONE, 0));
+    cluster.until("it has split", () -> cluster.map().shardsOf("orders").size() == 2);
+    cluster.losePower(node);
+    node.disk().faults().slowBackground(0);
+    node.engines().damage().add(parent, EngineDamage.Kind.INDEX);
+    cluster.boot(node);
+    cluster.pass(1_000); // it stores a map with the child, and can't make the child
+    cluster.losePower(node);
+    node.engines().damage().mend(parent);
+    node.engines().damage().add(damaged, EngineDamage.Kind.COMPACTED_BLOCK);
+
+    cluster.boot(node);
+
+    cluster.map().shardsOf("orders").forEach(shard -> cluster.leaderOf(shard.id()));
+    for (int i = 0; i < KEYS; i++) {
+      assertInstanceOf(Outcome.Found.class, read(node, "orders", "k" + i));
+    }
+  }
+
   @Test
   void aDiskThatDamagesReplicasAgainAndAgainIsRepairedThreeTimesAlsoAcrossRestarts() {
     start(3, EngineKind.ROCKSDB);
@@ -175,14 +218,14 @@ class RepairRulesTest {
   }
 
   private Outcome.OfRead read(SimNode at, String key) {
+    return read(at, ClusterState.DEFAULT_KEYSPACE, key);
+  }
+
+  private Outcome.OfRead read(SimNode at, String keyspace, String key) {
     return cluster.ask(
         at,
         (store, deadline) ->
-            store.read(
-                ClusterState.DEFAULT_KEYSPACE,
-                SimClient.bytes(key),
-                new Consistency.Linearizable(),
-                deadline));
+            store.read(keyspace, SimClient.bytes(key), new Consistency.Linearizable(), deadline));
   }
 
   private void assertHasAllKeys(SimNode node) {

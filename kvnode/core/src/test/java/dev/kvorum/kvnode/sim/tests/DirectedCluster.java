@@ -411,9 +411,11 @@ public final class DirectedCluster implements AutoCloseable {
 
   /** Asks for a number of shards; the coordinator then splits and merges. */
   void reshard(int shards) {
-    propose(
-        new OperationCommand.WantShards(
-            ClusterState.DEFAULT_KEYSPACE, shards, "asked", OperationImpact.NONE, 0));
+    reshard(ClusterState.DEFAULT_KEYSPACE, shards);
+  }
+
+  void reshard(String keyspace, int shards) {
+    propose(new OperationCommand.WantShards(keyspace, shards, "asked", OperationImpact.NONE, 0));
   }
 
   /** The value of a key in the engine of its shard's leader. */

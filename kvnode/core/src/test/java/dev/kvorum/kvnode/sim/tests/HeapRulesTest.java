@@ -11,8 +11,6 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.OperationCommand;
-import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -134,8 +132,7 @@ class HeapRulesTest {
     assertInstanceOf(Outcome.Created.class, cluster.write(ofWriter(0, 1)), "a repeat is answered");
     assertTrue(isStored(cluster.write(ofWriter(0, 2))), "a known writer goes on");
 
-    cluster.propose(
-        new OperationCommand.WantShards("default", 2, "asked", OperationImpact.NONE, 0));
+    cluster.reshard(2);
     cluster.pass(10_000);
     cluster.nodes().forEach(node -> assertNearlyFull(node, HeapShare.IDEMPOTENCY));
     assertEquals(

@@ -12,8 +12,6 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.OperationCommand;
-import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -133,7 +131,7 @@ class RepairRulesTest {
       cluster.ask(node, (store, deadline) -> store.write("orders", put, deadline));
     }
     node.disk().faults().slowBackground(3_600 * SECOND);
-    cluster.propose(new OperationCommand.WantShards("orders", 2, "asked", OperationImpact.NONE, 0));
+    cluster.reshard("orders", 2);
     cluster.until("it has split", () -> cluster.map().shardsOf("orders").size() == 2);
     cluster.losePower(node);
     node.disk().faults().slowBackground(0);

@@ -176,6 +176,9 @@ final class ScenarioGenerator {
         faults.add(fault);
       }
     }
+    if (faults.equals(Set.of(Fault.WIPED_DISK))) {
+      faults.add(Fault.KILL); // only a minority of the nodes may be wiped, each of them once
+    }
     return faults;
   }
 

@@ -41,6 +41,13 @@ class ScenarioTest {
     assertEquals(List.of(), wrong);
   }
 
+  /** The seed draws only a wiped disk and the impostor, which that excludes. */
+  @Test
+  void aSeedThatCouldOnlyWipeOneDiskAlsoKills() {
+    Scenario scenario = Scenario.of(Scenario.Kind.BACKED_UP, 72_100_165, KnownSeeds.SECONDS);
+    assertEquals(Set.of(Fault.WIPED_DISK, Fault.KILL), scenario.faults());
+  }
+
   @Test
   void usersCanReadTheReasonOfEachExclusion() throws IOException {
     for (Exclusion exclusion : Exclusion.ALL) {

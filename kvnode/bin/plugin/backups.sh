@@ -24,7 +24,7 @@ Examples:
 USAGE
 }
 
-default_image=docker.io/kvorum/backup:0.4.0
+default_image=docker.io/kvorum/backup:0.5.0
 listing_seconds_max=600
 listing_pod=
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * This build opens the data of each release and finds every key. {@code
  * src/test/resources/released} has the data directories of three killed nodes and the rows of
  * earlier scans: of 0.1.0 for each engine, and of the later releases with a keyspace of each kind
- * and two backups.
+ * and two backups. 0.4.0 also has a backup with increments.
  */
 @Timeout(600)
 @Tag("process")
@@ -61,7 +61,9 @@ class ReleasedDataTest {
   /** The releases after the first. */
   enum Release {
     SECOND("1c60a9d5", 2, "default", "lmdb", "leveldb", "memory", "sessions"),
-    THIRD("60c6fa65", 3, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored");
+    THIRD("60c6fa65", 3, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored"),
+    FOURTH(
+        "c10699a1", 4, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored", "feed");
 
     final String data;
     final int level;
@@ -187,6 +189,17 @@ class ReleasedDataTest {
     JsonNode record = admin("restores").path("restores").path(0);
     assertEquals("drill", record.path("name").asText(), record::toString);
     assertEquals("completed", record.path("phase").asText(), record::toString);
+  }
+
+  @Test
+  void incrementsOfTheFourthReleaseAreVerifiedAndRestored() throws Exception {
+    unpack(Release.FOURTH.data);
+    start(folder.resolve("cluster"));
+    String points = "--in=" + folder.resolve("points");
+    kv("backup", "verify", "latest", points);
+    ProcessCluster.await("the coordinator hears all nodes", this::areAllHeard);
+    kv("backup", "restore", "latest", points, "--keyspace=feed", "--as=copy");
+    assertEquals(expected("feed"), scan(0, "copy"));
   }
 
   private void assertWhole(Release release) throws Exception {

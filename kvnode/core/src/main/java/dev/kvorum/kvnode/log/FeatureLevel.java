@@ -118,7 +118,7 @@ public final class FeatureLevel {
   public static final int FULL_HISTORIES = 4;
 
   /** The newest one that this build knows. */
-  public static final int NEWEST = 4;
+  public static final int NEWEST = 5;
 
   private FeatureLevel() {}
 
@@ -129,6 +129,7 @@ public final class FeatureLevel {
       case 2 -> "0.2.0";
       case 3 -> "0.3.0";
       case 4 -> "0.4.0";
+      case 5 -> "0.5.0";
       default -> "a later version";
     };
   }

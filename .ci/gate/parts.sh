@@ -10,7 +10,7 @@ outside_modules=(README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs helm ma
 
 describe_parts() {
   cat <<'PARTS'
-  verify            the README's test command where nothing was built: format, linters, golden files, docs and unit tests; the console's linters
+  verify            the README's test command where nothing was built: format, linters, golden files, docs and unit tests; ShellCheck; the console's linters
   simulation *      the known seeds of each kind, and the mutants. It runs beside the other parts
   engine, operator  the unit tests of these modules that are tagged "gate"
   unit              those of the other modules
@@ -72,7 +72,7 @@ example_pages() {
 # With the programs whose tests are skipped without them.
 toolchain() {
   cat "$JAVA_HOME/release"
-  (PATH=$PATH:/usr/sbin; command -v gcc nginx haproxy apache2 squid varnishd python3 || true)
+  PATH=$PATH:/usr/sbin command -v gcc nginx haproxy apache2 squid varnishd python3 || true
 }
 
 # Parts that run at the same time can't share a tree. In that of users, kv builds itself.
@@ -101,7 +101,7 @@ set_up() {
   use_jdk_25
   java_17=$(grep -ls '^JAVA_VERSION="17' "${JAVA_HOME_17_X64:-/nowhere}/release" /usr/lib/jvm/*/release | sed -n '1s|release$|bin/java|p' || true)
   if .ci/kubernetes there; then cluster=kubernetes; elif .ci/k3s there; then cluster=k3s; else cluster=none; fi
-  [ $cluster != k3s ] || parts+=(k3s)
+  [ "$cluster" != k3s ] || parts+=(k3s)
 }
 
 # Prints why this machine can't run a part.
@@ -109,13 +109,13 @@ obstacle() {
   case $1 in
     java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
-    live) [ $cluster != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
-    on-kubernetes | e2e) [ $cluster = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    live) [ "$cluster" != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    on-kubernetes | e2e) [ "$cluster" = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
   esac
 }
 
 # Whether a part that can't run, and was not named, is left out without --allow-skips.
-is_optional() { [ "$1" = java-17 ] || { [ $cluster = k3s ] && is_in "$1" on-kubernetes e2e; }; }
+is_optional() { [ "$1" = java-17 ] || { [ "$cluster" = k3s ] && is_in "$1" on-kubernetes e2e; }; }
 
 # Runs a step unless an earlier part has.
 once() { [ -e "$scratch/$1.done" ] || { "$1"; touch "$scratch/$1.done"; }; }
@@ -148,7 +148,7 @@ build_images() { once build; NODE_JAVA_OPTS=-XX:TieredStopAtLevel=1 .ci/kubernet
 use_chart_tools() {
   local promtool
   if promtool=$(.ci/promtool); then PATH=$PATH:$promtool; else incomplete promtool; fi
-  if [ $cluster = kubernetes ]; then PATH=$(use_kubernetes_programs >&2; echo "$PATH"); fi
+  if [ "$cluster" = kubernetes ]; then PATH=$(use_kubernetes_programs >&2; echo "$PATH"); fi
 }
 
 use_minio() { local s3; if s3=$(.ci/s3); then PATH=$PATH:$s3; else incomplete 'an S3 server'; fi; }
@@ -173,11 +173,12 @@ expect_tests() {
 }
 
 # Keeps those lines of the input that belong to the shares.
-in_shares() { awk -v chosen=" $* " -v shares=$shares 'index(chosen, " " (NR - 1) % shares + 1 " ")'; }
+in_shares() { awk -v chosen=" $* " -v shares="$shares" 'index(chosen, " " (NR - 1) % shares + 1 " ")'; }
 
 commas() { paste -sd,; }
 
 checks() {
+  .ci/shell-lint
   .ci/console-lint
   maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
     -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,*ReferenceTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
@@ -187,6 +188,7 @@ part_verify() {
   local command since
   command=$(.ci/commands README.md 'Test it')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
+  .ci/shell-lint
   use_chart_tools
   since=$SECONDS
   $command | sed -uE 's/\x1b\[[0-9;]*m//g; s/.*\r//' # without colours and progress bars
@@ -264,6 +266,7 @@ part_long_processes() {
   local tests
   tests=$engine_tests,$(long_tests | in_shares "$@" | commas)
   process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10
+  # shellcheck disable=SC2086 # a word for each test
   expect_tests ${tests//,/ }
 }
 
@@ -273,7 +276,7 @@ part_browser() {
 }
 
 part_live() {
-  if [ $cluster = kubernetes ]; then
+  if [ "$cluster" = kubernetes ]; then
     use_kubernetes
     export LIVE_KUBECONFIG=$KUBECONFIG
   fi
@@ -289,6 +292,7 @@ part_on_kubernetes() {
 part_e2e() {
   use_kubernetes
   once build_images
+  # shellcheck disable=SC2046 # a word for each suite
   .ci/e2e gate $(.ci/e2e --gate-suites | in_shares "$@")
 }
 

@@ -41,7 +41,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # tests take charts and manifests from earlier releases
+          fetch-depth: 0 # tests take charts and manifests from earlier releases, and .ci/shell-lint compares with one
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -49,7 +49,7 @@ jobs:
             17
             25
           cache: maven
-      - name: Install micromamba, with which .ci/s3 gets a MinIO server
+      - name: Install micromamba, with which .ci/s3 gets a MinIO server and .ci/shell-lint ShellCheck
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -1,6 +1,6 @@
 # Separates the plugin's own options from the verb and the words for kv.
 
-kubectl=(kubectl) # with namespace, context and kubeconfig
+kubectl=(kubectl) # with the user's options for namespace, identity and connection
 cluster='' pod='' verb=''
 
 # The words for kv, and the role of each: "option", "operand", "end" for --, or for an option's value the option's name.
@@ -10,18 +10,31 @@ words=() roles=()
 switches=' --abort --all --count --dry-run --explain --filled --force --help --if-absent --json --keys-only --lost --no-open --no-quoting
   --no-wait --none --quoting --replace --reverse --snapshot --watch --yes '
 
+# kubectl's options for identity and connection, but for --cluster. Of kv's verbs only 'backup restore' has one of these names, --as, and
+# the plugin doesn't run it.
+kubectl_options=' --as --as-group --as-uid --as-user-extra --cache-dir --certificate-authority --client-certificate --client-key --context
+  --kubeconfig --kuberc --namespace --password --request-timeout --server --tls-server-name --token --user --username -n -s '
+kubectl_switches=' --disable-compression --insecure-skip-tls-verify --match-server-version '
+
 parse_arguments() {
   while [ $# -gt 0 ]; do
+    if is_among "${1%%=*}" "$kubectl_options --cluster --pod "; then
+      if [[ $1 == *=* ]]; then own_option "${1%%=*}" "${1#*=}"; else own_option "$1" "${2:-}"; shift; fi
+      shift
+      continue
+    fi
+    if is_among "${1%%=*}" "$kubectl_switches"; then kubectl+=("$1"); shift; continue; fi
     case $1 in
       --) add_word end --; shift; break ;;
-      -n | --namespace | --context | --kubeconfig | --cluster | --pod) own_option "$1" "${2:-}"; shift ;;
-      -n=* | --namespace=* | --context=* | --kubeconfig=* | --cluster=* | --pod=*) own_option "${1%%=*}" "${1#*=}" ;;
-      -n?*) own_option -n "${1#-n}" ;;
+      -n?* | -shttp*) own_option "${1:0:2}" "${1:2}" ;;
+      -A | --all-namespaces | --all-namespaces=*)
+        fail 2 "the plugin works on one cluster, so it has no $1" "'kubectl get kv -A' shows all clusters. Choose one with -n and --cluster."
+        ;;
       -V | --version) if [ -z "$verb" ]; then verb=--version; else add_word option "$1"; fi ;;
       -h | --*=* | -o?*) add_word option "$1" ;;
       -o | --*)
         add_word option "$1"
-        if [[ $switches != *" $1"[[:space:]]* ]] && [ $# -gt 1 ]; then add_word "$1" "$2"; shift; fi
+        if ! is_among "$1" "$switches" && [ $# -gt 1 ]; then add_word "$1" "$2"; shift; fi
         ;;
       *) if [ -z "$verb" ]; then verb=$1; else add_word operand "$1"; fi ;;
     esac
@@ -29,6 +42,9 @@ parse_arguments() {
   done
   while [ $# -gt 0 ]; do add_word operand "$1"; shift; done
 }
+
+# is_among WORD LIST: the list begins and ends with a blank.
+is_among() { [[ $1 == -* && $1 != *[[:space:]]* && $2 == *" $1"[[:space:]]* ]]; }
 
 add_word() {
   roles[${#roles[@]}]=$1
@@ -38,12 +54,29 @@ add_word() {
 # An unset variable must not lead to another cluster.
 own_option() {
   [ -n "$2" ] || fail 2 "$1 needs a value"
+  if [[ $1 == --token && $2 == kvt_* ]]; then
+    fail 2 "--token is for Kubernetes, and this is a token of Kvorum" "The plugin needs none. With kv itself, set KVORUM_TOKEN."
+  fi
   case $1 in
     --cluster) check_name "$1" "$2"; cluster=$2 ;;
     --pod) check_name "$1" "$2"; pod=$2 ;;
     -n) kubectl+=("--namespace=$2") ;;
+    -s) kubectl+=("--server=$2") ;;
     *) kubectl+=("$1=$2") ;;
   esac
+}
+
+# advised WORD...: prints a command of kubectl for the user, with their options, but without credentials.
+advised() {
+  local option line="kubectl $*"
+  for option in "${kubectl[@]}"; do
+    case $option in
+      kubectl) ;;
+      --token=* | --password=*) line+=" ${option%%=*}=..." ;;
+      *) line+=" $(printf %q "$option")" ;;
+    esac
+  done
+  printf '%s\n' "$line"
 }
 
 check_name() {
@@ -104,6 +137,14 @@ operand_index() {
 operand() {
   local at
   at=$(operand_index "$1") && printf '%s\n' "${words[at]}"
+}
+
+# refuse_operands_after COUNT: kubectl takes the name of a resource there, so the word is most likely that of a cluster.
+refuse_operands_after() {
+  local word
+  word=$(operand "$1") || return 0
+  case $word in -*) return 0 ;; esac
+  fail 2 "$verb takes no '$word'" "If that is a KVCluster, name it with --cluster $word" "'kubectl kv $verb --help' lists the options."
 }
 
 # refuse_words_except WORD...: for the verbs that the plugin carries out itself, after they have taken their options.

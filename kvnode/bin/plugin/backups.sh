@@ -33,6 +33,7 @@ backup() {
   local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
   if has -h --help; then backup_usage; return; fi
   refuse_all_but_list
+  refuse_operands_after 1
   if take --in; then url=$value; fi
   if take --claim; then check_name --claim "$value"; claim=$value; fi
   [ -z "$url" ] || [ -z "$claim" ] || fail 2 '--in and --claim exclude each other'

@@ -31,6 +31,6 @@ find_pod() {
     if [ "$ready" = True ] && [ -z "$deleted" ]; then best=${best:-$name}; else other=${other:-$name}; fi
   done <<<"$listing"
   [ -n "$best$other" ] || fail 3 "no pod ${pod:+$pod }of a cluster $cluster runs in this namespace" \
-    "'kubectl get kv' shows the clusters, and 'kubectl describe kv $cluster' why one has no pods."
+    "'$(advised get kv)' shows the clusters, and '$(advised describe kv "$cluster")' why one has no pods."
   pod=${best:-$other}
 }

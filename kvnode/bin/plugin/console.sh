@@ -15,6 +15,7 @@ console() {
   local port='' opens=yes address pod_port
   if has -h --help; then console_usage; return; fi
   refuse_addresses
+  refuse_operands_after 0
   if take --port; then port=$value; fi
   case $port in 0) port= ;; *[!0-9]* | ??????*) fail 2 "--port can't be $port" 'A port is a number from 1 to 65535.' ;; esac
   if has --no-open; then opens=; else prepend_option --no-open; fi

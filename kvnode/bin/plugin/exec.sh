@@ -55,6 +55,7 @@ relay_errors() {
     done
     if [ "$character" = $'\n' ]; then
       case $line in
+        [Ee]rror*'cannot '*' resource "pods'*) : >"$work/forbidden" ;;
         'Error from server ('[FNB]* | 'Error from server: error dialing'* | 'error: '*'nable to upgrade connection'*) : >"$work/refused" ;;
       esac
       line='' held=''
@@ -76,7 +77,8 @@ await_kv() {
     [ $code != 100 ] || [ -n "$is_written" ] || return 5
     return $((code - 100))
   fi
-  [ ! -e "$work/refused" ] || fail 3 "kv was not started in $pod" 'It needs the right to create pods/exec. --pod chooses another pod.'
+  [ ! -e "$work/forbidden" ] || fail_without_exec
+  [ ! -e "$work/refused" ] || fail 3 "kv was not started in $pod" '--pod chooses another pod.'
   case $verb in
     get | scan | watch | export | status | console | --version)
       [ -n "$is_written" ] || return 5
@@ -86,10 +88,16 @@ await_kv() {
   esac
 }
 
+fail_without_exec() {
+  local advice='Ask an administrator for a user of the cluster, and run kv itself with its token: docs/operate/users.md'
+  if [ "$verb" = status ]; then advice="A viewer can read the cluster's status with: $(advised describe kv "$cluster")"; fi
+  fail 3 "$verb needs the rights to get pods and to create pods/exec" "$advice"
+}
+
 # The end of its input stops kv. kubectl gets some seconds to see that happen.
 stop_kv() {
   local tenths
-  end_processes $feeder_pid $answer_pid
+  end_processes ${feeder_pid:+"$feeder_pid"} ${answer_pid:+"$answer_pid"}
   for ((tenths = 0; tenths < 50; tenths++)); do
     if [ -z "$exec_pid" ] || ! kill -0 "$exec_pid" 2>/dev/null; then break; fi
     sleep 0.1

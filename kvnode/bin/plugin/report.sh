@@ -16,6 +16,7 @@ report() {
   local file=''
   if has -h --help; then report_usage; return; fi
   if take --output -o; then file=$value; fi
+  refuse_operands_after 0
   refuse_words_except --force
   begin
   find_cluster

@@ -58,6 +58,71 @@ class KubectlPluginTest {
   }
 
   @Test
+  void identityAndConnectionReachEveryCallOfKubectl() throws Exception {
+    String given = "--as ann --as-group=a --as-group b --insecure-skip-tls-verify --as-uid 7 --user u --token t=";
+    given += " -s https://api --request-timeout 5s --match-server-version=false ";
+    String passed = "--as=ann --as-group=a --as-group=b --insecure-skip-tls-verify --as-uid=7 --user=u --token=t=";
+    passed += " --server=https://api --request-timeout=5s --match-server-version=false ";
+    for (String verb : List.of("report -o -", "backup list --claim c --cluster demo", "status")) {
+      Ended ended = run((given + verb).split(" "));
+      assertEquals(0, ended.code(), ended.err());
+    }
+    assertEquals(List.of("status"), arguments());
+    for (String call : noted("calls").lines().toList()) {
+      assertTrue(call.startsWith(passed), call);
+    }
+  }
+
+  @Test
+  void valuesAndKeysMayLookLikeOptionsOfKubectl() throws Exception {
+    for (String line : List.of("scan --prefix --as", "put -- --token -A", "add k -5", "put k -secret")) {
+      run(line.split(" "));
+      assertEquals(List.of(line.split(" ")), arguments());
+    }
+    run("put", "k", "--as --as-group");
+    assertEquals(List.of("put", "k", "--as --as-group"), arguments());
+  }
+
+  @Test
+  void noVerbThatRunsInAPodHasAnOptionOfKubectl() throws Exception {
+    String parser = Files.readString(PLUGIN.resolveSibling("plugin/arguments.sh"));
+    var lists = Pattern.compile("kubectl_(?:options|switches)='([^']+)'").matcher(parser);
+    List<String> taken = new ArrayList<>(List.of("--cluster", "--pod"));
+    lists.results().forEach(list -> taken.addAll(List.of(list.group(1).strip().split("\\s+"))));
+    assertTrue(taken.contains("--as"));
+    String reference = Files.readString(Path.of("../docs/reference/kv.md"));
+    var usages = Pattern.compile("Usage: kv (?!backup).*(?:\n {8,}.*)*").matcher(reference);
+    for (var usage : usages.results().toList()) {
+      for (String word : usage.group().split("[^a-z-]+")) {
+        assertFalse(taken.contains(word), word + " in " + usage.group());
+      }
+    }
+  }
+
+  @Test
+  void habitsFromKubectlGetAdvice() throws Exception {
+    assertFails(2, "kubectl get kv -A", "status", "-A");
+    for (String verb : List.of("status", "scan", "watch", "export", "console", "report", "backup list")) {
+      assertFails(2, "--cluster demo", (verb + " demo").split(" "));
+    }
+    assertFails(2, "KVRestore", "backup", "restore", "latest", "--as", "old", "--cluster", "1a");
+    assertFails(2, "KVORUM_TOKEN", "get", "k", "--token", "kvt_0123_x");
+    assertFails(2, "needs a value", "get", "k", "--as=");
+    assertFalse(Files.exists(stub.resolve("calls")));
+  }
+
+  @Test
+  void viewerGetsAdviceThatAViewerCanFollow() throws Exception {
+    environment.put("FAULT", "forbidden");
+    String describe = "kubectl describe kv demo --namespace=shop --as=viewer --token=...\n";
+    assertFails(3, describe, "status", "-n", "shop", "--as", "viewer", "--token", "secret");
+    assertFalse(noted("err").contains("--pod"));
+    assertFails(3, "users.md", "get", "k");
+    environment.put("FAULT", "gone");
+    assertFails(3, "--pod", "put", "k", "v");
+  }
+
+  @Test
   void itKnowsEveryVerbAndSwitchOfKv() throws Exception {
     String reference = Files.readString(Path.of("../docs/reference/kv.md"));
     String main = Files.readString(PLUGIN);

@@ -14,6 +14,8 @@ Without --in and --claim: those in the cluster's spec.backup.target.
       --pull-secret=NAME       A Secret for the image's registry.
       --run-as=ID              The user who has written to the claim, or "platform" to leave the
                                  choice to OpenShift. Default: that of the cluster, or 65532.
+      --requests=LIST          The pod's resources, as in cpu=100m,memory=256Mi. Each replaces
+      --limits=LIST              that of the cluster's backups, or else the default.
       --increments             Also show each increment.
       --json                   Print JSON.
 
@@ -26,11 +28,12 @@ USAGE
 
 default_image=docker.io/kvorum/backup:0.5.0
 listing_seconds_max=600
-listing_pod=
+listing_pod='' may_lack_pod=''
 
 backup() {
-  local url='' claim='' secret='' ca='' account='' image='' pull_policy=''
+  local url='' claim='' secret='' ca='' account='' image='' pull_policy='' priority_class=''
   local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
+  local requests=cpu=100m,memory=256Mi limits=memory=512Mi
   if has -h --help; then backup_usage; return; fi
   refuse_all_but_list
   refuse_operands_after 1
@@ -70,13 +73,18 @@ read_target() {
 # The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
 read_pod_settings() {
   local at=.spec.jobTemplate.spec.template.spec field template='' name prefix=${cluster:0:45}
-  for field in 'containers[0].image' 'containers[0].imagePullPolicy' securityContext imagePullSecrets tolerations nodeSelector affinity; do
+  for field in 'containers[0].'{image,imagePullPolicy,resources.requests,resources.limits} securityContext imagePullSecrets tolerations \
+    nodeSelector affinity priorityClassName; do
     template+="{$at.$field}{\"\\n\"}"
   done
   variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}') ||
     fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
   "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
-  for name in image pull_policy context pull_secrets tolerations node_selector affinity; do IFS= read -r "${name?}"; done <"$work/settings"
+  [ -s "$work/settings" ] || return 0
+  for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity priority_class; do
+    IFS= read -r "${name?}"
+  done <"$work/settings"
+  requests=$(tr -d '{}"' <<<"${requests//:/=}") limits=$(tr -d '{}"' <<<"${limits//:/=}")
 }
 
 take_pod_options() {
@@ -85,6 +93,8 @@ take_pod_options() {
   if take --service-account; then check_name --service-account "$value"; account=$value; fi
   if take --pull-secret; then check_name --pull-secret "$value"; pull_secrets="[{name: $(quoted "$value")}]"; fi
   if take --image; then image=$value; fi
+  if take --requests; then check_resources --requests "$value"; requests+=,$value; fi
+  if take --limits; then check_resources --limits "$value"; limits+=,$value; fi
   if take --run-as || [ -z "$context" ]; then
     case ${value:=65532} in
       platform) context= ;;
@@ -95,18 +105,47 @@ take_pod_options() {
   fi
 }
 
+check_resources() {
+  local pair='[a-z][a-zA-Z0-9./-]*=[0-9.][0-9.a-zA-Z]*'
+  local list="^$pair(,$pair)*\$"
+  [[ $2 =~ $list ]] || fail 2 "$1 can't be '$2'" "Write it as in $1 cpu=500m,memory=512Mi"
+}
+
 list_in_pod() {
   local code
   if [ -n "$claim" ] && [[ $("${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1) == *'(NotFound)'* ]]; then
     fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-recovery.md"
   fi
-  listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
-  pod_manifest | "${kubectl[@]}" create -f - >/dev/null || fail 3 "the pod that lists backups can't be created"
+  create_listing_pod
   await_listing
   "${kubectl[@]}" logs "$listing_pod" -c backup || fail 3 "the list can't be read from the pod's log"
   "${kubectl[@]}" get pod "$listing_pod" -o "jsonpath={$listing_state.terminated.message}" >&2
   [ "$code" -le 20 ] || fail 3 "the pod that lists backups ended with $code"
   return "$code"
+}
+
+# The name is set first: after Ctrl-C or a lost connection the pod may exist. After a refusal it doesn't.
+create_listing_pod() {
+  local errors code problem="the pod that lists backups can't be created"
+  listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
+  errors=$(pod_manifest | "${kubectl[@]}" create -f - 2>&1 >/dev/null)
+  code=$?
+  if [ -n "$errors" ]; then printf '%s\n' "$errors" >&2; fi
+  case $code:$errors in
+    0:*) return ;;
+    *'(Forbidden)'* | *'(BadRequest)'* | *'(Unauthorized)'* | *' is invalid'*) listing_pod= ;;
+    *) may_lack_pod=yes ;;
+  esac
+  case $errors in
+    *'cannot create resource'*)
+      fail 3 'backup list needs the right to create pods' \
+        "A viewer can read the last backup of a living cluster with: $(advised describe kv ${cluster:+"$cluster"})"
+      ;;
+    *' quota: '* | *' usage per '* | *' ratio per '* | *.resources.*)
+      fail 3 "$problem" "Set its resources with --requests and --limits, as in --limits cpu=500m,memory=512Mi"
+      ;;
+    *) fail 3 "$problem" ;;
+  esac
 }
 
 listing_state='.status.containerStatuses[?(@.name=="backup")].state'
@@ -140,7 +179,9 @@ await_listing() {
 listing_events() { "${kubectl[@]}" get events --field-selector "involvedObject.name=$listing_pod" >&2; }
 
 delete_listing_pod() {
-  if [ -n "$listing_pod" ]; then "${kubectl[@]}" delete pod "$listing_pod" --ignore-not-found --wait=false --grace-period=1 >/dev/null; fi
+  [ -n "$listing_pod" ] || return 0
+  set -- "${kubectl[@]}" delete pod "$listing_pod" --ignore-not-found --wait=false --grace-period=1
+  if [ -n "$may_lack_pod" ]; then "$@" >/dev/null 2>&1; else "$@" >/dev/null; fi
 }
 
 # It meets the restricted Pod Security standard. A pod's log mixes both outputs, so errors go to its termination message.
@@ -176,6 +217,7 @@ spec:
   tolerations: ${tolerations:-[]}
   nodeSelector: ${node_selector:-null}
   affinity: ${affinity:-null}
+  priorityClassName: $(quoted "$priority_class")
   containers:
   - name: backup
     image: $(quoted "${image:-$default_image}")
@@ -184,11 +226,21 @@ spec:
     args: [backup, list, --in, $(quoted "${url:-/data/backups}")$flags]
     env: [$env]
     envFrom: [$sources]
-    resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 512Mi}}
+    resources: {requests: {$(quantities "$requests")}, limits: {$(quantities "$limits")}}
     securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
     volumeMounts: [$mounts]
   volumes: [$volumes]
 END
+}
+
+# quantities NAME=QUANTITY,...: as members of a map of YAML. The last of each name counts.
+quantities() {
+  local pair rest=$1, members=''
+  while [ -n "$rest" ]; do
+    pair=${rest%%,*} rest=${rest#*,}
+    if [ -n "$pair" ] && [[ ,$rest != *",${pair%%=*}="* ]]; then members+="${members:+, }${pair%%=*}: '${pair#*=}'"; fi
+  done
+  printf %s "$members"
 }
 
 # As a string of YAML, on one line.

@@ -279,6 +279,36 @@ class KubectlPluginTest {
     assertTrue(noted("calls").contains("delete pod kvorum-backup-list-"));
   }
 
+  @Test
+  void podThatListsBackupsHasTheResourcesOfTheCronJobOrOfTheOptions() throws Exception {
+    environment.put("FAULT", "quota");
+    assertEquals(new Ended(0, "the list\n", ""), run("backup", "list"));
+    assertManifestHas("{requests: {cpu: '250m'}, limits: {cpu: '2', memory: '1Gi'}}");
+    assertManifestHas("priorityClassName: 'high'");
+    run("backup", "list", "--limits", "cpu=1", "--requests=memory=1Gi");
+    assertManifestHas("{requests: {cpu: '250m', memory: '1Gi'}, limits: {memory: '1Gi', cpu: '1'}}");
+
+    assertFails(3, "--limits cpu=", "backup", "list", "--claim=c");
+    assertEquals(0, run("backup", "list", "--claim=c", "--limits=cpu=0.5").code());
+    assertManifestHas("limits: {memory: '512Mi', cpu: '0.5'}");
+    assertFails(2, "--limits can't be", "backup", "list", "--claim=c", "--limits=500m");
+  }
+
+  @Test
+  void podThatCannotBeCreatedGivesOneError() throws Exception {
+    environment.put("FAULT", "forbidden");
+    assertFails(3, "kubectl describe kv demo\n", "backup", "list");
+    assertFalse(noted("calls").contains("delete"));
+    environment.put("FAULT", "lost");
+    assertFails(3, "can't be created", "backup", "list");
+    assertTrue(noted("calls").contains("delete"));
+    assertFalse(noted("err").contains("delete"));
+  }
+
+  private void assertManifestHas(String part) throws IOException {
+    assertTrue(noted("manifest").contains(part), noted("manifest"));
+  }
+
   private void assertFails(int code, String message, String... words) throws Exception {
     Ended ended = run(words);
     assertEquals(code, ended.code(), ended.err());

@@ -35,19 +35,67 @@ gather() {
   section version
   section get nodes -o wide -L topology.kubernetes.io/zone
   section get kvclusters.kvorum.dev "$cluster" -o yaml
-  for kind in kvkeyspaces kvusers kvrestores; do section get $kind.kvorum.dev -o yaml; done
+  : >"$work/objects"
+  for kind in kvkeyspaces kvusers kvrestores; do resources_of_cluster $kind.kvorum.dev; done
   section get pods -l "$own" -o wide
-  for kind in statefulsets pods persistentvolumeclaims services ingresses networkpolicies poddisruptionbudgets cronjobs jobs; do
+  for kind in statefulsets pods services ingresses networkpolicies poddisruptionbudgets cronjobs jobs; do
     section get $kind -l "$own" -o yaml
   done
-  printf '\n=== Events\n'
-  "${kubectl[@]}" get events --sort-by=.metadata.creationTimestamp |
-    awk -v own="^(kv[a-z]+/|[a-z]+/(data-)?$cluster(-|\$))" 'NR == 1 || $4 ~ own'
+  claims
+  events
   printf '\n=== kv status\n'
   "$BASH" "$self" status --cluster="$cluster" ${pod:+"--pod=$pod"} "${kubectl[@]:1}"
   logs -l "$own"
   logs -l app.kubernetes.io/name=kvorum-operator --all-namespaces
   return 0
+}
+
+# These have no label, and name their cluster in the spec.
+resources_of_cluster() {
+  local kind name owner names=()
+  printf '\n=== %s\n' "$1"
+  list_objects "$1" >"$work/listed" || return
+  cat "$work/listed" >>"$work/objects"
+  while IFS='|' read -r kind name _ owner _; do
+    if [ "$owner" = "$cluster" ]; then names+=("$name"); fi
+  done <"$work/listed"
+  if [ ${#names[@]} = 0 ]; then echo 'The cluster has none.'; else section get "$1" "${names[@]}" -o yaml; fi
+}
+
+# Prints KIND|NAME|UID|spec.cluster|CLAIM|LABEL OF THE CLUSTER|LABEL OF THE NAME|LABEL OF THE INSTANCE for all in the namespace.
+list_objects() {
+  local label row='{.kind}|{.metadata.name}|{.metadata.uid}|{.spec.cluster}|{.spec.target.claimName}'
+  for label in 'kvorum\.dev/cluster' 'app\.kubernetes\.io/name' 'app\.kubernetes\.io/instance'; do row+="|{.metadata.labels.$label}"; done
+  "${kubectl[@]}" get "$1" -o "jsonpath={range .items[*]}$row{\"\n\"}{end}"
+}
+
+# The claims of nodes lack the label of the instance, by which Argo CD would prune them. Those of backups are the user's, and have no label.
+claims() {
+  local name names=()
+  section get persistentvolumeclaims -l "kvorum.dev/cluster=$cluster" -o yaml
+  {
+    "${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" \
+      -o 'jsonpath={.spec.backup.target.claimName}{"\n"}{.spec.restoreFrom.target.claimName}{"\n"}'
+    awk -F '|' -v cluster="$cluster" '$4 == cluster { print $5 }' "$work/objects"
+  } | sort -u >"$work/claims"
+  while read -r name; do names+=(${name:+"$name"}); done <"$work/claims"
+  if [ ${#names[@]} -gt 0 ]; then section get persistentvolumeclaims "${names[@]}" -o yaml; fi
+}
+
+events() {
+  local initial_uids
+  printf '\n=== Events\n'
+  echo 'Kubernetes deletes an Event after an hour by default, and microk8s after 5 minutes.'
+  echo 'So a missing Event proves nothing: the conditions, Jobs and logs reach further back.'
+  "${kubectl[@]}" get events --sort-by=.metadata.creationTimestamp >"$work/events" || return
+  {
+    list_objects kvclusters.kvorum.dev
+    list_objects statefulsets,pods,persistentvolumeclaims,services,ingresses,networkpolicies,poddisruptionbudgets,cronjobs,jobs
+  } >>"$work/objects" 2>/dev/null # the sections above show what can't be read
+  initial_uids=$("${kubectl[@]}" get events --field-selector "involvedObject.kind=KVRestore,involvedObject.name=$cluster-initial" \
+    -o 'jsonpath={.items[*].involvedObject.uid}')
+  awk -v cluster="$cluster" -v initial_uids="$initial_uids" -f "$parts/events.awk" \
+    part=objects "$work/objects" part=claims "$work/claims" part=events "$work/events"
 }
 
 section() {

@@ -267,6 +267,49 @@ class KubectlPluginTest {
   }
 
   @Test
+  void reportHasTheResourcesAndClaimsOfItsClusterOnly() throws Exception {
+    run("report", "-o", "-");
+    assertEquals(
+        List.of(
+            "get kvclusters.kvorum.dev demo -o yaml",
+            "get kvusers.kvorum.dev app -o yaml",
+            "get kvrestores.kvorum.dev monday -o yaml",
+            "get persistentvolumeclaims -l kvorum.dev/cluster=demo -o yaml",
+            "get persistentvolumeclaims old-store store -o yaml"),
+        noted("calls").lines().filter(call -> call.matches("get (kv|persistent).* yaml")).toList());
+  }
+
+  @Test
+  void reportHasTheEventsOfItsClusterOnlyAlsoOfWhatIsGone() throws Exception {
+    assertEquals(events("own|first"), reportedEvents());
+    assertTrue(noted("out").contains("another cluster's: 4\n"), noted("out"));
+  }
+
+  @Test
+  void eventsOfDeletedResourcesBelongToTheOnlyCluster() throws Exception {
+    environment.put("WITHOUT", "demo-eu");
+    assertEquals(events("own|first|untraceable"), reportedEvents());
+  }
+
+  @Test
+  void reportSaysThatMissingEventsProveNothing() throws Exception {
+    environment.put("WITHOUT", " ");
+    assertEquals(List.of(), reportedEvents());
+    assertTrue(noted("out").contains("microk8s after 5 minutes"), noted("out"));
+    assertTrue(noted("out").contains("no Event of this cluster now"), noted("out"));
+  }
+
+  private static List<String> events(String lastWords) throws IOException {
+    return Files.readAllLines(STUBS.resolve("events.txt")).stream()
+        .filter(line -> line.matches(".* (" + lastWords + ")"))
+        .toList();
+  }
+
+  private List<String> reportedEvents() throws Exception {
+    return run("report", "-o", "-").out().lines().filter(line -> line.matches("\\d+s .*")).toList();
+  }
+
+  @Test
   void podThatListsBackupsIsDeletedAlsoIfItCannotStart() throws Exception {
     assertEquals(
         new Ended(0, "the list\n", ""), run("backup", "list", "--in=s3://b/it's", "--secret=s3"));

@@ -42,6 +42,16 @@ class PluginTest {
        'backup': {'suspend': true, 'image': '%s', 'target': {'claimName': 'demo-backups'}}}
       """;
 
+  private static final String FOREIGN_EVENT =
+      """
+      apiVersion: v1
+      kind: Event
+      metadata: {name: of-another-cluster}
+      involvedObject: {kind: Pod, name: kv-eu-0, namespace: %s}
+      type: Normal
+      reason: Started
+      """;
+
   @TempDir Path home;
 
   private TestCluster cluster;
@@ -63,6 +73,7 @@ class PluginTest {
     consoleServesAndEnds();
     reportHasNoSecret();
     viewerIsRefused();
+    impersonatedViewerGetsOneErrorWithAdvice();
     backupsAreListed();
     cluster.figure("kubectl kv has served a closed cluster, and listed its backup after its loss");
   }
@@ -114,11 +125,20 @@ class PluginTest {
     String token = TestUser.create(cluster, "app", TestUser.WRITER).token();
     cluster.kubectl(
         "annotate", "kv", "kv", "kubectl.kubernetes.io/last-applied-configuration=" + token);
+    cluster.kubectl(
+        "create",
+        "--filename="
+            + Files.writeString(
+                home.resolve("e.yaml"), FOREIGN_EVENT.formatted(cluster.namespace())));
     kv("report", "-o", "report.txt");
     String report = Files.readString(home.resolve("report.txt"));
     for (String part : List.of("kind: KVUser", "kind: StatefulSet", "nodes answer", "level=")) {
       assertTrue(report.contains(part), part);
     }
+    for (String part : List.of("name: data-kv-0", "kind: PersistentVolumeClaim", " pod/kv-0 ")) {
+      assertTrue(report.contains(part), part);
+    }
+    assertFalse(report.contains("kv-eu-0"));
     for (String secret : List.of(token, PASSWORD, VALUE, "PRIVATE KEY", "kind: Secret")) {
       assertFalse(report.contains(secret), secret);
     }
@@ -136,6 +156,23 @@ class PluginTest {
       assertTrue(refused.err().contains("cannot create resource \"pods/exec\""), refused.err());
     }
     assertTrue(kv("report", "-o", "-", viewer).contains("Forbidden"));
+  }
+
+  private void impersonatedViewerGetsOneErrorWithAdvice() throws Exception {
+    cluster.kubectl("create", "rolebinding", "ann", "--clusterrole=view", "--user=ann");
+    cluster.kubectl("create", "rolebinding", "ann-kv", "--role=viewer", "--user=ann");
+    for (Ended refused :
+        List.of(
+            await(command("status", "--as", "ann")),
+            await(command("backup", "list", "--as=ann")))) {
+      assertEquals(3, refused.code(), refused.err());
+      assertEquals(
+          1,
+          refused.err().lines().filter(line -> line.contains("Forbidden")).count(),
+          refused.err());
+      assertTrue(refused.err().contains("kubectl describe kv kv"), refused.err());
+    }
+    assertTrue(cluster.kubectl("describe", "kv", "kv", "--as=ann").contains("Ready"));
   }
 
   private Path kubeconfig(String token) throws IOException {
@@ -163,10 +200,24 @@ class PluginTest {
     assertEquals(id, new ObjectMapper().readTree(json).at("/0/id").asText());
     Ended wrong = await(command("backup", "list", "--claim=demo-backups", image, "--secret=none"));
     assertTrue(wrong.err().contains("secret \"none\" not found"), wrong.err());
+    quotaIsMetWithLimits(image, id);
     Await.until(
         "the pods that listed backups are gone",
         Await.LONG,
         () -> Optional.of(cluster.kubectl("get", "pods")).filter(all -> all.contains("-list-")));
+  }
+
+  private void quotaIsMetWithLimits(String image, String id) throws Exception {
+    cluster.kubectl("create", "quota", "cpu", "--hard=limits.cpu=4");
+    Await.found(
+        "the quota is in force",
+        () ->
+            Optional.of(cluster.kubectl("get", "quota", "cpu", "--output=jsonpath={.status.used}"))
+                .filter(used -> used.contains("limits.cpu")));
+    Ended refused = await(command("backup", "list", "--claim=demo-backups", image));
+    assertTrue(refused.err().contains("--limits cpu="), refused.err());
+    assertTrue(kv("backup", "list", "--claim=demo-backups", image, "--limits=cpu=1").contains(id));
+    cluster.kubectl("delete", "quota", "cpu");
   }
 
   private String commandsInPod() {

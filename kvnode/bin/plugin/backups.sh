@@ -31,7 +31,7 @@ listing_seconds_max=600
 listing_pod='' may_lack_pod=''
 
 backup() {
-  local url='' claim='' secret='' ca='' account='' image='' pull_policy='' priority_class=''
+  local url='' claim='' secret='' ca='' account='' image='' pull_policy=''
   local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
   local requests=cpu=100m,memory=256Mi limits=memory=512Mi
   if has -h --help; then backup_usage; return; fi
@@ -74,14 +74,14 @@ read_target() {
 read_pod_settings() {
   local at=.spec.jobTemplate.spec.template.spec field template='' name prefix=${cluster:0:45}
   for field in 'containers[0].'{image,imagePullPolicy,resources.requests,resources.limits} securityContext imagePullSecrets tolerations \
-    nodeSelector affinity priorityClassName; do
+    nodeSelector affinity; do
     template+="{$at.$field}{\"\\n\"}"
   done
   variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}') ||
     fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
   "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
   [ -s "$work/settings" ] || return 0
-  for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity priority_class; do
+  for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity; do
     IFS= read -r "${name?}"
   done <"$work/settings"
   requests=$(tr -d '{}"' <<<"${requests//:/=}") limits=$(tr -d '{}"' <<<"${limits//:/=}")
@@ -217,7 +217,6 @@ spec:
   tolerations: ${tolerations:-[]}
   nodeSelector: ${node_selector:-null}
   affinity: ${affinity:-null}
-  priorityClassName: $(quoted "$priority_class")
   containers:
   - name: backup
     image: $(quoted "${image:-$default_image}")

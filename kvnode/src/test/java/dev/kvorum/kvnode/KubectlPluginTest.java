@@ -51,17 +51,19 @@ class KubectlPluginTest {
 
   @Test
   void ownOptionsGoToKubectlAndAllOtherWordsToKv() throws Exception {
-    run("--context", "c", "scan", "--prefix", "-n", "--json", "-nshop", "", "$(a) *\n", "--", "-n");
+    run("--context", "c", "get", "--key64", "-n", "--json", "-nshop", "", "$(a) *\n", "--", "-n");
     assertEquals(
-        List.of("scan", "--prefix", "-n", "--json", "", "$(a) *\n", "--", "-n"), arguments());
+        List.of("get", "--key64", "-n", "--json", "", "$(a) *\n", "--", "-n"), arguments());
     assertTrue(noted("calls").contains("--context=c --namespace=shop exec -i demo-2 -c kvnode"));
   }
 
   @Test
   void identityAndConnectionReachEveryCallOfKubectl() throws Exception {
-    String given = "--as ann --as-group=a --as-group b --insecure-skip-tls-verify --as-uid 7 --user u --token t=";
+    String given =
+        "--as ann --as-group=a --as-group b --insecure-skip-tls-verify --as-uid 7 --user u --token t=";
     given += " -s https://api --request-timeout 5s --match-server-version=false ";
-    String passed = "--as=ann --as-group=a --as-group=b --insecure-skip-tls-verify --as-uid=7 --user=u --token=t=";
+    String passed =
+        "--as=ann --as-group=a --as-group=b --insecure-skip-tls-verify --as-uid=7 --user=u --token=t=";
     passed += " --server=https://api --request-timeout=5s --match-server-version=false ";
     for (String verb : List.of("report -o -", "backup list --claim c --cluster demo", "status")) {
       Ended ended = run((given + verb).split(" "));
@@ -75,7 +77,8 @@ class KubectlPluginTest {
 
   @Test
   void valuesAndKeysMayLookLikeOptionsOfKubectl() throws Exception {
-    for (String line : List.of("scan --prefix --as", "put -- --token -A", "add k -5", "put k -secret")) {
+    for (String line :
+        List.of("scan --prefix --as", "put -- --token -A", "add k -5", "put k -secret")) {
       run(line.split(" "));
       assertEquals(List.of(line.split(" ")), arguments());
     }
@@ -102,7 +105,8 @@ class KubectlPluginTest {
   @Test
   void habitsFromKubectlGetAdvice() throws Exception {
     assertFails(2, "kubectl get kv -A", "status", "-A");
-    for (String verb : List.of("status", "scan", "watch", "export", "console", "report", "backup list")) {
+    for (String verb :
+        List.of("status", "scan", "watch", "export", "console", "report", "backup list")) {
       assertFails(2, "--cluster demo", (verb + " demo").split(" "));
     }
     assertFails(2, "KVRestore", "backup", "restore", "latest", "--as", "old", "--cluster", "1a");
@@ -327,14 +331,20 @@ class KubectlPluginTest {
     environment.put("FAULT", "quota");
     assertEquals(new Ended(0, "the list\n", ""), run("backup", "list"));
     assertManifestHas("{requests: {cpu: '250m'}, limits: {cpu: '2', memory: '1Gi'}}");
-    assertManifestHas("priorityClassName: 'high'");
     run("backup", "list", "--limits", "cpu=1", "--requests=memory=1Gi");
-    assertManifestHas("{requests: {cpu: '250m', memory: '1Gi'}, limits: {memory: '1Gi', cpu: '1'}}");
+    assertManifestHas(
+        "{requests: {cpu: '250m', memory: '1Gi'}, limits: {memory: '1Gi', cpu: '1'}}");
 
     assertFails(3, "--limits cpu=", "backup", "list", "--claim=c");
     assertEquals(0, run("backup", "list", "--claim=c", "--limits=cpu=0.5").code());
     assertManifestHas("limits: {memory: '512Mi', cpu: '0.5'}");
     assertFails(2, "--limits can't be", "backup", "list", "--claim=c", "--limits=500m");
+  }
+
+  @Test
+  void optionsMayFollowIncrements() throws Exception {
+    assertEquals(0, run("backup", "list", "--increments", "--as", "ann", "--json").code());
+    assertManifestHas("--json, --increments]");
   }
 
   @Test

@@ -21,7 +21,7 @@ public record BackupStatus(
     @JsonPropertyDescription(
             "The moment of the newest verified backup or increment: a lost cluster lacks later writes, and more in keyspaces without increments.")
         String newestPointTime,
-    @JsonPropertyDescription("Absent without spec.backup.incrementSchedule.")
+    @JsonPropertyDescription("Absent until the first run of spec.backup.incrementSchedule is due.")
         Increments increments) {
 
   public static BackupStatus enabledAt(String time) {

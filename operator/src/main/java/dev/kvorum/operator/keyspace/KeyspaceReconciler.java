@@ -13,8 +13,7 @@ import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
-import dev.kvorum.operator.reconcile.InstalledCrd;
-import dev.kvorum.operator.reconcile.StatusPatch;
+import dev.kvorum.operator.reconcile.StatusWriter;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -50,7 +49,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   private final ClusterNodes nodes;
   private final EventPublisher events;
   private final KeyspaceDrop drop;
-  private final InstalledCrd crd;
+  private final StatusWriter<KVKeyspaceStatus> statusWriter;
 
   /**
    * @param identity the operator's name in Events
@@ -60,7 +59,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
     nodes = new ClusterNodes(client, admin);
     events = new EventPublisher(client, identity);
     drop = new KeyspaceDrop(nodes, events);
-    crd = new InstalledCrd(client, KVKeyspace.class, System::nanoTime);
+    statusWriter = new StatusWriter<>(client, KVKeyspace.class);
   }
 
   @Override
@@ -172,9 +171,8 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
         .forEach(
             warning ->
                 events.publish(keyspace, Level.WARNING, warning.reason(), warning.message()));
-    KVKeyspaceStatus status = state.asStatusOf(keyspace, warnings);
-    return UpdateControl.patchStatus(
-            StatusPatch.of(keyspace, KVKeyspace::new, crd.withKnownFields(status)))
+    statusWriter.write(keyspace, state.asStatusOf(keyspace, warnings));
+    return UpdateControl.<KVKeyspace>noUpdate()
         .rescheduleAfter(state.isReady() || !state.isAccepted() ? IDLE : WAITING);
   }
 

@@ -83,7 +83,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   private final LeaderZones leaderZones;
   private final ScheduledBackups scheduledBackups;
   private final ClusterTopology topology;
-  private final InstalledCrd crd;
+  private final StatusWriter<KVClusterStatus> statusWriter;
   private final EventPublisher eventPublisher;
   private final OperatorMetrics metrics;
 
@@ -110,7 +110,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     MachineZones zones = new MachineZones(client, System::nanoTime);
     this.leaderZones = new LeaderZones(zones, admin);
     this.topology = new ClusterTopology(zones, admin);
-    this.crd = new InstalledCrd(client, KVCluster.class, System::nanoTime);
+    this.statusWriter = new StatusWriter<>(client, KVCluster.class);
     this.metrics = metrics;
   }
 
@@ -201,9 +201,8 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         .ifPresent(
             found ->
                 eventPublisher.publish(cluster, Level.WARNING, "Degraded", found.getMessage()));
-    return UpdateControl.patchStatus(
-            StatusPatch.of(cluster, KVCluster::new, crd.withKnownFields(status)))
-        .rescheduleAfter(nextDelay(stepOutcome));
+    statusWriter.write(cluster, status);
+    return UpdateControl.<KVCluster>noUpdate().rescheduleAfter(nextDelay(stepOutcome));
   }
 
   /** The restore goes on beside other steps, and its outcome is shown where there is none. */
@@ -225,14 +224,19 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   /** Reports a failure: otherwise the status of the last successful reconciliation would stay. */
   @Override
   public ErrorStatusUpdateControl<KVCluster> updateErrorStatus(
-      KVCluster cluster, Context<KVCluster> context, Exception e) {
+      KVCluster cached, Context<KVCluster> context, Exception e) {
     LOG.log(
-        Level.WARNING, "the reconciliation of " + cluster.getMetadata().getName() + " failed", e);
+        Level.WARNING, "the reconciliation of " + cached.getMetadata().getName() + " failed", e);
     metrics.failed(Conditions.OBSERVATION_FAILED);
-    KVClusterStatus status =
-        StatusView.ofFailedObservation(cluster, String.valueOf(e.getMessage()), Instant.now());
-    return ErrorStatusUpdateControl.patchStatus(StatusPatch.of(cluster, KVCluster::new, status))
-        .rescheduleAfter(AFTER_FAILURE);
+    String why = String.valueOf(e.getMessage());
+    // The cache may lack the last status, which this one would then erase.
+    observer
+        .current(cached)
+        .ifPresent(
+            cluster ->
+                statusWriter.write(
+                    cluster, StatusView.ofFailedObservation(cluster, why, Instant.now())));
+    return ErrorStatusUpdateControl.<KVCluster>noStatusUpdate().rescheduleAfter(AFTER_FAILURE);
   }
 
   private StepOutcome step(StepSecurity stage, DesiredState desiredState, Observation observation) {

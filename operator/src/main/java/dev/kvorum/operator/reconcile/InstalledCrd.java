@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * Fits a status to the installed CRD. Where users apply the CRD by hand, it may still be that of an
  * earlier operator, and the API server refuses a whole status for one unknown field.
  */
-public final class InstalledCrd {
+final class InstalledCrd {
   static final long AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final Logger LOG = System.getLogger(InstalledCrd.class.getName());
@@ -39,8 +39,7 @@ public final class InstalledCrd {
   /**
    * @param nanos a monotonic clock
    */
-  public InstalledCrd(
-      KubernetesClient client, Class<? extends HasMetadata> kind, LongSupplier nanos) {
+  InstalledCrd(KubernetesClient client, Class<? extends HasMetadata> kind, LongSupplier nanos) {
     this.client = client;
     this.pointer =
         "/components/schemas/dev.kvorum.v1alpha1.%s/properties/status"
@@ -50,7 +49,7 @@ public final class InstalledCrd {
 
   /** The status without fields that the CRD lacks. A CRD that has them all isn't read again. */
   @SuppressWarnings("unchecked") // a record has no subclasses
-  public <S extends Record> S withKnownFields(S status) {
+  <S extends Record> S withKnownFields(S status) {
     JsonNode whole = JSON.convertValue(status, JsonNode.class);
     long now = nanos.getAsLong();
     if (last.filter(each -> now - each.since() < AGAIN_NANOS || fits(whole, each.schema()))

@@ -11,7 +11,7 @@ import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ApiErrors;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
-import dev.kvorum.operator.reconcile.StatusPatch;
+import dev.kvorum.operator.reconcile.StatusWriter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -48,6 +48,7 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
   private final KubernetesClient client;
   private final ClusterNodes nodes;
   private final EventPublisher events;
+  private final StatusWriter<KVRestoreStatus> statusWriter;
 
   /**
    * @param identity the operator's name in Events
@@ -56,6 +57,7 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
     this.client = client;
     nodes = new ClusterNodes(client, admin);
     events = new EventPublisher(client, identity);
+    statusWriter = new StatusWriter<>(client, KVRestore.class);
   }
 
   @Override
@@ -153,11 +155,9 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
       events.publish(
           restore, state.isWarning() ? Level.WARNING : Level.INFO, state.reason(), state.message());
     }
-    KVRestore patch =
-        StatusPatch.of(restore, KVRestore::new, state.asStatusOf(restore, Instant.now()));
     // A resource that is applied again meanwhile must not get the result of the deleted one.
-    patch.getMetadata().setResourceVersion(restore.getMetadata().getResourceVersion());
-    UpdateControl<KVRestore> update = UpdateControl.patchStatus(patch);
+    statusWriter.writeIfUnchanged(restore, state.asStatusOf(restore, Instant.now()));
+    UpdateControl<KVRestore> update = UpdateControl.noUpdate();
     return state.phase().hasEnded() ? update : update.rescheduleAfter(pollInterval(restore));
   }
 

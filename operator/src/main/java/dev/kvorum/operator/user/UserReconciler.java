@@ -3,6 +3,7 @@ package dev.kvorum.operator.user;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.model.PodSecuritySettings;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -12,6 +13,7 @@ import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.reconcile.ApiErrors;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
+import dev.kvorum.operator.reconcile.StatusWriter;
 import dev.kvorum.operator.tls.ClusterCertificates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -48,6 +50,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
   private final KubernetesClient client;
   private final ClusterNodes nodes;
   private final EventPublisher events;
+  private final StatusWriter<KVUserStatus> statusWriter;
 
   /**
    * @param identity the operator's name in Events
@@ -56,6 +59,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
     this.client = client;
     this.nodes = new ClusterNodes(client, admin);
     this.events = new EventPublisher(client, identity);
+    this.statusWriter = new StatusWriter<>(client, KVUser.class);
   }
 
   @Override
@@ -81,9 +85,9 @@ public final class UserReconciler implements Reconciler<KVUser> {
         user, older.map(UserReconciler::nameTaken).orElseGet(() -> observe(user, context)));
   }
 
-  private static UpdateControl<KVUser> status(KVUser user, UserState state) {
-    return UpdateControl.patchStatus(state.asStatusOf(user, Instant.now()))
-        .rescheduleAfter(state.rests() ? IDLE : WAITING);
+  private UpdateControl<KVUser> status(KVUser user, UserState state) {
+    statusWriter.write(user, state.asStatusOf(user, Instant.now()));
+    return UpdateControl.<KVUser>noUpdate().rescheduleAfter(state.rests() ? IDLE : WAITING);
   }
 
   private static UserState nameTaken(KVUser older) {

@@ -6,7 +6,6 @@ import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
-import dev.kvorum.operator.reconcile.StatusPatch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -83,8 +82,8 @@ record UserState(
     return !isAccepted || tokenId.isPresent();
   }
 
-  /** A patch with the status alone. Silent nodes stay in it until an answer says otherwise. */
-  KVUser asStatusOf(KVUser resource, Instant now) {
+  /** Silent nodes stay in the status until an answer says otherwise. */
+  KVUserStatus asStatusOf(KVUser resource, Instant now) {
     long generation = resource.getMetadata().getGeneration();
     var metadata =
         new ConditionMetadata(
@@ -94,16 +93,13 @@ record UserState(
                 .orElse(List.of()),
             now);
     List<String> silent = tokenId.isPresent() ? silentNodes : silentNodes(resource);
-    return StatusPatch.of(
-        resource,
-        KVUser::new,
-        new KVUserStatus(
-            generation,
-            List.of(
-                metadata.condition("Accepted", isAccepted, reason, message),
-                metadata.condition("Ready", tokenId.isPresent(), reason, message)),
-            tokenId.isPresent() || wasReady(resource) ? TokenSecret.name(resource) : null,
-            tokenId.orElse(null),
-            silent.isEmpty() ? null : silent));
+    return new KVUserStatus(
+        generation,
+        List.of(
+            metadata.condition("Accepted", isAccepted, reason, message),
+            metadata.condition("Ready", tokenId.isPresent(), reason, message)),
+        tokenId.isPresent() || wasReady(resource) ? TokenSecret.name(resource) : null,
+        tokenId.orElse(null),
+        silent.isEmpty() ? null : silent);
   }
 }

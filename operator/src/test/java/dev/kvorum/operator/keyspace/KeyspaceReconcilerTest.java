@@ -31,7 +31,7 @@ class KeyspaceReconcilerTest {
   void start() throws IOException {
     cluster =
         new MockedCluster<>(
-            client, KVKeyspace.class, admin -> new KeyspaceReconciler(client, admin, "test"));
+            api, client, KVKeyspace.class, admin -> new KeyspaceReconciler(client, admin, "test"));
     cluster.ask("PUT", ORDERS, "{}");
   }
 

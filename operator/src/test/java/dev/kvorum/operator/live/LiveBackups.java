@@ -109,7 +109,10 @@ record LiveBackups(LiveCluster cluster) {
 
   void report(String job, Map<String, Object> podStatus) {
     var pods = all(Pod.class).withLabel("job-name", job);
-    Eventually.that(job + " has a pod", () -> !pods.list().getItems().isEmpty(), () -> job);
+    Eventually.that(
+        job + " has a pod, or was deleted",
+        () -> !pods.list().getItems().isEmpty() || all(Job.class).withName(job).get() == null,
+        () -> job);
     pods.resources()
         .forEach(
             pod ->

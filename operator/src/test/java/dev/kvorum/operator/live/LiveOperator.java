@@ -15,13 +15,23 @@ import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An operator in this JVM, configured as in its pod, with its own proxy to the API server. */
 final class LiveOperator implements AutoCloseable {
+
+  private static final Pattern STATUS = Pattern.compile(".*/(kv\\w+)/[^/]+/status");
+
+  /** The resource is gone, or was changed meanwhile. */
+  private static final Set<Integer> OVERTAKEN = Set.of(404, 409);
 
   private final FlakyConnection flakyConnection;
   private final KubernetesClient client;
@@ -29,6 +39,8 @@ final class LiveOperator implements AutoCloseable {
   private final OperatorMetrics metrics = new OperatorMetrics();
   private final FakeKubelet kubelet;
   private final AtomicInteger changesLeft;
+  private final Map<String, Integer> statusWrites = new ConcurrentHashMap<>();
+  private final List<String> refusedStatuses = new CopyOnWriteArrayList<>();
   private final CountDownLatch dead = new CountDownLatch(1);
 
   /** Starts an operator that runs until it is closed. */
@@ -69,6 +81,16 @@ final class LiveOperator implements AutoCloseable {
     return metrics.text();
   }
 
+  /** How many statuses the API server has accepted for a kind, as {@code kvusers}. */
+  int statusWrites(String plural) {
+    return statusWrites.getOrDefault(plural, 0);
+  }
+
+  /** The code and the request of each. */
+  List<String> refusedStatuses() {
+    return List.copyOf(refusedStatuses);
+  }
+
   boolean isHealthy() {
     return operator.getRuntimeInfo().allEventSourcesAreHealthy();
   }
@@ -92,6 +114,12 @@ final class LiveOperator implements AutoCloseable {
         HttpRequest request,
         HttpResponse<?> response,
         AsyncBody.Consumer<List<ByteBuffer>> consumer) {
+      Matcher status = STATUS.matcher(request.uri().getPath());
+      if (status.matches() && response.isSuccessful()) {
+        statusWrites.merge(status.group(1), 1, Integer::sum);
+      } else if (status.matches() && !OVERTAKEN.contains(response.code())) {
+        refusedStatuses.add(response.code() + " " + request.bodyString());
+      }
       if (!request.method().equals("GET") && response.isSuccessful()) {
         changed();
       }

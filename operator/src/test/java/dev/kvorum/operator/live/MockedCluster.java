@@ -11,6 +11,7 @@ import dev.kvorum.operator.observe.NodeAdminClient;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +38,9 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
   private static final String NAMESPACE = "shop";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  private final KubernetesMockServer api;
   private final KubernetesClient client;
+  private final Map<String, MockedStatus<S>> statuses = new HashMap<>();
   private final Class<R> kind;
   private final Reconciler<R> reconciler;
   private final HttpServer server;
@@ -44,8 +48,12 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
   private volatile Optional<Answer> proxyAnswer = Optional.empty();
 
   public MockedCluster(
-      KubernetesClient client, Class<R> kind, Function<NodeAdminClient, Reconciler<R>> reconciler)
+      KubernetesMockServer api,
+      KubernetesClient client,
+      Class<R> kind,
+      Function<NodeAdminClient, Reconciler<R>> reconciler)
       throws IOException {
+    this.api = api;
     this.client = client;
     this.kind = kind;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -110,10 +118,12 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
 
   public void reconcile(String name) throws Exception {
     R resource = resource(name).get();
-    Optional<R> patch = reconciler.reconcile(resource, context(resource)).getResource();
-    if (patch.isPresent()) {
+    MockedStatus<S> status = statuses.computeIfAbsent(name, _ -> new MockedStatus<>(api, resource));
+    reconciler.reconcile(resource, context(resource));
+    Optional<S> written = status.take();
+    if (written.isPresent()) {
       R stored = resource(name).get();
-      stored.setStatus(patch.get().getStatus());
+      stored.setStatus(written.get());
       client.resource(stored).update();
     }
   }

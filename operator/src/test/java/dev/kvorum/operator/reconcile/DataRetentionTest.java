@@ -3,6 +3,7 @@ package dev.kvorum.operator.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.live.MockedStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -75,6 +76,7 @@ class DataRetentionTest {
             .build();
     client.resource(claim).create();
     api.expect().patch().withPath(CLAIM).andReturn(200, claim).always();
+    var _ = new MockedStatus<>(api, cluster);
     new ClusterReconciler(client, new NodeAdminClient(), "operator", new OperatorMetrics())
         .reconcile(cluster, null);
     RecordedRequest request = api.takeRequest(1, TimeUnit.SECONDS);

@@ -1,18 +1,45 @@
 package dev.kvorum.operator.reconcile;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVClusterStatus;
+import dev.kvorum.operator.live.MockedStatus;
 import dev.kvorum.operator.observe.NodeAdminClient;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @EnableKubernetesMockClient(https = false, crud = true)
 class FailedObservationTest {
 
+  KubernetesMockServer api;
   KubernetesClient client;
+
+  @Test
+  void failureKeepsAStatusThatTheCacheLacks() {
+    KVCluster cached = client.resource(Samples.cluster("shards: 4")).create();
+    KVCluster stored = client.resource(cached).get();
+    stored.setStatus(
+        Serialization.unmarshal(
+            "conditions: [{type: Ready, status: 'True'}]\nbackup: {lastVerifiedId: last}",
+            KVClusterStatus.class));
+    client.resource(stored).update();
+    var status = new MockedStatus<>(api, cached);
+    new ClusterReconciler(client, new NodeAdminClient(), "operator", new OperatorMetrics())
+        .updateErrorStatus(cached, null, new IllegalStateException("a fault"));
+    KVClusterStatus written = status.take().orElseThrow();
+    assertEquals(
+        List.of("Ready", "Degraded"),
+        written.conditions().stream().map(Condition::getType).toList());
+    assertEquals("last", written.backup().lastVerifiedId());
+  }
 
   /** Alerts count failures by this metric. */
   @Test

@@ -3,7 +3,9 @@ package dev.kvorum.operator.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.live.MockedStatus;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -86,12 +88,10 @@ class NetworkPolicyFirstTest {
 
   /** Reconciles, and returns why the spec can't be carried out. */
   private String reconcile() {
-    Condition accepted =
-        new ClusterReconciler(client, new NodeAdminClient(), "operator", new OperatorMetrics())
-            .reconcile(cluster, null).getResource().orElseThrow().getStatus().conditions().stream()
-                .filter(each -> each.getType().equals("Accepted"))
-                .findFirst()
-                .orElseThrow();
+    var status = new MockedStatus<>(api, cluster);
+    new ClusterReconciler(client, new NodeAdminClient(), "operator", new OperatorMetrics())
+        .reconcile(cluster, null);
+    Condition accepted = HasConditions.find(status.take().orElseThrow(), "Accepted").orElseThrow();
     return accepted.getReason() + " " + accepted.getMessage();
   }
 

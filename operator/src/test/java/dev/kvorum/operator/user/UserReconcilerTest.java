@@ -35,7 +35,7 @@ class UserReconcilerTest {
   void start() throws IOException {
     cluster =
         new MockedCluster<>(
-            client, KVUser.class, admin -> new UserReconciler(client, admin, "test"));
+            api, client, KVUser.class, admin -> new UserReconciler(client, admin, "test"));
     cluster.ask("PUT", ORDERS, "{\"admin\":\"all\"}");
     // The mock would store the Secret of a dry run.
     api.expect()

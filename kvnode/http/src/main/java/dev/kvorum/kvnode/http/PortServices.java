@@ -76,9 +76,9 @@ final class PortServices {
     gate = new Gate(security.access(), authenticator, audit, metrics);
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     keys =
-        gate.guard(
-            new AwaitedRestore(
-                cluster::state,
+        new AwaitedRestore(
+            cluster::state,
+            gate.guard(
                 new RoutesService(
                     node,
                     options.limits(),
@@ -89,9 +89,9 @@ final class PortServices {
                         clientResources.memory(),
                         metrics))));
     watches =
-        gate.guard(
-            new AwaitedRestore(
-                cluster::state, new WatchService(store, options.heap(), draining::get, metrics)));
+        new AwaitedRestore(
+            cluster::state,
+            gate.guard(new WatchService(store, options.heap(), draining::get, metrics)));
     admin = new AdminService(node, cluster, options, audit, metrics);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);

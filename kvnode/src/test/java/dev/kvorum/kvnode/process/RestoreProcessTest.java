@@ -54,6 +54,22 @@ class RestoreProcessTest {
       kv("put new v");
       restore(0, "--all --replace");
       assertEquals(saved, contents());
+      kv("keyspaces set orders --replicas 3");
+      backup = kv("backup create --to " + folder.resolve("backups")).split(" ", -1)[1];
+    }
+    aClusterOfOneNodeGivesAllKeyspacesOneReplica();
+  }
+
+  private void aClusterOfOneNodeGivesAllKeyspacesOneReplica() throws IOException {
+    try (var _ = start("drill", 1)) {
+      assertTrue(restore(3, "--all --replicas 3").err().contains("need as many nodes"));
+
+      String err = restore(0, "--all --record drill").err();
+      assertTrue(err.contains("the replication factor of orders will be 1"), err);
+      assertEquals(saved, contents());
+
+      restore(0, "--keyspace orders --replace");
+      assertEquals(saved, contents());
     }
   }
 

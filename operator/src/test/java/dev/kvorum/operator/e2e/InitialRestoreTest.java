@@ -65,6 +65,14 @@ class InitialRestoreTest {
       assertEquals("of orders", cluster.kv(0, "get", "--keyspace=orders", "a").strip());
       String written = cluster.kv(0, "scan", "--prefix=application/");
       acknowledged.forEach(key -> assertTrue(written.contains(key), key));
+
+      cluster.kubectl("delete", "namespace", cluster.namespace(), "--timeout=10m");
+      cluster.kubectl("create", "namespace", cluster.namespace());
+      BackupJob.prepare(cluster, s3.variables());
+      apply(", 'replicas': 1, 'replicationFactor': 1, 'restoreFrom': {'backup': 'latest'}");
+      cluster.awaitSettled();
+      assertEquals("of orders", cluster.kv(0, "get", "--keyspace=orders", "a").strip());
+      cluster.figure("a cluster of one node has begun with the backup of three");
     }
   }
 

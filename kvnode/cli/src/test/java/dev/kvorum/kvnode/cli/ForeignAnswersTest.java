@@ -253,7 +253,10 @@ class ForeignAnswersTest {
   }
 
   private static UnaryOperator<String> toChanges(Foreign foreign) {
-    return head -> head.startsWith("GET") ? response(200, "{\"keyspaces\":[]}") : foreign.answer;
+    return head ->
+        head.startsWith("GET")
+            ? response(200, "{\"keyspaces\":[],\"operations\":[]}")
+            : foreign.answer;
   }
 
   @Test

@@ -23,6 +23,8 @@ class RestoreRequestsTest {
   private static final String ALL_STORED =
       "backup restore " + STORED + " --in src/test/resources/backup/format-1 --all --record drill";
   private static final List<String> LIST_ONLY = List.of("GET /admin/restores");
+  private static final String THREE_NODES =
+      response(200, "{\"operations\":[],\"nodes\":[{},{},{}]}");
 
   @TempDir private Path folder;
 
@@ -92,11 +94,12 @@ class RestoreRequestsTest {
     var command = new ScriptedCommand(folder);
 
     assertEquals(
-        List.of("GET /admin/restores", "POST /admin/restores/start"),
+        List.of("GET /admin/restores", "GET /admin/cluster", "POST /admin/restores/start"),
         command.requests(
             8,
             ALL_STORED,
             response(200, "{\"restores\":[]}"),
+            THREE_NODES,
             response(200, record(STORED, "copy"))));
     command.assertReports("was completed without keyspace default");
   }
@@ -116,7 +119,7 @@ class RestoreRequestsTest {
     var command = new ScriptedCommand(folder);
     String keyspaces = "{\"keyspaces\":[{\"name\":\"default\",\"id\":\"0\",\"phase\":\"active\"}]}";
 
-    command.requests(3, "RESTORE", response(200, keyspaces), problem(status, type));
+    command.requests(3, "RESTORE", THREE_NODES, response(200, keyspaces), problem(status, type));
 
     command.assertReports("the keyspace default exists already");
   }

@@ -63,20 +63,24 @@ public record CutKeyspace(
   }
 
   public CutKeyspace withHistoryOfKeys() {
-    return with("keys", shards);
+    return with(replicationFactor, "keys", shards);
+  }
+
+  public CutKeyspace withReplicationFactor(int otherFactor) {
+    return with(otherFactor, historyKeeps, shards);
   }
 
   public CutKeyspace with(List<CutShard> otherShards) {
-    return with(historyKeeps, otherShards);
+    return with(replicationFactor, historyKeeps, otherShards);
   }
 
-  private CutKeyspace with(String otherHistoryKeeps, List<CutShard> otherShards) {
+  private CutKeyspace with(int otherFactor, String otherHistoryKeeps, List<CutShard> otherShards) {
     return new CutKeyspace(
         name,
         id,
         mode,
         engine,
-        replicationFactor,
+        otherFactor,
         shardsWanted,
         defaultTtlMillis,
         historyMillis,

@@ -2,14 +2,12 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
-import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.RestoreRun;
@@ -38,7 +36,8 @@ import picocli.CommandLine.Parameters;
       "The name must be free, or that of a keyspace that was never written. With --replace the new",
       "keyspace takes the name in one step at the end; the old one counts as dropped and is kept for",
       "7 days. Engine and replicas are those of the keyspace that has the name; without one, and with",
-      "--replace, those in the backup."
+      "--replace, those in the backup. If the cluster has too few nodes for these replicas, the",
+      "keyspace gets as many as the keyspace default has."
     })
 final class BackupRestore implements Callable<Integer> {
 
@@ -116,31 +115,10 @@ final class BackupRestore implements Callable<Integer> {
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
-            restore(withSupportedSettings(admin, plans), sequence, report);
+            var supported = new SupportedSettings(admin, options, commandEnvironment.err());
+            restore(supported.of(plans), sequence, report);
           });
     }
-  }
-
-  /** Asks the cluster only if the answer matters, and then says what it can't restore. */
-  private List<RestorePlan> withSupportedSettings(BackupClient admin, List<RestorePlan> plans) {
-    List<String> withRenewals =
-        plans.stream()
-            .map(RestorePlan::keyspace)
-            .filter(CutKeyspace::keepsRenewals)
-            .map(saved -> options.name(saved.name()))
-            .toList();
-    if (withRenewals.isEmpty()
-        || admin.read(AdminRoutes.UPGRADE.of()).level() >= FeatureLevel.FULL_HISTORIES) {
-      return plans;
-    }
-    commandEnvironment
-        .err()
-        .println(
-            "the history of %s will keep only keys: set --history-keeps again once the upgrade to %s is finished"
-                .formatted(
-                    String.join(", ", withRenewals),
-                    FeatureLevel.release(FeatureLevel.FULL_HISTORIES)));
-    return plans.stream().map(RestorePlan::withHistoryOfKeys).toList();
   }
 
   private RestorePlanner planner(BackupRepository repository) {

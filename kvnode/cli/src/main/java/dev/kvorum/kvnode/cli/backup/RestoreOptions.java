@@ -95,6 +95,13 @@ final class RestoreOptions {
     return replaces;
   }
 
+  /**
+   * @param holder the keyspace that has the name now
+   */
+  boolean takesSavedReplicas(Optional<KeyspaceInfo> holder) {
+    return replicas.isEmpty() && (holder.isEmpty() || replaces);
+  }
+
   Optional<UUID> cluster() {
     return cluster;
   }

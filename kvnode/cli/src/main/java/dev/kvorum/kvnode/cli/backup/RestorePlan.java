@@ -89,8 +89,8 @@ record RestorePlan(
     }
   }
 
-  RestorePlan withHistoryOfKeys() {
-    return new RestorePlan(keyspace.withHistoryOfKeys(), sources, parts, gaps);
+  RestorePlan with(CutKeyspace otherSettings) {
+    return new RestorePlan(otherSettings, sources, parts, gaps);
   }
 
   List<String> ids() {

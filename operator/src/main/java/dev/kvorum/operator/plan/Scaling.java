@@ -34,7 +34,7 @@ final class Scaling {
                         .filter(Member::draining)
                         .map(Member::id)
                         .toList(),
-                    clusterHealth.node(ordinal) + "  is needed again"));
+                    clusterHealth.node(ordinal) + " is needed again"));
   }
 
   static Optional<Step> scaleOut(ClusterHealth clusterHealth) {
@@ -92,7 +92,7 @@ final class Scaling {
     }
     return member.replicas() > 0
         ? waitForDrain(clusterHealth, member)
-        : new Step.Remove(ordinal, member.id(), name + "  is drained and has stopped");
+        : new Step.Remove(ordinal, member.id(), name + " is drained and has stopped");
   }
 
   private static Step shrink(ClusterHealth clusterHealth, int top) {
@@ -117,7 +117,7 @@ final class Scaling {
       return waitForDrain(clusterHealth, full.get());
     }
     if (members.isEmpty() && clusterHealth.pod(top).filter(Pod::hasJoinedCluster).isPresent()) {
-      return new Step.Wait(Reason.JOINING, name + "  is joining or leaving the cluster");
+      return new Step.Wait(Reason.JOINING, name + " is joining or leaving the cluster");
     }
     return new Step.Scale(top, members.isEmpty() ? name + " has not joined" : name + " is drained");
   }

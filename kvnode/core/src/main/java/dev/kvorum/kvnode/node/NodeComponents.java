@@ -274,7 +274,7 @@ public final class NodeComponents {
             new ComparisonCoordinator.Tools(sender, router, events, platform.requestThreads()));
   }
 
-  /** Serves the requests of other nodes to leaderless replicas, and hands on forwarded ones. */
+  /** Serves the requests of other nodes to leaderless replicas. */
   private ReplicaService replicaService() {
     var host =
         new ReplicaService.Host(

@@ -16,7 +16,7 @@ spec:
       name: "Cluster"
       priority: 0
       type: "string"
-    - jsonPath: ".spec.backup"
+    - jsonPath: "..backup"
       name: "Backup"
       priority: 0
       type: "string"
@@ -186,6 +186,10 @@ spec:
               conditions: []
             description: "The progress and the result."
             properties:
+              backup:
+                description: "The id of the backup or increment. For spec.before,\
+                  \ the Job reports it at its end."
+                type: "string"
               conditions:
                 description: "Complete and Failed, as of a Job, and Ready, Reconciling\
                   \ and Stalled; their message has the cause."

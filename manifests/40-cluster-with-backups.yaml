@@ -17,7 +17,7 @@ spec:
   access:
     mode: Enforced
   backup:
-    schedule: "0 2 * * *"
+    schedule: "0 4 * * *"
     keep: 14
     target:
       url: s3://backups/demo

@@ -99,7 +99,9 @@ backup:
   to: ""
   # In place of to: a PersistentVolumeClaim in the cluster's namespace.
   claimName: ""
-  schedule: "0 2 * * *"
+  # Default: "0 4 * * *"; a cluster whose backups began at "0 2 * * *" keeps that. A run between 1:00 and 3:59 may be skipped or
+  # repeated when clocks change.
+  schedule: ""
   # As "*/5 * * * *", for keyspaces whose history keeps renewals. Default: no increments.
   incrementSchedule: ""
   # Of the schedules, as Europe/Berlin. Default: that of Kubernetes' controller manager.

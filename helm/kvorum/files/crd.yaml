@@ -148,7 +148,7 @@ spec:
                         type: "object"
                     type: "object"
                   schedule:
-                    default: "0 2 * * *"
+                    default: "0 4 * * *"
                     description: "In the format of a CronJob."
                     maxLength: 256
                     minLength: 1
@@ -201,7 +201,8 @@ spec:
                       rule: "!has(self.url) || self.url.matches('^s3://.+')"
                   timeZone:
                     description: "Of the schedules, as Europe/Berlin. Without: that\
-                      \ of Kubernetes' controller manager."
+                      \ of Kubernetes' controller manager. A run between 1:00 and\
+                      \ 3:59 may be skipped or repeated when clocks change."
                     maxLength: 64
                     minLength: 1
                     type: "string"
@@ -1312,7 +1313,8 @@ spec:
                     description: "When the operator first saw spec.backup."
                     type: "string"
                   increments:
-                    description: "Absent without spec.backup.incrementSchedule."
+                    description: "Absent until the first run of spec.backup.incrementSchedule\
+                      \ is due."
                     properties:
                       dueTime:
                         description: "Since when a point is due; absent while none\

@@ -8,6 +8,10 @@
     {{- if $value }}{{ $_ := set $target $name $value }}{{ end }}
   {{- end }}
   {{- $spec := dict "target" $target }}
+  {{- /* Backups that run at the former default stay there. */}}
+  {{- if eq (include "kvorum.cluster.existing" $ | fromJson | dig "spec" "backup" "schedule" "") "0 2 * * *" }}
+    {{- $_ := set $spec "schedule" "0 2 * * *" }}
+  {{- end }}
   {{- range $name, $value := merge (dict "imagePullSecrets" $.Values.operator.imagePullSecrets) (pick . "schedule" "incrementSchedule" "timeZone" "keep" "suspend" "image") }}
     {{- if $value }}{{ $_ := set $spec $name $value }}{{ end }}
   {{- end }}

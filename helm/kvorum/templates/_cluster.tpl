@@ -1,3 +1,10 @@
+{{/* The KVCluster that is there already, as JSON. A lookup of an unknown kind fails before kvorum.rules can explain what to do. */}}
+{{- define "kvorum.cluster.existing" -}}
+{{- if .Capabilities.APIVersions.Has "kvorum.dev/v1alpha1/KVCluster" }}
+  {{- toJson (lookup "kvorum.dev/v1alpha1" "KVCluster" (include "kvorum.cluster.namespace" .) .Values.cluster.name) }}
+{{- else }}{}{{ end }}
+{{- end }}
+
 {{/*
 Not empty if the chart closes the cluster: it creates the cluster, or it has closed it when it did. A cluster that was deleted and has
 left its data is not new: it was open unless it has left its CAs, too.
@@ -6,11 +13,7 @@ left its data is not new: it was open unless it has left its CAs, too.
 {{- if ne (toString .Values.cluster.closed) "false" }}
   {{- $namespace := include "kvorum.cluster.namespace" . }}
   {{- $name := .Values.cluster.name }}
-  {{- /* A lookup of an unknown kind fails before kvorum.rules can explain what to do. */}}
-  {{- $found := dict }}
-  {{- if .Capabilities.APIVersions.Has "kvorum.dev/v1alpha1/KVCluster" }}
-    {{- $found = lookup "kvorum.dev/v1alpha1" "KVCluster" $namespace $name }}
-  {{- end }}
+  {{- $found := include "kvorum.cluster.existing" . | fromJson }}
   {{- if $found }}
     {{- dig "metadata" "annotations" "kvorum.dev/closed-by-chart" "" $found }}
   {{- else if or (not (lookup "v1" "ConfigMap" $namespace (print $name "-bootstrap"))) (lookup "v1" "ConfigMap" $namespace (print $name "-trust")) }}

@@ -63,7 +63,16 @@ class ReleasedDataTest {
     SECOND("1c60a9d5", 2, "default", "lmdb", "leveldb", "memory", "sessions"),
     THIRD("60c6fa65", 3, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored"),
     FOURTH(
-        "c10699a1", 4, "default", "lmdb", "leveldb", "memory", "sessions", "carts", "restored", "feed");
+        "c10699a1",
+        4,
+        "default",
+        "lmdb",
+        "leveldb",
+        "memory",
+        "sessions",
+        "carts",
+        "restored",
+        "feed");
 
     final String data;
     final int level;

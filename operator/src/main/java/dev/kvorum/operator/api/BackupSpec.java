@@ -25,7 +25,7 @@ public record BackupSpec(
         @Size(min = 1, max = 256)
         String incrementSchedule,
     @JsonPropertyDescription(
-            "Of the schedules, as Europe/Berlin. Without: that of Kubernetes' controller manager.")
+            "Of the schedules, as Europe/Berlin. Without: that of Kubernetes' controller manager. A run between 1:00 and 3:59 may be skipped or repeated when clocks change.")
         @Size(min = 1, max = 64)
         String timeZone,
     @JsonPropertyDescription("How many verified backups stay.") @Default("14") Integer keep,
@@ -43,7 +43,8 @@ public record BackupSpec(
                 + " limit of 512Mi.")
         ResourceRequirements resources) {
 
-  static final String NIGHTLY = "0 2 * * *";
+  /** No change of clocks skips or repeats this time, in any zone. */
+  static final String NIGHTLY = "0 4 * * *";
 
   public BackupSpec {
     schedule = schedule == null ? NIGHTLY : schedule;

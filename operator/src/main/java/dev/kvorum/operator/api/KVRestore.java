@@ -17,9 +17,11 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Cluster",
     jsonPath = ".spec.cluster",
     type = AdditionalPrinterColumn.Type.STRING)
+// In the spec or in the status: a restore that ended under an earlier operator has no
+// status.backup.
 @AdditionalPrinterColumn(
     name = "Backup",
-    jsonPath = ".spec.backup",
+    jsonPath = "..backup",
     type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(
     name = "Phase",

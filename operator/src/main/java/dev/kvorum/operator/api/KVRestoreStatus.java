@@ -14,6 +14,9 @@ public record KVRestoreStatus(
     @JsonPropertyDescription(
             "Complete and Failed, as of a Job, and Ready, Reconciling and Stalled; their message has the cause.")
         List<Condition> conditions,
+    @JsonPropertyDescription(
+            "The id of the backup or increment. For spec.before, the Job reports it at its end.")
+        String backup,
     @JsonPropertyDescription("The Job that loads the backup; kubectl logs shows its output.")
         String jobName,
     @JsonPropertyDescription("Of those in the backup: 2/3.") String keyspacesRestored,

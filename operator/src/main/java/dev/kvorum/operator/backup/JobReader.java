@@ -48,7 +48,7 @@ public final class JobReader {
   }
 
   public JobState state(Job job) {
-    List<Pod> pods = newestPodsFirst(job);
+    List<Pod> pods = newestPodsFirst(job.getMetadata().getNamespace(), job.getMetadata().getUid());
     Optional<Instant> completion = completion(job);
     if (completion.isPresent()) {
       return new JobState.Complete(completion.get(), result(pods));
@@ -114,11 +114,11 @@ public final class JobReader {
     return Timestamps.hasPassed(KUBELET_TIME, time);
   }
 
-  private List<Pod> newestPodsFirst(Job job) {
+  private List<Pod> newestPodsFirst(String namespace, String jobUid) {
     return client
         .pods()
-        .inNamespace(job.getMetadata().getNamespace())
-        .withLabel(JOB_UID, job.getMetadata().getUid())
+        .inNamespace(namespace)
+        .withLabel(JOB_UID, jobUid)
         .list()
         .getItems()
         .stream()
@@ -195,7 +195,39 @@ public final class JobReader {
         .filter(each -> MISSED.contains(each.getReason()) && timeOf(each).compareTo(last) > 0)
         .filter(
             each -> purpose != JobPod.Purpose.INCREMENT || !STILL_ACTIVE.equals(each.getReason()))
-        .map(JobReader::text);
+        .map(
+            each ->
+                STILL_ACTIVE.equals(each.getReason())
+                    ? activeJob(cronJob).orElse(text(each))
+                    : text(each));
+  }
+
+  /** Names the Job that a CronJob waits for, and the machine of its pod. */
+  private Optional<String> activeJob(CronJob cronJob) {
+    return Stream.ofNullable(cronJob.getStatus())
+        .flatMap(status -> status.getActive().stream())
+        .flatMap(
+            job ->
+                newestPodsFirst(cronJob.getMetadata().getNamespace(), job.getUid()).stream()
+                    .filter(pod -> pod.getSpec().getNodeName() != null)
+                    .map(
+                        pod ->
+                            "Job %s still runs on the machine %s%s"
+                                .formatted(
+                                    job.getName(),
+                                    pod.getSpec().getNodeName(),
+                                    isMachineSilent(pod) ? ", which doesn't answer" : "")))
+        .findFirst();
+  }
+
+  /** Kubernetes then makes the pod unready, and leaves what the kubelet has said of containers. */
+  private static boolean isMachineSilent(Pod pod) {
+    Predicate<String> isTrue =
+        type ->
+            Stream.ofNullable(pod.getStatus())
+                .flatMap(status -> status.getConditions().stream())
+                .anyMatch(each -> each.getType().equals(type) && each.getStatus().equals("True"));
+    return isTrue.test("ContainersReady") && !isTrue.test("Ready");
   }
 
   private Optional<Event> lastEvent(HasMetadata object, Predicate<Event> counts) {

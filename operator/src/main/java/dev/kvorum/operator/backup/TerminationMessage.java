@@ -35,7 +35,7 @@ record TerminationMessage(ContainerStateTerminated end) {
     if (json.has("error")) {
       String advice = json.path("advice").asText();
       String error = json.path("error").asText();
-      return advice.isEmpty() ? error : error + (error.endsWith(".") ? " " : "; ") + advice;
+      return advice.isEmpty() ? error : error + (error.endsWith(".") ? " " : ". ") + advice;
     }
     List<String> lines = text().lines().map(String::strip).filter(each -> !each.isEmpty()).toList();
     String last =

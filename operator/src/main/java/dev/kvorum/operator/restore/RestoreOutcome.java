@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +39,17 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
 
   private RestoreState restored(JsonNode result) {
     List<String> leftOut = result.path("leftOut").valueStream().map(JsonNode::asText).toList();
-    return leftOut.isEmpty()
-        ? restored()
-        : new RestoreState(
-            RestorePhase.COMPLETED,
-            RestoreState.KEYSPACE_LEFT_OUT,
-            "%s is restored without the keyspaces %s: they have no increments, and are newer than the last full backup"
-                .formatted(source(), String.join(", ", leftOut)));
+    RestoreState state =
+        leftOut.isEmpty()
+            ? restored()
+            : new RestoreState(
+                RestorePhase.COMPLETED,
+                RestoreState.KEYSPACE_LEFT_OUT,
+                "%s is restored without the keyspaces %s: they have no increments, and are newer than the last full backup"
+                    .formatted(source(), String.join(", ", leftOut)));
+    // Keyspaces without increments come from an older point. Ids begin with their time.
+    return state.withPoint(
+        result.path("backups").valueStream().map(JsonNode::asText).max(Comparator.naturalOrder()));
   }
 
   /** Waits a moment for the Job's result, as only that names the keyspaces that it left out. */
@@ -129,7 +134,8 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
             + changes()
             + ids.map(RestoreOutcome::advice).orElse(""),
         record,
-        ids);
+        ids,
+        Optional.empty());
   }
 
   private static boolean covers(Replacement given, Replacement now) {

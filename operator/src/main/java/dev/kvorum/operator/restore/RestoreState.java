@@ -17,18 +17,20 @@ import java.util.Optional;
  * @param reason of all conditions, a word
  * @param record the cluster's; without one, the progress in the status stays as it is
  * @param replace what a refused restore would have to name
+ * @param point the id of the backup or increment that the Job has restored
  */
 record RestoreState(
     RestorePhase phase,
     String reason,
     String message,
     Optional<RestoreInfo> record,
-    Optional<Replacement> replace) {
+    Optional<Replacement> replace,
+    Optional<String> point) {
 
   static final String KEYSPACE_LEFT_OUT = "KeyspaceLeftOut";
 
   RestoreState(RestorePhase phase, String reason, String message) {
-    this(phase, reason, message, Optional.empty(), Optional.empty());
+    this(phase, reason, message, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   static RestoreState waiting(String reason, String message) {
@@ -44,7 +46,11 @@ record RestoreState(
   }
 
   RestoreState with(Optional<RestoreInfo> known) {
-    return new RestoreState(phase, reason, message, known, replace);
+    return new RestoreState(phase, reason, message, known, replace, point);
+  }
+
+  RestoreState withPoint(Optional<String> id) {
+    return new RestoreState(phase, reason, message, record, replace, id);
   }
 
   boolean isWarning() {
@@ -82,6 +88,7 @@ record RestoreState(
             metadata.condition("Ready", phase == RestorePhase.COMPLETED, reason, message),
             metadata.condition("Reconciling", !phase.hasEnded(), reason, message),
             metadata.condition("Stalled", phase.isFailure(), reason, message)),
+        Optional.ofNullable(restore.getSpec().backup()).or(() -> point).orElse(null),
         phase == RestorePhase.RUNNING
             ? RestoreJob.name(restore)
             : before.map(KVRestoreStatus::jobName).orElse(null),

@@ -5,17 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.kvorum.operator.model.JobPod;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.EventListBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -46,13 +49,33 @@ class JobReaderTest {
   }
 
   @Test
-  void adviceFollowsAWholeSentenceWithoutASemicolon() {
+  void adviceIsASentenceOfItsOwn() {
+    for (String error : List.of("It was written.", "It was written")) {
+      String message = "{\"error\":\"%s\",\"advice\":\"Replace it.\"}".formatted(error);
+      assertEquals(
+          new JobState.Failed("It was written. Replace it.", Set.of(8)),
+          state(FAILED, ended("exitCode: 8, message: '%s'".formatted(message))));
+    }
+  }
+
+  @Test
+  void aMissedRunNamesTheJobThatStillRunsAndItsMachine() {
+    assertEquals("Job first still runs on the machine node2", missedRun("True"));
     assertEquals(
-        new JobState.Failed("It was written. Replace it.", Set.of(8)),
-        state(
-            FAILED,
-            ended(
-                "exitCode: 8, message: '{\"error\":\"It was written.\",\"advice\":\"Replace it.\"}'")));
+        "Job first still runs on the machine node2, which doesn't answer", missedRun("False"));
+  }
+
+  private String missedRun(String podIsReady) {
+    warn("cron", "JobAlreadyActive", "concurrency policy is Forbid");
+    Pod pod =
+        object(
+            "pod",
+            "{conditions: [{type: ContainersReady, status: 'True'}, {type: Ready, status: '%s'}]}\nspec: {nodeName: node2}"
+                .formatted(podIsReady),
+            Pod.class);
+    answerPods(new PodListBuilder().addToItems(pod));
+    CronJob cronJob = object("cron", "{active: [{name: first, uid: job}]}", CronJob.class);
+    return new JobReader(client).missedRun(cronJob, JobPod.Purpose.BACKUP).orElseThrow();
   }
 
   @Test
@@ -101,7 +124,12 @@ class JobReaderTest {
 
   private void warn(String uid, String reason, String message) {
     Event event =
-        new EventBuilder().withType("Warning").withReason(reason).withMessage(message).build();
+        new EventBuilder()
+            .withType("Warning")
+            .withReason(reason)
+            .withMessage(message)
+            .withLastTimestamp("2026-01-01T00:00:00Z")
+            .build();
     api.expect()
         .withPath("/api/v1/namespaces/shop/events?fieldSelector=involvedObject.uid%3D" + uid)
         .andReturn(200, new EventListBuilder().withItems(event).build())
@@ -113,12 +141,16 @@ class JobReaderTest {
     for (String status : podStatuses) {
       pods.addToItems(object("pod", status, Pod.class));
     }
+    answerPods(pods);
+    return new JobReader(client).state(object("job", jobStatus, Job.class));
+  }
+
+  private void answerPods(PodListBuilder pods) {
     api.expect()
         .withPath(
             "/api/v1/namespaces/shop/pods?labelSelector=batch.kubernetes.io%2Fcontroller-uid%3Djob")
         .andReturn(200, pods.build())
         .once();
-    return new JobReader(client).state(object("job", jobStatus, Job.class));
   }
 
   private static <T> T object(String uid, String status, Class<T> kind) {

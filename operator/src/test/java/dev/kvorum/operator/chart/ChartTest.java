@@ -93,7 +93,10 @@ class ChartTest {
   void backupIsThatOfTheSample() throws Exception {
     List<JsonNode> objects =
         rendered(
-            "cluster.enabled=true", "backup.to=s3://backups/demo", "backup.secretName=demo-backup");
+            "cluster.enabled=true",
+            "backup.to=s3://backups/demo",
+            "backup.secretName=demo-backup",
+            "backup.schedule=0 4 * * *");
     JsonNode spec = one(objects, "KVCluster").path("spec");
     ((ObjectNode) spec.path("backup")).remove("resources");
     assertEquals(Yaml.file("manifests/40-cluster-with-backups.yaml").path("spec"), spec);

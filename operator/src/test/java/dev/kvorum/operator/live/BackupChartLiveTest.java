@@ -139,6 +139,20 @@ class BackupChartLiveTest {
     }
   }
 
+  @Test
+  void onlyAClusterWithTheFormerDefaultScheduleKeepsItWithoutAValue() throws Exception {
+    for (String schedule : List.of("0 2 * * *", "0 3 * * *")) {
+      done(
+          "upgrade",
+          "kvorum",
+          CHART,
+          "--reset-then-reuse-values",
+          "--set=backup.schedule=" + schedule);
+      done("upgrade", "kvorum", CHART, "--reset-then-reuse-values", "--set=backup.schedule=");
+      assertEquals(schedule.replace("3", "4"), cluster.spec().backup().schedule());
+    }
+  }
+
   private void done(String... words) throws Exception {
     Program.Answer answer = helm(words);
     assertEquals(0, answer.exit(), answer.err());

@@ -55,7 +55,7 @@ class BackupLiveTest {
       backups.await("NoBackupYet");
       backups.awaitToken(LiveBackups.NAME);
 
-      assertEquals("0 2 * * *", backups.cronJob().get().getSpec().getSchedule());
+      assertEquals("0 4 * * *", backups.cronJob().get().getSpec().getSchedule());
       assertEquals(
           List.of("backup", "create", "--to", "/data/backups", "--keep", "3"),
           backups.pod().getContainers().getFirst().getArgs());

@@ -74,6 +74,32 @@ class IncrementLiveTest {
   }
 
   @Test
+  void theColumnOfARestoreToATimeHasTheIdOfThePoint(LiveCluster cluster, K3s.Server server)
+      throws Exception {
+    cluster.create(3);
+    create(
+        cluster,
+        "apiVersion: kvorum.dev/v1alpha1\nkind: KVRestore\nmetadata: {name: r}\n"
+            + "spec: {cluster: kv, before: '2026-12-29T14:03:00Z', target: {url: 's3://b/kv'}}");
+    var restore = new LiveRestore(cluster, "r");
+    try (LiveOperator _ = cluster.startOperator()) {
+      restore.endPod(0, "{\"backups\":[\"20261229T140200Z-5f0c\",\"20261229T020000Z-ffff\"]}");
+      restore.await("Completed", "Restored");
+    }
+    // As an earlier operator has left it.
+    LiveRestore.create(cluster, "without-status", "");
+    String path =
+        "/apis/kvorum.dev/v1alpha1/namespaces/%s/kvrestores".formatted(cluster.namespace());
+    assertEquals(
+        List.of("20261229T140200Z-5f0c", LiveRestore.BACKUP),
+        TableRequests.of(server, path)
+            .path("rows")
+            .valueStream()
+            .map(row -> row.at("/cells/2").asText())
+            .toList());
+  }
+
+  @Test
   void aRestoreTakesEitherABackupOrATimeWithItsZone(LiveCluster cluster) {
     String restore =
         "apiVersion: kvorum.dev/v1alpha1\nkind: KVRestore\nmetadata: {name: r}\nspec: {cluster: kv, %s}";

@@ -90,9 +90,9 @@ final class BackupRepository implements AutoCloseable {
   /** The newest verified point of the one cluster whose id begins with a text. */
   BackupFolder latestOf(String clusterPrefix, List<BackupFolder> all) throws IOException {
     List<BackupFolder> some = ofClusters(clusterPrefix, all);
-    Map<String, String> newest = new TreeMap<>();
-    some.forEach(each -> newest.put(each.name().cluster(), each.name().id()));
-    if (newest.size() > 1) {
+    if (areOfSeveralClusters(some)) {
+      Map<String, String> newest = new TreeMap<>();
+      withIncrements(some).forEach(each -> newest.put(each.name().cluster(), each.name().id()));
       throw CommandFailedException.usage(
           url + " has backups of several clusters",
           newest.entrySet().stream()
@@ -116,6 +116,10 @@ final class BackupRepository implements AutoCloseable {
           "Name the id of a backup.");
     }
     return found;
+  }
+
+  private static boolean areOfSeveralClusters(List<BackupFolder> backups) {
+    return backups.stream().map(each -> each.name().cluster()).distinct().count() > 1;
   }
 
   List<BackupFolder> backupsOf(String cluster) throws IOException {
@@ -228,7 +232,7 @@ final class BackupRepository implements AutoCloseable {
 
   /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
   private Optional<BackupFolder> latest(List<BackupFolder> all) throws IOException {
-    if (all.stream().map(each -> each.name().cluster()).distinct().count() > 1) {
+    if (areOfSeveralClusters(all)) {
       throw CommandFailedException.usage(
           url + " has backups of several clusters, so 'latest' may be the wrong one",
           "Name one of the ids that 'kv backup list' shows.");

@@ -224,6 +224,20 @@ class IncrementFilesTest {
   }
 
   @Test
+  void theListOfSeveralClustersHasTheNewestIncrementOfEach() throws Exception {
+    writeChain();
+    new FixedCut(new UUID(3, 4).toString(), FixedCut.AT, "default", List.of(), RowChecksum.ZERO)
+        .backUp(repository);
+
+    var refusal =
+        assertThrows(
+            CommandFailedException.class, () -> repository.latestOf("", repository.backups()));
+    assertTrue(
+        refusal.advice().contains(FixedCut.CLUSTER + ", up to " + points.getLast().id()),
+        refusal::advice);
+  }
+
+  @Test
   void aTimeNeverTakesThePointOfAnotherCluster() throws Exception {
     writeChain();
     String own = new UUID(3, 4).toString();

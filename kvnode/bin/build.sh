@@ -45,7 +45,6 @@ build() {
 }
 
 compile() (
-  case ${JAVA_HOME:-} in '' | /*) ;; *) export JAVA_HOME=$PWD/$JAVA_HOME ;; esac
-  if [ -x "$java/bin/javac" ]; then export JAVA_HOME=$java; fi # then Maven compiles all modules in its own JVM
+  export_jdk # then Maven compiles all modules in its own JVM
   cd "$home/.." && mvn -q -B -ntp -pl kvnode -am -Dmaven.test.skip=true -Dassembly.skipAssembly=true package
 )

@@ -21,6 +21,7 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>cache.sh</include>
+        <include>java.sh</include>
         <include>plugin/**</include>
       </includes>
       <fileMode>0644</fileMode>

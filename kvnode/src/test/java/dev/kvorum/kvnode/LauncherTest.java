@@ -29,6 +29,11 @@ class LauncherTest {
       #!/bin/sh
       for word; do
         case $word in
+          -XshowSettings:properties)
+            echo asked >>"$TRAINING_RUNS.asked"
+            printf 'Property settings:\\n    java.home = %s\\n' "${0%/bin/java}" >&2
+            printf '    java.version = 25.0.1\\n    java.version.date = 2025-10-21\\n' >&2
+            exit ;;
           -XX:AOTCacheOutput=*/ClientTraining.aot) : >"${word#*=}"; exit ;;
           -XX:AOTCacheOutput=*) : >"${word#*=}"; echo made >>"$TRAINING_RUNS"; exit ;;
         esac
@@ -65,7 +70,7 @@ class LauncherTest {
     Path installed = folder.resolve(name);
     Files.createDirectories(installed.resolve("bin"));
     Files.createDirectories(installed.resolve("lib"));
-    for (String script : List.of("kv", "cache.sh")) {
+    for (String script : List.of("kv", "java.sh", "cache.sh")) {
       Files.copy(
           Path.of("bin", script),
           installed.resolve("bin").resolve(script),
@@ -142,6 +147,81 @@ class LauncherTest {
     Files.createSymbolicLink(folder.resolve("bin/java"), java.resolve("bin/java"));
     assertRuns("java on the PATH alone");
     assertFalse(Files.exists(folder.resolve("maven")), "an installation builds nothing");
+  }
+
+  /** As /usr/bin/java of macOS: it runs that of JAVA_HOME, even itself. This one gives up then. */
+  private void applesLauncher() throws IOException {
+    for (String name : List.of("java", "javac")) {
+      program(
+          "bin/" + name,
+          """
+          #!/bin/sh
+          [ "$JAVA_HOME/bin" != "${0%/*}" ] || { echo 'runs itself without end' >&2; exit 9; }
+          exec "${JAVA_HOME:-$HOME/../jdk 25}/bin/${0##*/}" "$@"
+          """);
+    }
+  }
+
+  /** Checks with which Java kv runs, and which Maven gets. */
+  private void assertUses(Path jdk) throws Exception {
+    Files.writeString(jdk.resolve("bin/javac"), "");
+    assertTrue(jdk.resolve("bin/javac").toFile().setExecutable(true));
+    Files.writeString(jdk.resolve("bin/java"), JAVA + "echo \"$0\"\n");
+    Result result = kv("get", "a");
+    assertEquals("", result.err());
+    assertTrue(result.out().endsWith("\n" + jdk.toRealPath() + "/bin/java\n"), result.out());
+
+    program("bin/mvn", "#!/bin/sh\necho \"ERROR with <$JAVA_HOME>\"\nexit 1\n");
+    Files.createFile(home.resolve("pom.xml"));
+    Files.copy(Path.of("bin/build.sh"), home.resolve("bin/build.sh"));
+    String said = kv("get", "a").err();
+    assertTrue(said.contains("with <" + jdk.toRealPath() + ">"), said);
+  }
+
+  @Test
+  void theJdkBehindApplesLauncherIsFound() throws Exception {
+    applesLauncher();
+    environment.remove("JAVA_HOME");
+    assertUses(java);
+  }
+
+  @Test
+  void javaHomeMayBeTheFolderOfApplesLauncher() throws Exception {
+    applesLauncher();
+    environment.put("JAVA_HOME", folder.toString());
+    assertUses(java);
+  }
+
+  @Test
+  void theJdkBehindAScriptAsOfAsdfAndJenvIsFound() throws Exception {
+    program("shims/java", "#!/bin/sh\necho 'a notice'\nexec \"" + java + "/bin/java\" \"$@\"\n");
+    environment.put(
+        "PATH", folder.resolve("shims") + ":" + folder.resolve("bin") + ":/usr/bin:/bin");
+    environment.remove("JAVA_HOME");
+    assertUses(java);
+  }
+
+  @Test
+  void theJdkBehindALinkToAProgramThatGoesByItsNameAsMiseIsFound() throws Exception {
+    program("local/bin/mise", "#!/bin/sh\nexec \"" + java + "/bin/${0##*/}\" \"$@\"\n");
+    Files.createSymbolicLink(folder.resolve("bin/java"), folder.resolve("local/bin/mise"));
+    environment.remove("JAVA_HOME");
+    assertUses(java);
+  }
+
+  @Test
+  void aRuntimeWithoutAReleaseFileIsAsked() throws Exception {
+    Files.delete(java.resolve("release"));
+    assertUses(java);
+  }
+
+  @Test
+  void aRuntimeWithAReleaseFileIsStartedOnlyOnce() throws Exception {
+    assertRuns("JAVA_HOME");
+    environment.remove("JAVA_HOME");
+    Files.createSymbolicLink(folder.resolve("bin/java"), java.resolve("bin/java"));
+    assertRuns("a link on the PATH");
+    assertFalse(Files.exists(folder.resolve("training-runs.asked")));
   }
 
   @Test

@@ -49,6 +49,7 @@ class CallerEnvironmentTest {
     Files.copy(Path.of("src/main/jvm/jvm.options"), home.resolve("jvm.options"));
     Files.createDirectory(home.resolve("bin"));
     Files.copy(Path.of("bin/cache.sh"), home.resolve("bin/cache.sh"));
+    Files.copy(Path.of("bin/java.sh"), home.resolve("bin/java.sh"));
     var manifest = new Manifest();
     Attributes attributes = manifest.getMainAttributes();
     attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");

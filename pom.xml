@@ -55,7 +55,9 @@
     <error-prone.version>2.53.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- All warnings are errors. A JDK newer than 25 may have new ones: with this false it compiles all the same. -->
+    <!-- The JDK that Maven looks for if it runs on an older one. The linters run in it. -->
+    <jdk.versions>[25,26)</jdk.versions>
+    <!-- All warnings are errors. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <lint.skip>${maven.test.skip}</lint.skip>
     <!-- "path" is off because the linters have target/test-classes on their class path, which a module without tests lacks. -->
@@ -400,7 +402,7 @@
               <goal>select-jdk-toolchain</goal>
             </goals>
             <configuration>
-              <version>[25,)</version>
+              <version>${jdk.versions}</version>
             </configuration>
           </execution>
         </executions>
@@ -410,10 +412,10 @@
 
   <profiles>
     <profile>
-      <!-- The formatter parses with the JVM that Maven runs on, so it needs that one to be new. -->
+      <!-- The formatter parses with the JVM that Maven runs on, and by classes of its compiler that each release changes. -->
       <id>format</id>
       <activation>
-        <jdk>[25,)</jdk>
+        <jdk>[25,26)</jdk>
       </activation>
       <build>
         <plugins>
@@ -438,6 +440,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Error Prone depends on the compiler's own classes too, and a newer javac or javadoc has new warnings. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <jdk.versions>[25,)</jdk.versions>
+        <lint.skip>true</lint.skip>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
     </profile>
     <profile>
       <!-- The tests of the gate in one run: those of "mvn verify", and those with this tag, some of them in the place of short ones. -->

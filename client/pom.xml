@@ -95,7 +95,7 @@
           <excludePackageNames>dev.kvorum.client.*</excludePackageNames>
           <legacyMode>true</legacyMode>
           <doclint>all,-missing</doclint>
-          <failOnWarnings>true</failOnWarnings>
+          <failOnWarnings>${maven.compiler.failOnWarning}</failOnWarnings>
           <quiet>true</quiet>
         </configuration>
         <executions>

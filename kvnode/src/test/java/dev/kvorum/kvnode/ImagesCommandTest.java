@@ -18,25 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What {@code bin/images} asks of Maven, the engines and the distributions. They are stubs that
- * record their calls, and no real one is on the PATH.
+ * What {@code bin/images} asks of Maven, the engines and the distributions. They are the stubs in
+ * {@code src/test/resources/images}, and no real one is on the PATH.
  */
 class ImagesCommandTest {
 
-  private static final String STUB =
-      """
-      #!/bin/sh
-      call="${0##*/} $*"
-      echo "$call" >>"$CALLS"
-      case $call in
-        "$FAILING"*) echo 'the stub says no' >&2; exit 1 ;;
-        *' save --output '*) echo layers >"$3" ;;
-        'microk8s images import') cat >>"$CALLS" ;;
-        'kind get clusters') printf 'kind\\ndev\\n' ;;
-        'id -u') echo 1000 ;;
-      esac
-      """;
-
+  private static final Path STUBS = Path.of("src/test/resources/images").toAbsolutePath();
   private static final List<String> IMAGES = List.of("kvnode", "backup", "operator", "chaos");
   private static final String ARCHIVE = "kvnode/target/images.tar";
 
@@ -45,6 +32,8 @@ class ImagesCommandTest {
 
   private Path checkout;
   private String failing = "nothing";
+  private String trouble = "none";
+  private String dockerIs = "docker";
   private String said = "";
   private List<String> calls = List.of();
 
@@ -52,14 +41,26 @@ class ImagesCommandTest {
   void install() throws IOException {
     folder = folder.toRealPath();
     checkout = folder.resolve("checkout");
-    program("checkout/kvnode/bin/images", Files.readString(Path.of("bin/images")));
+    for (String script :
+        "images java.sh image/archive.sh image/containerd.sh image/load.sh image/push.sh"
+            .split(" ")) {
+      program("checkout/kvnode/bin/" + script, Files.readString(Path.of("bin", script)));
+    }
+    program("jdk/bin/java", "");
+    program("jdk/bin/javac", "");
+    program("jdk/release", "JAVA_VERSION=\"25\"\n");
+    program(
+        "bin/java",
+        "#!/bin/sh\nprintf ' java.home = %s\\n java.version = 25\\n' \"$STATE/jdk\" >&2\n");
     program("checkout/.ci/version", "#!/bin/sh\necho 1.2.3\n");
     Files.copy(Path.of("Dockerfile"), checkout.resolve("kvnode/Dockerfile"));
     Files.createDirectories(checkout.resolve("kvnode/target"));
     for (String stub : "mvn docker podman microk8s k3s kind minikube sudo id".split(" ")) {
-      program("bin/" + stub, STUB);
+      program("bin/" + stub, Files.readString(STUBS.resolve("stub")));
     }
-    for (String tool : "bash cat dirname grep mv paste rm sed tail".split(" ")) {
+    for (String tool :
+        "awk bash cat cksum cut dirname env grep mkdir mv paste rm sed sort tail tar tr uniq"
+            .split(" ")) {
       Path real =
           Stream.of("/usr/bin", "/bin")
               .map(bin -> Path.of(bin, tool))
@@ -74,6 +75,7 @@ class ImagesCommandTest {
   void itBuildsTheJarsAndThenFourImagesOnThePinnedBase() throws Exception {
     images(0, "build");
     assertTrue(calls.get(1).matches("mvn .* package"), calls::toString);
+    assertEquals("JAVA_HOME=jdk", calls.get(2), "the JDK behind the shim");
     List<String> builds = calls("docker build ");
     assertEquals(IMAGES.size(), builds.size());
     for (int i = 0; i < IMAGES.size(); i++) {
@@ -84,18 +86,100 @@ class ImagesCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "microk8s, layers",
+    "microk8s, microk8s images import",
     "kind, kind load image-archive " + ARCHIVE + " --name kind",
     "kind --name dev, kind load image-archive " + ARCHIVE + " --name dev",
-    "minikube, minikube image load " + ARCHIVE,
-    "--name=dev minikube, minikube image load " + ARCHIVE + " --profile dev"
+    "minikube, minikube image load " + ARCHIVE + " --alsologtostderr",
+    "--name=dev minikube, minikube image load " + ARCHIVE + " --alsologtostderr --profile dev"
   })
-  void aDistributionGetsOneArchiveOfAllImages(String words, String lastCall) throws Exception {
+  void aDistributionGetsOneArchiveOfAllImages(String words, String loading) throws Exception {
     images(0, words);
     for (String image : IMAGES) {
-      assertTrue(calls("docker save ").getFirst().contains("/" + image + ":1.2.3"), image);
+      assertTrue(calls("docker save --output ").getFirst().contains("/" + image + ":1.2.3"), image);
     }
-    assertEquals(lastCall, calls.getLast());
+    assertTrue(calls.contains(loading), calls::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "microk8s, containerd",
+    "k3s, podman",
+    "kind, containerd",
+    "minikube, containerd",
+    "minikube, podman"
+  })
+  void theImagesOfEachKindOfDockerAreRecognized(String words, String docker) throws Exception {
+    dockerIs = docker;
+    images(0, words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "microk8s, unreachable, Failed to reach 192.0.2.1",
+    "microk8s, full disk on other, no space left",
+    "microk8s, missing on this, chaos:1.2.3 is not there",
+    "microk8s, stale on this, chaos:1.2.3 is another image",
+    "k3s, missing on this, chaos:1.2.3 is not there",
+    "k3s, stale on this, chaos:1.2.3 is another image",
+    "kind, missing on kind-control-plane, chaos:1.2.3 is not there",
+    "kind, stale on kind-worker, on the machine kind-worker",
+    "minikube, full disk on other, no space left",
+    "minikube, missing on all, chaos:1.2.3 is not there",
+    "minikube, stale on other, chaos:1.2.3 is another image"
+  })
+  void aLoadThatExitsWithZeroIsNotDoneWithoutTheImages(String words, String what, String cause)
+      throws Exception {
+    trouble = what;
+    images(1, words);
+    assertTrue(said.contains("into " + words + " ... failed") && said.contains(cause), said);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "one image saved, the archive has docker.io/kvorum/backup:1.2.3 as",
+    "equal images, under several names",
+    "nothing built, could not build kvnode"
+  })
+  void anArchiveWithoutTheFourImagesIsNotKept(String what, String cause) throws Exception {
+    trouble = what;
+    images(1, "save out.tar --engine podman");
+    assertTrue(said.contains(cause), said);
+    assertFalse(Files.exists(folder.resolve("out.tar")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stopped, is not running", "worker, acting as a node"})
+  void aMicrok8sThatCannotLoadIsNoticedBeforeTheBuild(String what, String cause) throws Exception {
+    trouble = what;
+    images(1, "microk8s");
+    assertTrue(said.contains(cause), said);
+    assertEquals(List.of(), calls("mvn "));
+  }
+
+  @Test
+  void podmanUnderTheNameDockerGetsPodmansOptions() throws Exception {
+    dockerIs = "podman";
+    images(0, "save out.tar --platform linux/arm64");
+    assertTrue(calls("docker save --output ").getFirst().contains(" --multi-image-archive "));
+    List<String> builds = calls("docker build --platform ");
+    assertEquals(
+        List.of(false, true, false, false),
+        builds.stream().map(call -> call.contains(" --pull=never ")).toList(),
+        "only backup is built on an image of ours");
+    images(0, "push localhost:32000 --platform linux/amd64,linux/arm64");
+    assertEquals(4, calls("docker manifest push ").size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "localhost:32000, true",
+    "127.0.0.1:5000/a, true",
+    "localhost.example.com, false",
+    "127.0.0.1.example.com, false"
+  })
+  void podmanGoesWithoutTlsOnlyToThisMachine(String registry, boolean without) throws Exception {
+    images(0, "push " + registry + " --engine podman");
+    assertEquals(without, calls("podman push ").getFirst().endsWith(" --tls-verify=false"));
   }
 
   @Test
@@ -109,7 +193,7 @@ class ImagesCommandTest {
   void podmanIsTakenIfDockerDoesNotAnswer() throws Exception {
     failing = "docker info";
     images(0, "save out.tar");
-    assertTrue(calls("podman save ").getFirst().contains(" --multi-image-archive "));
+    assertTrue(calls("podman save --output ").getFirst().contains(" --multi-image-archive "));
     assertTrue(Files.exists(folder.resolve("out.tar")), "relative to the caller's folder");
   }
 
@@ -125,15 +209,18 @@ class ImagesCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"docker, docker buildx imagetools create ", "podman, podman manifest create "})
+  @CsvSource({"docker, docker buildx imagetools create ", "podman, podman manifest push "})
   void severalPlatformsShareOneTag(String engine, String listing) throws Exception {
     images(0, "push localhost --platform linux/amd64,linux/arm64 --engine " + engine);
     List<String> arm = calls(engine + " build --platform linux/arm64 ");
     assertTrue(arm.get(1).contains("NODE_IMAGE=docker.io/kvorum/kvnode:1.2.3-arm64 "));
     assertEquals(8, calls(engine + " push ").size());
     assertEquals(4, calls(listing).size());
-    String parts = " localhost/kvorum/chaos:1.2.3-amd64 localhost/kvorum/chaos:1.2.3-arm64";
-    assertTrue(calls(listing).getLast().endsWith(parts), calls::toString);
+    String listed =
+        String.join("\n", calls(engine.equals("docker") ? listing : "podman manifest add "));
+    for (String processor : List.of("amd64", "arm64")) {
+      assertTrue(listed.contains("localhost/kvorum/chaos:1.2.3-" + processor), listed);
+    }
   }
 
   @ParameterizedTest
@@ -162,6 +249,8 @@ class ImagesCommandTest {
   @ParameterizedTest
   @CsvSource({
     "microk8s, microk8s status, microk8s start",
+    "microk8s, microk8s ctr, sudo was refused",
+    "kind, docker exec, Start its container",
     "k3s, sudo, systemctl start k3s",
     "kind --name prod, nothing, It has: kind dev",
     "minikube, minikube status, minikube start",
@@ -191,7 +280,7 @@ class ImagesCommandTest {
   @CsvSource({
     "kind, mvn, JAVA_HOME",
     "kind, docker build, --base",
-    "kind, docker save, could not save",
+    "kind, docker save --output, could not save",
     "kind, kind load, did not load",
     "push localhost, docker push, docker login localhost"
   })
@@ -214,7 +303,10 @@ class ImagesCommandTest {
     var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().put("PATH", folder.resolve("bin").toString());
-    builder.environment().put("CALLS", log.toString());
+    builder.environment().put("STATE", folder.toString());
+    builder.environment().put("STUBS", STUBS.toString());
+    builder.environment().put("TROUBLE", trouble);
+    builder.environment().put("DOCKER_IS", dockerIs);
     builder.environment().put("FAILING", failing);
     Process process = builder.start();
     said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

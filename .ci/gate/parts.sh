@@ -24,7 +24,7 @@ describe_parts() {
   long-processes *  long tests with real nodes, on RocksDB and the share's other engine
   browser           the console in Chromium, which root gets installed by apt
   live *            the operator against a real API server: that of .ci/kubernetes, or else k3s in Docker
-  on-kubernetes     the README's "On Kubernetes"
+  on-kubernetes     the README's "On Kubernetes", and "Try more" of docs/start/kubernetes.md
   e2e *             a suite of .ci/e2e gate
   k3s               with Docker alone, in the place of the last two
 PARTS
@@ -36,7 +36,7 @@ PARTS
 inputs() {
   local seeds=':!kvnode/core/src/test/resources/sim/mutants.txt' # only a cache
   local program='LICENSE client kvnode :!*/src/test/*' node="LICENSE client chaos kvnode $seeds"
-  local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version'
+  local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version kvnode/bin/image'
   echo pom.xml .mvn .ci/run .ci/gate .ci/commands .ci/reports .ci/second-tries
   case $1 in
     verify) echo . ;;
@@ -65,13 +65,13 @@ example_pages() {
     backup-drill) printf '%s\n' docs/operate/{backup,restore,increments,disaster-recovery}.md ;;
     spring-boot) echo docs/develop/clients.md ;;
     examples) printf '%s\n' README.md docs/develop/{java-client,locks,watch}.md docs/operate/proxies.md docs/reference/http.md ;;
-    on-kubernetes) echo 'README.md#On Kubernetes' ;;
+    on-kubernetes) printf '%s\n' 'README.md#On Kubernetes' docs/start/kubernetes.md ;;
   esac
 }
 
 # With the programs whose tests are skipped without them.
 toolchain() {
-  cat "$JAVA_HOME/release"
+  cat "$JAVA_HOME/release" 2>/dev/null || "$JAVA_HOME/bin/java" --version
   PATH=$PATH:/usr/sbin command -v gcc nginx haproxy apache2 squid varnishd python3 || true
 }
 
@@ -86,15 +86,13 @@ tree_of() {
 
 # --- what a part needs ----------------------------------------------------------------------------------------
 
-is_jdk_25() { [ -x "$1/bin/javac" ] && grep -qsE '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$1/release"; }
+. kvnode/bin/java.sh
 
+# No newer one: Maven would leave out the format and the linters.
 use_jdk_25() {
-  local home
-  for home in "${JAVA_HOME:-}" /usr/lib/jvm/* ''; do
-    if is_jdk_25 "$home"; then break; fi
-  done
-  [ -n "$home" ] || fail 'a JDK 25 is needed: set JAVA_HOME or install one below /usr/lib/jvm'
-  export JAVA_HOME=$home # the formatter parses with the JVM that Maven runs on
+  local java
+  find_java javac 25 || fail 'a JDK 25 is needed: set JAVA_HOME, or put its java on the PATH'
+  export JAVA_HOME=$java
 }
 
 set_up() {

@@ -46,7 +46,7 @@ class ManifestsTest {
         List.of(
             "manifests/30-chaos-job.yaml",
             "manifests/31-chaos-job-closed.yaml",
-            "README.md",
+            "docs/start/kubernetes.md",
             "chaos/Dockerfile",
             "docs/operate/chaos.md",
             "docs/reference/chaos.md")) {

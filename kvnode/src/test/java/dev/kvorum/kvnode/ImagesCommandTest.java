@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What {@code bin/images} asks of Maven, the engines and the distributions. They are the stubs in
  * {@code src/test/resources/images}, and no real one is on the PATH.
  */
+@Tag("gate")
 class ImagesCommandTest {
 
   private static final Path STUBS = Path.of("src/test/resources/images").toAbsolutePath();

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.live;
 
 import dev.kvorum.operator.K3sContainers;
+import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -206,12 +207,14 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
     /** Deletes everything: other tests install an operator on this Kubernetes afterwards. */
     private void leaveNothing() {
       for (int number = 1; number <= namespaces.get(); number++) {
-        // No operator is left to remove the finalizers of users.
-        client
-            .resources(KVUser.class)
-            .inNamespace(NAMESPACE + number)
-            .resources()
-            .forEach(user -> user.patch(PatchContext.of(PatchType.JSON_MERGE), NO_FINALIZERS));
+        // No operator is left to remove finalizers.
+        for (var kind : List.of(KVUser.class, KVKeyspace.class)) {
+          client
+              .resources(kind)
+              .inNamespace(NAMESPACE + number)
+              .resources()
+              .forEach(each -> each.patch(PatchContext.of(PatchType.JSON_MERGE), NO_FINALIZERS));
+        }
         client.namespaces().withName(NAMESPACE + number).delete();
       }
       ROLES.forEach(file -> client.resourceList(read(file)).delete());

@@ -36,13 +36,10 @@ class StatusWriterLiveTest {
   @Test
   void randomStatusesOfEachKindAreAccepted(LiveCluster cluster) {
     cluster.create(3);
-    new LiveBackups(cluster)
-        .create(
-            """
-            {apiVersion: kvorum.dev/v1alpha1, kind: KVKeyspace, metadata: {name: kv}, spec: {cluster: kv}}
-            ---
-            {apiVersion: kvorum.dev/v1alpha1, kind: KVUser, metadata: {name: kv}, spec: {cluster: kv}}
-            """);
+    String yaml =
+        "apiVersion: kvorum.dev/v1alpha1\nkind: %s\nmetadata: {name: kv}\nspec: {cluster: kv}";
+    new LiveBackups(cluster).create(yaml.formatted("KVKeyspace"));
+    new LiveBackups(cluster).create(yaml.formatted("KVUser"));
     LiveRestore.create(cluster, "kv", "");
     writeRandomStatuses(cluster, KVCluster.class);
     writeRandomStatuses(cluster, KVKeyspace.class);
@@ -52,7 +49,7 @@ class StatusWriterLiveTest {
 
   @Test
   void aRefusedFieldKeepsItsValueAndAllOthersAreWritten(LiveCluster cluster) {
-    cluster.create(1);
+    cluster.create(3);
     var writer = new StatusWriter<>(cluster.client(), KVCluster.class);
     writer.write(cluster.kv().get(), status("True", "nodesReady: 1/1, minStorageSize: 1Gi"));
 
@@ -71,7 +68,7 @@ class StatusWriterLiveTest {
 
   @Test
   void conditionsGetThroughARefusalThatNamesNoField(LiveCluster cluster) {
-    cluster.create(1);
+    cluster.create(3);
     var writer = new StatusWriter<>(cluster.client(), KVCluster.class);
     writer.write(cluster.kv().get(), status("True", "version: short"));
 
@@ -93,7 +90,7 @@ class StatusWriterLiveTest {
         .writeIfUnchanged(
             restore.resource().get(),
             Serialization.unmarshal(
-                "{phase: Refused, conditions: [], replace: {clusterId: none, keyspaces: []}}",
+                "phase: Refused\nconditions: []\nreplace: {clusterId: none, keyspaces: []}",
                 KVRestoreStatus.class));
     assertEquals("Refused", restore.status().phase());
     assertEquals("StatusStale", restore.status().conditions().getFirst().getType());

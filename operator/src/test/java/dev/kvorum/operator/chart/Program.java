@@ -37,7 +37,7 @@ public final class Program {
     return new Program(name, scratch);
   }
 
-  static boolean isThere(String name) {
+  public static boolean isThere(String name) {
     return Pattern.compile(File.pathSeparator)
         .splitAsStream(System.getenv().getOrDefault("PATH", ""))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));

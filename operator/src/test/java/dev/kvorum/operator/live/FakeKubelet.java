@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * A fake kubelet: it reports a cluster's pods as running. Each has an address, a disk for its
@@ -38,6 +39,7 @@ final class FakeKubelet implements AutoCloseable {
   private final KubernetesClient client;
   private final String namespace;
   private final String name;
+  private final Predicate<Pod> mayStart;
   private final HttpServer server;
   private final Thread thread;
   private final Map<String, Disk> disks = new HashMap<>();
@@ -53,6 +55,12 @@ final class FakeKubelet implements AutoCloseable {
   private record Started(String address, Disk disk) {}
 
   FakeKubelet(KubernetesClient client, String namespace, String name) throws IOException {
+    this(client, namespace, name, _ -> true);
+  }
+
+  FakeKubelet(KubernetesClient client, String namespace, String name, Predicate<Pod> mayStart)
+      throws IOException {
+    this.mayStart = mayStart;
     this.client = client;
     this.namespace = namespace;
     this.name = name;
@@ -130,6 +138,7 @@ final class FakeKubelet implements AutoCloseable {
     there.values().stream()
         .filter(pod -> pod.getMetadata().getName().startsWith(name + "-"))
         .filter(pod -> !started.containsKey(pod.getMetadata().getUid()))
+        .filter(mayStart)
         .forEach(this::start);
   }
 

@@ -17,20 +17,16 @@ record TestRestore(TestCluster cluster, String name) {
    * @param more members of the spec, with commas
    */
   static TestRestore create(TestCluster cluster, String name, String backup, String more) {
-    return of(cluster, name, "backup: %s, %s".formatted(backup, more));
-  }
-
-  static TestRestore of(TestCluster cluster, String name, String members) {
     String yaml =
         """
         apiVersion: kvorum.dev/v1alpha1
         kind: KVRestore
         metadata: {name: %s, namespace: %s}
-        spec: {cluster: %s, %s}
+        spec: {cluster: %s, backup: %s, %s}
         """;
     cluster
         .client()
-        .resource(yaml.formatted(name, cluster.namespace(), TestCluster.NAME, members))
+        .resource(yaml.formatted(name, cluster.namespace(), TestCluster.NAME, backup, more))
         .create();
     return new TestRestore(cluster, name);
   }

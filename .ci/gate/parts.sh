@@ -64,6 +64,7 @@ example_pages() {
     try-it) echo 'README.md#Try it' ;;
     backup-drill) printf '%s\n' docs/operate/{backup,restore,increments,disaster-recovery}.md ;;
     spring-boot) echo docs/develop/clients.md ;;
+    live) snapshot_git grep --cached -lE 'kubectl|helm|--set|apiVersion|`{3}ya?ml' -- README.md 'docs/*.md' ;;
     examples) printf '%s\n' README.md docs/develop/{java-client,locks,watch}.md docs/operate/proxies.md docs/reference/http.md ;;
     on-kubernetes) printf '%s\n' 'README.md#On Kubernetes' docs/start/kubernetes.md ;;
   esac

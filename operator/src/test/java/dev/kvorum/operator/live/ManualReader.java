@@ -6,6 +6,7 @@ import dev.kvorum.operator.ManualPage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,7 @@ final class ManualReader {
       Pattern.compile(
           "-f manifests/(0\\d|10)-|-f rbac/(\\s|$)|(create|label) namespace |patch (pv|storageclass) ");
 
+  private static final Pattern ROLE_BINDING = Pattern.compile("create (rolebinding \\S+)");
   private static final Pattern FILE = Pattern.compile("-f (manifests/\\S+)");
   private static final Pattern OF_THE_CLUSTER =
       Pattern.compile("(kv|service|statefulset|cluster:)[ /]\"?demo\\b");
@@ -92,6 +94,11 @@ final class ManualReader {
     if (SHARED.matcher(command).find()) {
       shell.dryRun(command);
       return;
+    }
+    Matcher binding = ROLE_BINDING.matcher(command);
+    if (binding.find()) {
+      // The test's namespace has the operator's bindings already.
+      shell.run("kubectl delete --ignore-not-found " + binding.group(1));
     }
     String withFiles =
         FILE.matcher(command)

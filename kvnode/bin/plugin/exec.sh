@@ -107,6 +107,17 @@ stop_kv() {
   exec_pid='' feeder_pid='' answer_pid='' errors_pid='' output_pid=''
 }
 
+# kubectl may be a script that runs the real one as its child, as that of microk8s does.
 end_processes() {
-  if [ $# -gt 0 ]; then { kill -KILL "$@"; wait "$@"; } 2>/dev/null; fi
+  # shellcheck disable=SC2046 # a word for each process
+  if [ $# -gt 0 ]; then { kill -KILL $(with_descendants "$@"); wait "$@"; } 2>/dev/null; fi
+}
+
+with_descendants() {
+  local pid
+  for pid; do
+    # shellcheck disable=SC2046
+    with_descendants $(pgrep -P "$pid")
+    echo "$pid"
+  done
 }

@@ -254,7 +254,9 @@ class KubectlPluginTest {
       List<ProcessHandle> started = console.descendants().toList();
       assertTrue(console.toHandle().destroy());
       assertEquals(143, console.waitFor());
-      assertEquals(List.of(), started.stream().filter(ProcessHandle::isAlive).toList());
+      // A process that has ended has no command, also while nobody has collected its exit code.
+      assertEquals(
+          List.of(), started.stream().flatMap(each -> each.info().command().stream()).toList());
     } finally {
       console.destroy();
     }

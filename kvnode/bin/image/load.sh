@@ -2,6 +2,7 @@
 # Each distribution has expect_NAME, which runs before the build, and load_into_NAME.
 
 k3s_images=/var/lib/rancher/k3s/agent/images
+unchecked='' # why the images can't be looked for
 
 expect_distribution() {
   command -v "$where" >/dev/null || fail "$where is not on the PATH" \
@@ -10,11 +11,13 @@ expect_distribution() {
 }
 
 load() {
-  local advice=()
+  local advice=() words="loading them into $where"
+  [ -z "$unchecked" ] || words="sending them to $where"
   [ "$where" != microk8s ] ||
     advice=('It sends them to port 25000 of each machine, this one too: a proxy in the environment, a firewall or a full disk may be the cause.')
-  step "loading them into $where" "load_into_$where" ||
+  step "$words" "load_into_$where" ||
     fail "$where did not load the images" "They are in $archive." ${advice[@]+"${advice[@]}"}
+  [ -z "$unchecked" ] || echo "It is NOT CHECKED that $where has the images: $unchecked."
   [ "$where" != k3s ] || echo "If k3s has more machines, copy $archive into $k3s_images on each, and restart k3s there."
   echo 'A machine whose disk fills up may delete unused images. Run this command again if a pod shows ErrImagePull.'
 }
@@ -28,11 +31,14 @@ expect_microk8s() {
     echo "$said" >&2
     fail "microk8s doesn't answer" "Run 'microk8s start'. Your user must be in the group microk8s, on a machine that is no mere worker."
   fi
-  quietly microk8s_ctr version || fail "'microk8s ctr' doesn't answer, or its sudo was refused" 'It is needed to check the loaded images.'
+  microk8s_ctr version >/dev/null 2>&1 || unchecked="'microk8s ctr' doesn't answer, or its sudo was refused"
 }
 
 # ctr reaches only this machine. For the others there is what they have answered to the import.
-load_into_microk8s() { run_loader microk8s images import <"$archive" && expect_in_containerd microk8s_ctr "$archive" "${names[@]}"; }
+load_into_microk8s() {
+  run_loader microk8s images import <"$archive" || return
+  [ -n "$unchecked" ] || expect_in_containerd microk8s_ctr "$archive" "${names[@]}"
+}
 
 microk8s_ctr() { microk8s ctr "$@"; }
 

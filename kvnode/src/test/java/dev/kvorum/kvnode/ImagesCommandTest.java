@@ -248,10 +248,18 @@ class ImagesCommandTest {
     assertEquals(List.of(), calls);
   }
 
+  /** Its group may import images, but its ctr runs by sudo. */
+  @Test
+  void withoutSudoMicrok8sGetsTheImagesUnchecked() throws Exception {
+    failing = "microk8s ctr";
+    images(0, "microk8s");
+    assertEquals(1, calls("microk8s images import").size());
+    assertTrue(said.contains("NOT CHECKED") && !said.contains("loading"), said);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "microk8s, microk8s status, microk8s start",
-    "microk8s, microk8s ctr, sudo was refused",
     "kind, docker exec, Start its container",
     "k3s, sudo, systemctl start k3s",
     "kind --name prod, nothing, It has: kind dev",

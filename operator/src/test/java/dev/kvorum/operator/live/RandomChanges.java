@@ -37,6 +37,22 @@ final class RandomChanges {
     this.random = random;
   }
 
+  /** Of three seeds in a row, one begins with increments, and one also with a backup. */
+  String create(long seed) {
+    String increments =
+        "backup: {schedule: '%1$s', incrementSchedule: '%1$s', target: {url: 's3://b/a'}}"
+            .formatted(LiveBackups.NEVER);
+    String source =
+        "restoreFrom: {%s}"
+            .formatted(
+                oneOf("", "backup: " + LiveRestore.BACKUP, "before: '2026-12-29T14:03:00Z'"));
+    List<String> spec =
+        List.of("storage: {size: 1Gi}", "replicationFactor: 1", increments, source)
+            .subList(0, 2 + Math.floorMod(seed, 3));
+    cluster.create(1, spec.toArray(String[]::new));
+    return spec.toString();
+  }
+
   /** A change of the cluster's spec, one of another resource, and an event. */
   List<String> next() {
     List<String> done = new ArrayList<>();
@@ -161,6 +177,10 @@ final class RandomChanges {
   }
 
   private String restoreJob() {
+    String finder = "kv-backup-latest";
+    if (objects.all(Job.class).withName(finder).get() != null && random.nextBoolean()) {
+      return end(finder, "{\"backups\":1,\"id\":\"%s\"}".formatted(LiveRestore.BACKUP));
+    }
     Optional<KVRestore> restore = any(KVRestore.class);
     if (restore.isEmpty() || restore.get().getStatus().jobName() == null) {
       return "no restore runs";

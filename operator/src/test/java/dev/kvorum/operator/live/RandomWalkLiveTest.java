@@ -39,7 +39,7 @@ class RandomWalkLiveTest {
     var random = new SplittableRandom(seed);
     var changes = new RandomChanges(cluster, random);
     List<String> walk = new ArrayList<>();
-    cluster.create(1, "storage: {size: 1Gi}", "replicationFactor: 1");
+    walk.add(changes.create(seed));
     try (LiveOperator operator = cluster.startOperator()) {
       for (int step = 0; step < STEPS; step++) {
         walk.addAll(changes.next());

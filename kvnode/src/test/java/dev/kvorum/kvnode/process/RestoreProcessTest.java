@@ -64,8 +64,9 @@ class RestoreProcessTest {
     try (var _ = start("drill", 1)) {
       assertTrue(restore(3, "--all --replicas 3").err().contains("need as many nodes"));
 
-      String err = restore(0, "--all --record drill").err();
-      assertTrue(err.contains("the replication factor of orders will be 1"), err);
+      var drill = restore(0, "--all --record drill --json");
+      assertTrue(drill.err().contains("the replication factor of orders will be 1"), drill.err());
+      assertTrue(drill.out().contains("\"fewerReplicas\":[\"orders\"]"), drill.out());
       assertEquals(saved, contents());
 
       restore(0, "--keyspace orders --replace");

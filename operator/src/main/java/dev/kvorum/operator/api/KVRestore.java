@@ -21,7 +21,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 // status.backup.
 @AdditionalPrinterColumn(
     name = "Backup",
-    jsonPath = "..backup",
+    jsonPath = ".*.backup",
     type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(
     name = "Phase",

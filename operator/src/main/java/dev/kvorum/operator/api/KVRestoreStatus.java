@@ -15,7 +15,7 @@ public record KVRestoreStatus(
             "Complete and Failed, as of a Job, and Ready, Reconciling and Stalled; their message has the cause.")
         List<Condition> conditions,
     @JsonPropertyDescription(
-            "The id of the backup or increment. For spec.before, the Job reports it at its end.")
+            "The id of the backup or increment. For spec.before, the Job reports it at its end, unless its pod is lost then.")
         String backup,
     @JsonPropertyDescription("The Job that loads the backup; kubectl logs shows its output.")
         String jobName,

@@ -38,18 +38,30 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
   }
 
   private RestoreState restored(JsonNode result) {
-    List<String> leftOut = result.path("leftOut").valueStream().map(JsonNode::asText).toList();
-    RestoreState state =
-        leftOut.isEmpty()
-            ? restored()
-            : new RestoreState(
-                RestorePhase.COMPLETED,
-                RestoreState.KEYSPACE_LEFT_OUT,
-                "%s is restored without the keyspaces %s: they have no increments, and are newer than the last full backup"
-                    .formatted(source(), String.join(", ", leftOut)));
+    String leftOut = names(result.path("leftOut"));
+    String fewerReplicas = names(result.path("fewerReplicas"));
+    String reason = restored().reason();
+    String message = restored().message();
+    if (!leftOut.isEmpty()) {
+      reason = RestoreState.KEYSPACE_LEFT_OUT;
+      message +=
+          " without the keyspaces %s: they have no increments, and are newer than the last full backup"
+              .formatted(leftOut);
+    }
+    if (!fewerReplicas.isEmpty()) {
+      reason = leftOut.isEmpty() ? RestoreState.FEWER_REPLICAS : reason;
+      message +=
+          ". The keyspaces %s have the cluster's replication factor: it has too few nodes for that in the backup"
+              .formatted(fewerReplicas);
+    }
+    var state = new RestoreState(RestorePhase.COMPLETED, reason, message);
     // Keyspaces without increments come from an older point. Ids begin with their time.
     return state.withPoint(
         result.path("backups").valueStream().map(JsonNode::asText).max(Comparator.naturalOrder()));
+  }
+
+  private static String names(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
   }
 
   /** Waits a moment for the Job's result, as only that names the keyspaces that it left out. */

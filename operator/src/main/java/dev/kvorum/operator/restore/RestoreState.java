@@ -28,6 +28,7 @@ record RestoreState(
     Optional<String> point) {
 
   static final String KEYSPACE_LEFT_OUT = "KeyspaceLeftOut";
+  static final String FEWER_REPLICAS = "FewerReplicas";
 
   RestoreState(RestorePhase phase, String reason, String message) {
     this(phase, reason, message, Optional.empty(), Optional.empty(), Optional.empty());
@@ -56,6 +57,7 @@ record RestoreState(
   boolean isWarning() {
     return phase.isFailure()
         || reason.equals(KEYSPACE_LEFT_OUT)
+        || reason.equals(FEWER_REPLICAS)
         || reason.equals(KVRestoreStatus.STUCK)
         || reason.equals(KVRestoreStatus.RETRYING);
   }

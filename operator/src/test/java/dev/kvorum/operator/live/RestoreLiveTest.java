@@ -22,6 +22,8 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** KVRestores at the API server, with Kubernetes' own Job controller. */
 @ExtendWith(K3s.class)
@@ -113,8 +115,10 @@ class RestoreLiveTest {
     }
   }
 
-  @Test
-  void waitsForTheJobsResultAndNamesAKeyspaceThatIsLeftOut(LiveCluster cluster) throws Exception {
+  @ParameterizedTest
+  @CsvSource({"leftOut, KeyspaceLeftOut", "fewerReplicas, FewerReplicas"})
+  void waitsForTheJobsResultAndNamesAKeyspaceThatIsNotAsItWas(
+      String member, String reason, LiveCluster cluster) throws Exception {
     cluster.create(3);
     var restore = LiveRestore.create(cluster, "drill", TARGET);
     try (LiveOperator _ = cluster.startOperator()) {
@@ -122,10 +126,10 @@ class RestoreLiveTest {
       cluster.nodes().restores().completedNow("drill", BACKUP);
       restore.await("Running", "Loading");
 
-      restore.endPod(0, "{\"leftOut\":[\"carts\"]}");
+      restore.endPod(0, "{\"%s\":[\"carts\"]}".formatted(member));
 
-      assertHas("without the keyspaces carts", restore.await("Completed", "KeyspaceLeftOut"));
-      assertHas("Warning KeyspaceLeftOut", restore.events().toString());
+      assertHas("keyspaces carts", restore.await("Completed", reason));
+      assertHas("Warning " + reason, restore.events().toString());
     }
   }
 

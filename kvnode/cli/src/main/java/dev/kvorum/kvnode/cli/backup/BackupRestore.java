@@ -115,7 +115,7 @@ final class BackupRestore implements Callable<Integer> {
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
-            var supported = new SupportedSettings(admin, options, commandEnvironment.err());
+            var supported = new SupportedSettings(admin, options, report, commandEnvironment.err());
             restore(supported.of(plans), sequence, report);
           });
     }

@@ -15,6 +15,7 @@ final class RestoreReport {
   private final Output output;
   private final ArrayNode keyspaces = Manifest.JSON.createArrayNode();
   private final ArrayNode leftOut = Manifest.JSON.createArrayNode();
+  private final ArrayNode fewerReplicas = Manifest.JSON.createArrayNode();
 
   RestoreReport(CommandEnvironment commandEnvironment, Output output) {
     this.commandEnvironment = commandEnvironment;
@@ -36,6 +37,15 @@ final class RestoreReport {
         "keyspace %s is left out: it has no increments, and is newer than the last full backup"
             .formatted(keyspace));
     leftOut.add(keyspace);
+  }
+
+  void fewerReplicas(List<String> names, int factor) {
+    commandEnvironment
+        .err()
+        .println(
+            "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup"
+                .formatted(String.join(", ", names), factor));
+    names.forEach(fewerReplicas::add);
   }
 
   /** Has the keyspaces that this run has restored. */
@@ -101,6 +111,9 @@ final class RestoreReport {
   }
 
   private void end(ObjectNode json) {
+    if (!fewerReplicas.isEmpty()) {
+      json.set("fewerReplicas", fewerReplicas);
+    }
     if (output.isJson()) {
       commandEnvironment.out().println(json);
     }

@@ -16,7 +16,8 @@ import java.util.function.UnaryOperator;
  * Changes those settings of a backup's keyspaces that the cluster can't have, and says so. It asks
  * the cluster only if the answer matters.
  */
-record SupportedSettings(BackupClient admin, RestoreOptions options, PrintStream err) {
+record SupportedSettings(
+    BackupClient admin, RestoreOptions options, RestoreReport report, PrintStream err) {
 
   List<RestorePlan> of(List<RestorePlan> plans) {
     return withPossibleReplicas(withKnownHistories(plans));
@@ -30,7 +31,7 @@ record SupportedSettings(BackupClient admin, RestoreOptions options, PrintStream
     err.println(
         "the history of %s will keep only keys: set --history-keeps again once the upgrade to %s is finished"
             .formatted(
-                names(plans, CutKeyspace::keepsRenewals),
+                String.join(", ", names(plans, CutKeyspace::keepsRenewals)),
                 FeatureLevel.release(FeatureLevel.FULL_HISTORIES)));
     return changed(plans, CutKeyspace::keepsRenewals, CutKeyspace::withHistoryOfKeys);
   }
@@ -50,24 +51,20 @@ record SupportedSettings(BackupClient admin, RestoreOptions options, PrintStream
                 && options.takesSavedReplicas(cluster.keyspace(options.name(saved.name())));
     Optional<Integer> factor =
         cluster.keyspace(ClusterState.DEFAULT_KEYSPACE).map(KeyspaceInfo::replicationFactor);
-    String names = names(plans, hasTooMany);
+    List<String> names = names(plans, hasTooMany);
     if (names.isEmpty() || factor.isEmpty()) {
       return plans;
     }
-    err.println(
-        "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup"
-            .formatted(names, factor.get()));
+    report.fewerReplicas(names, factor.get());
     return changed(plans, hasTooMany, saved -> saved.withReplicationFactor(factor.get()));
   }
 
-  private String names(List<RestorePlan> plans, Predicate<CutKeyspace> isNamed) {
-    return String.join(
-        ", ",
-        plans.stream()
-            .map(RestorePlan::keyspace)
-            .filter(isNamed)
-            .map(saved -> options.name(saved.name()))
-            .toList());
+  private List<String> names(List<RestorePlan> plans, Predicate<CutKeyspace> isNamed) {
+    return plans.stream()
+        .map(RestorePlan::keyspace)
+        .filter(isNamed)
+        .map(saved -> options.name(saved.name()))
+        .toList();
   }
 
   private static List<RestorePlan> changed(

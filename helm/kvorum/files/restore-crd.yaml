@@ -16,7 +16,7 @@ spec:
       name: "Cluster"
       priority: 0
       type: "string"
-    - jsonPath: "..backup"
+    - jsonPath: ".*.backup"
       name: "Backup"
       priority: 0
       type: "string"
@@ -188,7 +188,7 @@ spec:
             properties:
               backup:
                 description: "The id of the backup or increment. For spec.before,\
-                  \ the Job reports it at its end."
+                  \ the Job reports it at its end, unless its pod is lost then."
                 type: "string"
               conditions:
                 description: "Complete and Failed, as of a Job, and Ready, Reconciling\

@@ -110,14 +110,18 @@ record LiveBackups(LiveCluster cluster) {
   void report(String job, Map<String, Object> podStatus) {
     var pods = all(Pod.class).withLabel("job-name", job);
     Eventually.that(
-        job + " has a pod, or was deleted",
-        () -> !pods.list().getItems().isEmpty() || all(Job.class).withName(job).get() == null,
+        job + " has a pod, or will get none",
+        () -> !pods.list().getItems().isEmpty() || isOver(all(Job.class).withName(job).get()),
         () -> job);
     pods.resources()
         .forEach(
             pod ->
                 pod.subresource("status")
                     .patch(MERGE, Serialization.asJson(Map.of("status", podStatus))));
+  }
+
+  private static boolean isOver(Job job) {
+    return job == null || !job.getStatus().getConditions().isEmpty();
   }
 
   /**

@@ -16,9 +16,9 @@ import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +84,7 @@ class EngineGrowthTest {
   }
 
   @Test
-  void deletedPairsAreEstimatedAndTheirSpaceIsGivenBack() throws IOException {
+  void deletedPairsAreEstimatedAndTheirSpaceIsGivenBack() throws Exception {
     for (int i = 0; i < 800; i++) {
       engine.apply(new Batch(1).put(key("k", i), value(10_000)).put(key("index", i), value(8)));
     }
@@ -98,9 +98,11 @@ class EngineGrowthTest {
     assertTrue(engine.liveBytes() < engine.allocatedBytes() / 2, "is " + engine.liveBytes());
     engine.compact(() -> false);
     assertNoGarbage();
-    try (Stream<Path> files = Files.walk(folder)) {
-      long bytes = files.mapToLong(file -> file.toFile().length()).sum();
-      assertTrue(bytes < 2 * MIB, "is " + bytes);
+    for (int waits = 0;
+        bytesIn(folder.toFile()) >= 2 * MIB;
+        waits++) { // RocksDB deletes files in steps
+      assertTrue(waits < 100, "is " + bytesIn(folder.toFile()));
+      Thread.sleep(50);
     }
     close();
     open();
@@ -133,6 +135,13 @@ class EngineGrowthTest {
   }
 
   /** A compaction in the background may change the size between two calls. */
+  private static long bytesIn(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Stream.of(children).mapToLong(EngineGrowthTest::bytesIn).sum();
+  }
+
   private void assertNoGarbage() {
     long sizeBytes;
     long liveBytes;

@@ -11,10 +11,8 @@ import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -25,14 +23,6 @@ import org.rocksdb.WriteBatch;
 
 /** The column family of one replica since its last restore: its pairs and their applied index. */
 final class ColumnFamily {
-
-  private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
-
-  /**
-   * Limit for {@link #fill} to wait for flushes. If they fail permanently, the next write reports
-   * it.
-   */
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
   /** More garbage than the size divided by this is worth a moment of low disk space. */
   private static final int GARBAGE_DIVISOR = 8;
@@ -186,27 +176,6 @@ final class ColumnFamily {
     garbage.add(sample);
   }
 
-  /**
-   * Adds pairs to an incomplete family. A start drops the family unless a batch was applied to it
-   * afterwards.
-   *
-   * <p>Waits until most of the earlier pairs are flushed and compacted. Otherwise RocksDB would
-   * delay writes to all families, and no replica of the node could apply batches until this restore
-   * is done.
-   */
-  void fill(Batch part) {
-    try (WriteBatch writes = new WriteBatch()) {
-      long begun = System.nanoTime();
-      while (isBehind() && System.nanoTime() - begun < TIMEOUT_NANOS) {
-        LockSupport.parkNanos(this, PAUSE_NANOS);
-      }
-      add(part, writes);
-      sharedDatabase.write(writes);
-    } catch (RocksDBException e) {
-      throw failure("restoring", e);
-    }
-  }
-
   /** Does nothing if the family was dropped: a restore has replaced it by a durable one. */
   synchronized void flush() {
     if (dropped) {
@@ -316,13 +285,6 @@ final class ColumnFamily {
     } catch (RocksDBException e) {
       throw failure("measuring", e);
     }
-  }
-
-  private boolean isBehind() throws RocksDBException {
-    return sharedDatabase.db().getLongProperty(handle, "rocksdb.num-immutable-mem-table")
-            >= RocksDbTuning.MEMTABLES_MAX / 2
-        || Integer.parseInt(sharedDatabase.db().getProperty(handle, "rocksdb.num-files-at-level0"))
-            >= RocksDbTuning.RUNS_MAX / 2;
   }
 
   private void add(Batch batch, WriteBatch writes) throws RocksDBException {

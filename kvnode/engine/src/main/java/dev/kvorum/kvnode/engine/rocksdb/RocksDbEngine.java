@@ -17,9 +17,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class RocksDbEngine implements Engine {
 
-  /** Large enough to amortize the cost of a write, small enough for the memory limit. */
-  private static final int RESTORE_CHUNK_BYTES = 1 << 20;
-
   private final RocksDbStore store;
   private volatile ColumnFamily columnFamily;
   private volatile boolean closed;
@@ -105,9 +102,10 @@ public final class RocksDbEngine implements Engine {
   /**
    * {@inheritDoc}
    *
-   * <p>The order makes this safe in a crash: write all pairs, write the index, flush both, drop the
-   * old family. A crash before the flush leaves a family without an index, which the next start
-   * drops. A crash after it leaves two complete families, and the start keeps the newer one.
+   * <p>The order makes this safe in a crash: add all pairs as table files, write the index, flush
+   * it, drop the old family. A crash before the flush leaves a family without an index, which the
+   * next start drops. A crash after it leaves two complete families, and the start keeps the newer
+   * one.
    */
   @Override
   public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
@@ -115,7 +113,7 @@ public final class RocksDbEngine implements Engine {
     try {
       ColumnFamily restored = ColumnFamily.create(old.name().next(), old.database());
       try {
-        fill(restored, pairs);
+        TableFiles.fill(restored, pairs);
         restored.apply(new Batch(appliedIndex));
         restored.flush();
         restored.resetGarbage();
@@ -183,17 +181,5 @@ public final class RocksDbEngine implements Engine {
       throw new EngineException(Reason.CLOSED, "the engine of " + columnFamily + " is closed");
     }
     return columnFamily;
-  }
-
-  private static void fill(ColumnFamily restored, Iterator<KeyValue> pairs) {
-    while (pairs.hasNext()) {
-      Batch chunk = new Batch(0);
-      for (int bytes = 0; bytes < RESTORE_CHUNK_BYTES && pairs.hasNext(); ) {
-        KeyValue pair = pairs.next();
-        chunk.put(pair.key(), pair.value());
-        bytes += pair.key().length + pair.value().length;
-      }
-      restored.fill(chunk);
-    }
   }
 }

@@ -8,10 +8,13 @@ import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.WriteBufferManager;
 
 /** The options of RocksDB with their reasons. This object owns the native options and caches. */
@@ -26,7 +29,7 @@ final class RocksDbTuning implements AutoCloseable {
   private static final long ARENA_BLOCK_BYTES = 16 << 10;
 
   /** RocksDB delays writes when all but one of them are full. */
-  static final int MEMTABLES_MAX = 5;
+  private static final int MEMTABLES_MAX = 5;
 
   /**
    * The store uses RocksDB's delay only as a signal, because no batches are applied meanwhile. Only
@@ -45,7 +48,7 @@ final class RocksDbTuning implements AutoCloseable {
    * compaction of a larger replica occupies the only thread. With bloom filters a get reads only
    * few of them.
    */
-  static final int RUNS_MAX = 128;
+  private static final int RUNS_MAX = 128;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
 
@@ -63,6 +66,14 @@ final class RocksDbTuning implements AutoCloseable {
 
   private static final int CACHE_SHARDS_MAX = 64;
 
+  /**
+   * Files are deleted at this rate, in steps. Freeing gigabytes at once holds up every sync on the
+   * file system, also those of the node's log.
+   */
+  private static final long DELETED_BYTES_PER_SECOND = 512 * MIB;
+
+  private static final long DELETED_BYTES_PER_STEP = 32 * MIB;
+
   private final Options listOptions = new Options();
   private final Cache cache;
   private final long memtableBytesMax;
@@ -70,6 +81,7 @@ final class RocksDbTuning implements AutoCloseable {
   private final CompactionOptionsUniversal compaction =
       new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(SPACE_AMPLIFICATION_PERCENT);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
+  private final SstFileManager files = fileManager();
   private final DBOptions dbOptions;
   private final ColumnFamilyOptions familyOptions;
   private final ColumnFamilyOptions damagedFamilyOptions;
@@ -116,6 +128,7 @@ final class RocksDbTuning implements AutoCloseable {
     damagedFamilyOptions.close();
     compaction.close();
     dbOptions.close();
+    files.close();
     bloom.close();
     writeBuffers.close();
     cache.close();
@@ -133,10 +146,27 @@ final class RocksDbTuning implements AutoCloseable {
     return new LRUCache(bytes, shardBits, false, KEPT_SHARE * blockBytes / bytes);
   }
 
+  /** By default it would delete at once whatever exceeds a quarter of the database. */
+  private static SstFileManager fileManager() {
+    try {
+      return new SstFileManager(
+          Env.getDefault(),
+          null,
+          DELETED_BYTES_PER_SECOND,
+          Double.MAX_VALUE,
+          DELETED_BYTES_PER_STEP);
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.of("configuring RocksDB", e);
+    }
+  }
+
   private DBOptions dbOptions(RocksDbOptions options) {
     return new DBOptions()
         .setCreateIfMissing(true)
         .setWriteBufferManager(writeBuffers)
+        .setSstFileManager(files)
+        // Otherwise the thread that closes the last view of a file deletes it: a replica's, say.
+        .setAvoidUnnecessaryBlockingIO(true)
         .setMaxBackgroundJobs(options.backgroundJobs())
         .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND)
         .setMaxOpenFiles(options.openFilesMax())

@@ -16,8 +16,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -66,6 +68,7 @@ final class SharedDatabase {
       Path path, RocksDbOptions options, Set<Long> damaged, List<ColumnFamilyHandle> handles) {
     RocksDbLibrary.load();
     checkManifest(path);
+    TableFiles.deleteUnfinished(path);
     RocksDbTuning rocksDbTuning = new RocksDbTuning(options);
     try {
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
@@ -109,6 +112,15 @@ final class SharedDatabase {
 
   RocksDB db() {
     return db;
+  }
+
+  DBOptions dbOptions() {
+    return rocksDbTuning.dbOptions();
+  }
+
+  /** For a writer of table files; the caller closes them. */
+  Options tableOptions() {
+    return new Options(rocksDbTuning.dbOptions(), rocksDbTuning.familyOptions());
   }
 
   BackgroundFailure failure() {

@@ -1,17 +1,22 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +52,7 @@ class RestoreCrashTest {
   void pairsOnTheDiskButNoIndex() {
     crashAfter(
         restored -> {
-          restored.fill(new Batch(0).put(bytes("key"), bytes("2")).put(bytes("new"), bytes("2")));
+          fill(restored, "key", "new");
           restored.flush();
         });
     assertState(3, "key", "old");
@@ -57,7 +62,7 @@ class RestoreCrashTest {
   void indexInMemoryOnly() {
     crashAfter(
         restored -> {
-          restored.fill(new Batch(0).put(bytes("key"), bytes("2")).put(bytes("new"), bytes("2")));
+          fill(restored, "key", "new");
           restored.apply(new Batch(9));
         });
     assertState(3, "key", "old");
@@ -67,7 +72,7 @@ class RestoreCrashTest {
   void indexOnTheDiskAndTheOldFamilyStillThere() {
     crashAfter(
         restored -> {
-          restored.fill(new Batch(0).put(bytes("key"), bytes("2")).put(bytes("new"), bytes("2")));
+          fill(restored, "key", "new");
           restored.apply(new Batch(9));
           restored.flush();
         });
@@ -89,7 +94,7 @@ class RestoreCrashTest {
     SharedDatabase sharedDatabase = RocksDbUnderTest.database(directory, handles);
     ColumnFamily.create(new ReplicaName(8, 0), sharedDatabase).release();
     ColumnFamily restored = ColumnFamily.create(new ReplicaName(8, 1), sharedDatabase);
-    restored.fill(new Batch(0).put(bytes("new"), bytes("2")));
+    fill(restored, "new");
     restored.flush();
     restored.release();
     sharedDatabase.release();
@@ -98,6 +103,19 @@ class RestoreCrashTest {
       assertEquals(0, engine.appliedIndex());
       assertEquals(List.of(), keys(engine));
     }
+  }
+
+  @Test
+  void aTableThatWasNotAddedYet() throws IOException {
+    Path table = Files.writeString(directory.resolve("r7.1-0.restore"), "half of a table");
+    crashAfter(_ -> {});
+    assertState(3, "key", "old");
+    assertFalse(Files.exists(table));
+  }
+
+  private static void fill(ColumnFamily restored, String... keys) {
+    TableFiles.fill(
+        restored, Stream.of(keys).map(key -> new KeyValue(bytes(key), bytes("2"))).iterator());
   }
 
   private interface Steps {

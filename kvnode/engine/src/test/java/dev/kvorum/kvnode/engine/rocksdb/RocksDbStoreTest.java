@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,25 +112,24 @@ class RocksDbStoreTest {
   /** Otherwise no replica of the node could apply batches until the restore is done. */
   @Test
   @Timeout(600)
-  void aRestoreLeavesRoomForWritesToOthers() throws Exception {
+  void aRestoreWritesTablesThatNeedNoFlushOrCompaction() throws Exception {
     SharedDatabase sharedDatabase = RocksDbUnderTest.database(directory, new ArrayList<>());
     ColumnFamily restored = ColumnFamily.create(new ReplicaName(1, 1), sharedDatabase);
-    byte[] value = new byte[(int) RocksDbUnderTest.SMALL.memtableBytes() / 2];
-    sharedDatabase.db().pauseBackgroundWork();
-    Thread restore =
-        Thread.ofPlatform()
-            .start(
-                () -> {
-                  for (int part = 0; part < 20; part++) {
-                    restored.fill(new Batch(0).put(KEY, value));
-                  }
-                });
-    while (restore.getState() != Thread.State.TIMED_WAITING) {
-      assertTrue(restore.isAlive() && sharedDatabase.hasRoom());
-    }
+    byte[] value = new byte[1 << 20];
+    TableFiles.fill(
+        restored,
+        IntStream.range(0, 150)
+            .mapToObj(key -> new KeyValue(new byte[] {(byte) key}, value))
+            .iterator());
     assertTrue(sharedDatabase.hasRoom());
-    sharedDatabase.db().continueBackgroundWork();
-    restore.join();
+    assertEquals(
+        "0", sharedDatabase.db().getProperty(restored.handle(), "rocksdb.num-files-at-level0"));
+    assertEquals(
+        0,
+        sharedDatabase
+            .db()
+            .getLongProperty(restored.handle(), "rocksdb.num-entries-active-mem-table"));
+    assertEquals(3, sharedDatabase.db().getPropertiesOfAllTables(restored.handle()).size());
     restored.release();
     sharedDatabase.release();
   }

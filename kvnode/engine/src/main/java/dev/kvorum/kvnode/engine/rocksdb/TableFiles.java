@@ -1,0 +1,88 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.StoredKey;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+
+/**
+ * Fills a new column family with table files that are written here. Each pair reaches the disk
+ * once, and passes neither a memtable nor a compaction, which the other families need.
+ */
+final class TableFiles {
+
+  /** RocksDB leaves files with this ending alone. */
+  private static final String SUFFIX = ".restore";
+
+  /** Of the pairs in one file. The writer keeps that file's index and filter in memory. */
+  private static final long FILE_BYTES = 64 << 20;
+
+  private TableFiles() {}
+
+  /** A start drops the family unless a batch was applied to it afterwards. */
+  static void fill(ColumnFamily family, Iterator<KeyValue> pairs) {
+    SharedDatabase database = family.database();
+    List<String> files = new ArrayList<>();
+    try (Options options = database.tableOptions();
+        var writing = new EnvOptions(database.dbOptions());
+        var adding = new IngestExternalFileOptions()) {
+      while (pairs.hasNext()) {
+        files.add(database.path().resolve(family.name() + "-" + files.size() + SUFFIX).toString());
+        try (var writer = new SstFileWriter(writing, options)) {
+          writer.open(files.getLast());
+          write(writer, pairs);
+        }
+      }
+      if (!files.isEmpty()) {
+        // No view sees the family yet, and its pairs are older than all that will be written.
+        adding.setMoveFiles(true).setSnapshotConsistency(false);
+        database.db().ingestExternalFile(family.handle(), files, adding);
+      }
+    } catch (RocksDBException e) {
+      database.failure().note(e);
+      throw RocksDbErrors.of("restoring " + family, e);
+    } finally {
+      delete(files.stream().map(Path::of).toList());
+    }
+  }
+
+  /** Deletes the files of restores that a crash has interrupted. */
+  static void deleteUnfinished(Path directory) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+      delete(files);
+    } catch (IOException e) {
+      throw FileErrors.of("opening RocksDB in " + directory, e);
+    }
+  }
+
+  private static void write(SstFileWriter writer, Iterator<KeyValue> pairs)
+      throws RocksDBException {
+    for (long bytes = 0; bytes < FILE_BYTES && pairs.hasNext(); ) {
+      KeyValue pair = pairs.next();
+      writer.put(StoredKey.of(pair.key()), pair.value());
+      bytes += pair.key().length + pair.value().length;
+    }
+    writer.finish();
+  }
+
+  private static void delete(Iterable<Path> files) {
+    for (Path file : files) {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        throw FileErrors.of("deleting " + file, e);
+      }
+    }
+  }
+}

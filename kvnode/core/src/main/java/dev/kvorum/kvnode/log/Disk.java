@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.log;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * The file system for the log, the snapshots and the node's identity: the real one in production,
@@ -31,6 +32,14 @@ public interface Disk {
 
   /** Deletes a file, if it exists. */
   void delete(String path) throws IOException;
+
+  /**
+   * Deletes a file that nobody has open, and leaves it to {@code steps} to free its space bit by
+   * bit. Freeing gigabytes at once holds up every force on the file system.
+   */
+  default void deleteInSteps(String path, Executor steps) throws IOException {
+    delete(path);
+  }
 
   /** Makes creations, renames and deletions in a directory durable. */
   void forceDirectory(String directory) throws IOException;

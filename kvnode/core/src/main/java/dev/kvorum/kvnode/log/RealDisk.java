@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.log;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -10,10 +11,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** The file system below the data directory. */
 public final class RealDisk implements Disk {
+
+  private static final System.Logger LOG = System.getLogger(RealDisk.class.getName());
+
+  /** The space that one step frees. */
+  private static final long FREED_BYTES_MAX = 32 << 20;
 
   private final Path root;
 
@@ -70,6 +77,42 @@ public final class RealDisk implements Disk {
   @Override
   public void delete(String path) throws IOException {
     Files.deleteIfExists(root.resolve(path));
+  }
+
+  /** The name goes at once. The file stays open, and the system frees what a crash leaves of it. */
+  @Override
+  public void deleteInSteps(String path, Executor steps) throws IOException {
+    Path target = root.resolve(path);
+    if (target.toFile().length() <= FREED_BYTES_MAX) {
+      delete(path);
+      return;
+    }
+    FileChannel file = FileChannel.open(target, StandardOpenOption.WRITE);
+    try {
+      delete(path);
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+    steps.execute(() -> shrink(file, steps));
+  }
+
+  private static void shrink(FileChannel file, Executor steps) {
+    try {
+      if (file.size() > FREED_BYTES_MAX) {
+        file.truncate(file.size() - FREED_BYTES_MAX);
+        file.force(true); // otherwise the journal gathers the steps, and frees all at once
+        steps.execute(() -> shrink(file, steps));
+        return;
+      }
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.WARNING, "a deleted file is freed at once: " + e.getMessage());
+    }
+    try {
+      file.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

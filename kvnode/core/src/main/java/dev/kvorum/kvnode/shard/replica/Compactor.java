@@ -55,7 +55,7 @@ final class Compactor {
 
   /** Deletes the snapshots that are no longer needed. */
   void clean() {
-    files.keepOnly(baseState);
+    files.keepOnly(baseState, context.background());
   }
 
   /** The next {@link #check} begins a checkpoint, however short the log is. */

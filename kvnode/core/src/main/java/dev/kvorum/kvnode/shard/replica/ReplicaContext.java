@@ -99,7 +99,7 @@ public record ReplicaContext(
 
   /** Deletes the snapshots of all replicas except those to keep. */
   public void clearSnapshots(LongPredicate kept) {
-    SnapshotFiles.keepOnly(disk, kept);
+    SnapshotFiles.keepOnly(disk, kept, background);
   }
 
   /**

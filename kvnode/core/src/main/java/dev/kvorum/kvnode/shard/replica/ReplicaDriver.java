@@ -71,7 +71,7 @@ final class ReplicaDriver {
             restoredState,
             new StartOptions(now, options.seed(), options.urgency()));
     var files = new SnapshotFiles(context.disk(), options.replica());
-    files.keepOnly(baseState);
+    files.keepOnly(baseState, context.background());
     applier = new Applier(options.replica(), context, machine);
     compactor = new Compactor(options, context, files, baseState, inbox::execute);
     outgoing = new OutgoingSnapshots(options, context, files, inbox::execute, compactor::clean);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
@@ -100,13 +101,17 @@ public final class SnapshotFiles {
     return name;
   }
 
-  /** Deletes every file of this replica except the one with its state and those that are held. */
-  void keepOnly(LogBase.State state) {
+  /**
+   * Deletes every file of this replica except the one with its state and those that are held.
+   *
+   * @param steps frees the space of large files
+   */
+  void keepOnly(LogBase.State state, Executor steps) {
     String kept = state instanceof LogBase.State.InSnapshot(String file) ? file : "";
     try {
       for (String other : disk.list(DIRECTORY)) {
         if (other.startsWith(prefix()) && !other.equals(kept) && !held.containsKey(stemOf(other))) {
-          disk.delete(path(other));
+          disk.deleteInSteps(path(other), steps);
         }
       }
     } catch (IOException e) {
@@ -115,12 +120,12 @@ public final class SnapshotFiles {
   }
 
   /** Deletes the files of all replicas except those to keep. */
-  static void keepOnly(Disk disk, LongPredicate kept) {
+  static void keepOnly(Disk disk, LongPredicate kept, Executor steps) {
     try {
       for (String name : disk.list(DIRECTORY)) {
         Matcher owned = OWNED.matcher(name);
         if (owned.lookingAt() && !kept.test(Long.parseLong(owned.group(1)))) {
-          disk.delete(path(name));
+          disk.deleteInSteps(path(name), steps);
         }
       }
     } catch (IOException e) {

@@ -33,6 +33,7 @@ public final class SnapshotWriter {
   static final byte VERSION = 1;
   static final int BLOCK_HEADER_BYTES = 2 * Integer.BYTES;
   private static final int BLOCK_BYTES = 128 << 10;
+  private static final int FORCE_BYTES = 4 << 20;
 
   /**
    * The largest block. A reader can tell a damaged length from one for which it has to allocate
@@ -66,10 +67,23 @@ public final class SnapshotWriter {
     Sink sink =
         (block, position) -> {
           between.throwIfCancelled();
-          file.write(new ByteBuffer[] {block}, position);
+          writeAndForceInSteps(file, block, position);
         };
     new SnapshotWriter(mark, view, sink).writeUpTo(Long.MAX_VALUE);
     file.force();
+  }
+
+  /**
+   * Appends to a file, and forces it now and then. One force of a whole large file would hold up
+   * those of the log for seconds.
+   */
+  private static void writeAndForceInSteps(DiskFile file, ByteBuffer bytes, long position)
+      throws IOException {
+    long end = position + bytes.remaining();
+    file.write(new ByteBuffer[] {bytes}, position);
+    if (end / FORCE_BYTES > position / FORCE_BYTES) {
+      file.force();
+    }
   }
 
   /** The number of bytes written. */

@@ -93,12 +93,33 @@ final class PartFormat {
     }
   }
 
-  /** Packs at the fastest level: packing is the slowest step of a backup. */
+  /**
+   * Packs at the fastest level: packing is the slowest step of a backup. The search for repeats
+   * takes most of that time, so it ends if the beginning of the part has hardly any.
+   */
   private static final class FastGzip extends GZIPOutputStream {
+
+    private static final int SAMPLE_BYTES = 512 << 10;
+
+    /** Base64 of random bytes shrinks to 75 %, by shorter codes alone. */
+    private static final int PERCENT_WITHOUT_REPEATS = 70;
+
+    private boolean isSampled;
 
     FastGzip(OutputStream out) throws IOException {
       super(out, BUFFER_BYTES);
       def.setLevel(Deflater.BEST_SPEED);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (!isSampled && def.getBytesRead() >= SAMPLE_BYTES) {
+        isSampled = true;
+        if (100 * def.getBytesWritten() > PERCENT_WITHOUT_REPEATS * def.getBytesRead()) {
+          def.setStrategy(Deflater.HUFFMAN_ONLY);
+        }
+      }
+      super.write(bytes, offset, length);
     }
   }
 

@@ -284,10 +284,10 @@ class SnapshotTransferTest {
     files.hold(logPosition);
     files.hold(logPosition);
     files.release(logPosition);
-    files.keepOnly(LogBase.State.IN_ENGINE);
+    files.keepOnly(LogBase.State.IN_ENGINE, Runnable::run);
     assertEquals(List.of("r7-9-2.incoming", "r7-9-2.snap", "r77-9-2.snap"), disk.list("snapshots"));
     files.release(logPosition);
-    files.keepOnly(new LogBase.State.InSnapshot(files.nameOf(logPosition)));
+    files.keepOnly(new LogBase.State.InSnapshot(files.nameOf(logPosition)), Runnable::run);
     assertEquals(List.of("r7-9-2.snap", "r77-9-2.snap"), disk.list("snapshots"));
   }
 

@@ -176,8 +176,16 @@ in_shares() { awk -v chosen=" $* " -v shares="$shares" 'index(chosen, " " (NR - 
 
 commas() { paste -sd,; }
 
+go_lint() {
+  local unformatted
+  unformatted=$(gofmt -l bench/large) || fail 'Go is needed to check bench/large'
+  [ -z "$unformatted" ] || fail "run gofmt -w $unformatted"
+  go vet -C bench/large
+}
+
 checks() {
   .ci/shell-lint
+  go_lint
   .ci/console-lint
   maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
     -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,*ReferenceTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
@@ -188,6 +196,7 @@ part_verify() {
   command=$(.ci/commands README.md 'Test it')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
   .ci/shell-lint
+  go_lint
   use_chart_tools
   since=$SECONDS
   $command | sed -uE 's/\x1b\[[0-9;]*m//g; s/.*\r//' # without colours and progress bars

@@ -1,0 +1,3 @@
+module kvorum.dev/bench/large
+
+go 1.24

@@ -1,0 +1,115 @@
+// The load of bench/run large.
+//
+//	large fill   URLS KEYS BYTES        writes all keys, and repeats a put that fails
+//	large steady URLS KEYS BYTES RATE   RATE puts and as many gets a second, of which none is repeated. For each line of its input it
+//	                                    prints, as JSON, what they have met since the last one. It ends with its input
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"log"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+func main() {
+	if len(os.Args) < 5 {
+		log.Fatal("usage: large fill|steady URLS KEYS BYTES [RATE]")
+	}
+	keyspace := newStore(strings.Split(os.Args[2], ","), number(3), number(4))
+	if os.Args[1] == "fill" {
+		fill(keyspace)
+	} else {
+		steady(keyspace, number(5))
+	}
+}
+
+func number(argument int) int {
+	n, err := strconv.Atoi(os.Args[argument])
+	if err != nil || n < 1 {
+		log.Fatalf("'%s' is no positive number", os.Args[argument])
+	}
+	return n
+}
+
+func fill(keyspace store) {
+	var next atomic.Int64
+	var writers sync.WaitGroup
+	for range 64 {
+		writers.Add(1)
+		go func() {
+			defer writers.Done()
+			for key := int(next.Add(1)) - 1; key < keyspace.keys; key = int(next.Add(1)) - 1 {
+				put(keyspace, key)
+			}
+		}()
+	}
+	writers.Wait()
+}
+
+func put(keyspace store, key int) {
+	deadline := time.Now().Add(time.Minute)
+	for failure := keyspace.call(http.MethodPut, key); failure != ""; failure = keyspace.call(http.MethodPut, key) {
+		if time.Now().After(deadline) {
+			log.Fatalf("a put has failed for a minute: %s", failure)
+		}
+		time.Sleep(200 * time.Millisecond)
+	}
+}
+
+// tally has what the requests have met since its last report.
+type tally struct {
+	lock   sync.Mutex
+	times  []time.Duration
+	failed map[string]int
+}
+
+func (t *tally) add(took time.Duration, failure string) {
+	t.lock.Lock()
+	defer t.lock.Unlock()
+	t.times = append(t.times, took)
+	if failure != "" {
+		t.failed[failure]++
+	}
+}
+
+func (t *tally) report() map[string]any {
+	t.lock.Lock()
+	defer t.lock.Unlock()
+	times, failed := append(t.times, 0), t.failed
+	t.times, t.failed = nil, map[string]int{}
+	slices.Sort(times)
+	millis := func(percent int) float64 { return float64(times[(len(times)-1)*percent/100].Microseconds()) / 1000 }
+	return map[string]any{"p99": millis(99), "longest": millis(100), "failed": failed}
+}
+
+func steady(keyspace store, rate int) {
+	met := &tally{failed: map[string]int{}}
+	go func() {
+		underWay := make(chan struct{}, 1000)
+		for range time.Tick(time.Second / time.Duration(rate)) {
+			for _, method := range []string{http.MethodPut, http.MethodGet} {
+				underWay <- struct{}{}
+				go func() {
+					begun := time.Now()
+					failure := keyspace.call(method, rand.IntN(keyspace.keys))
+					met.add(time.Since(begun), failure)
+					<-underWay
+				}()
+			}
+		}
+	}()
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		if err := json.NewEncoder(os.Stdout).Encode(met.report()); err != nil {
+			log.Fatal(err)
+		}
+	}
+}

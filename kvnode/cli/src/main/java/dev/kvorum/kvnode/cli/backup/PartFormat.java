@@ -112,7 +112,7 @@ final class PartFormat {
     }
 
     @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
+    public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
       if (!isSampled && def.getBytesRead() >= SAMPLE_BYTES) {
         isSampled = true;
         if (100 * def.getBytesWritten() > PERCENT_WITHOUT_REPEATS * def.getBytesRead()) {

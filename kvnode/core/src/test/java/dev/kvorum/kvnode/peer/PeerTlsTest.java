@@ -112,9 +112,8 @@ class PeerTlsTest {
             Optional.of(new ClientTls.KeyPairFiles(files.certificate(), files.key())),
             Optional.of(TestCa.NAME));
     try (var log = new CapturedLog(InboundHandshakes.class.getName());
-        var node = start(1, "PREFERRED");
-        var socket = stranger.connect(new Socket("127.0.0.1", node.address().port()), "")) {
-      assertThrows(IOException.class, () -> socket.getInputStream().read());
+        var node = start(1, "PREFERRED")) {
+      assertRefused(stranger, node.address().port());
       Await.until("it is logged", () -> !log.with(why).isEmpty());
     }
   }
@@ -125,9 +124,8 @@ class PeerTlsTest {
     var stranger =
         new ClientTls(
             Optional.of(PemFile.read(files.ca())), Optional.empty(), Optional.of(TestCa.NAME));
-    try (var node = start(1, "REQUIRED");
-        var socket = stranger.connect(new Socket("127.0.0.1", node.address().port()), "")) {
-      assertThrows(IOException.class, () -> socket.getInputStream().read());
+    try (var node = start(1, "REQUIRED")) {
+      assertRefused(stranger, node.address().port());
     }
   }
 
@@ -281,6 +279,13 @@ class PeerTlsTest {
     @Override
     public void close() throws IOException {
       server.close();
+    }
+  }
+
+  /** The refusal may come while the client still sends its part of the handshake. */
+  private static void assertRefused(ClientTls stranger, int port) throws IOException {
+    try (var plain = new Socket("127.0.0.1", port)) {
+      assertThrows(IOException.class, () -> stranger.connect(plain, "").getInputStream().read());
     }
   }
 }

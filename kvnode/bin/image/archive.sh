@@ -9,13 +9,14 @@ save_images() {
   local options=(--output "$1") image
   if is_podman; then options+=(--multi-image-archive); fi # else it saves the first image under all names
   "$engine" save "${options[@]}" "${@:2}" || return
+  read_manifest "$1" || return
   for image in "${@:2}"; do expect_in_archive "$1" "$image" || return; done
 }
 
 expect_in_archive() { # expect_in_archive FILE NAME
   local built saved
   built=$(built_id "$2") || return
-  saved=$(archived_id "$1" "$2") || return
+  saved=$(archived_id "$2") || return
   # With containerd's image store, Docker calls an image by the digest that the archive's index.json has for it.
   [ "$saved" = "$built" ] || [[ $(tar -xOf "$1" index.json 2>/dev/null) == *"sha256:$built"* ]] ||
     { echo "the archive has $2 as ${saved:0:12}, and $engine has it as ${built:0:12}" >&2; return 1; }
@@ -26,11 +27,12 @@ built_id() {
   id=$("$engine" image inspect --format '{{.Id}}' "$1") && [ -n "$id" ] && echo "${id#sha256:}"
 }
 
-archived_id() { # archived_id FILE NAME
-  local manifest
-  manifest=$(tar -xOf "$1" manifest.json) || return
-  listed_ids "$2" <<<"$manifest" || { echo "the archive has no $2" >&2; return 1; }
+archived_id() { # archived_id NAME: after read_manifest
+  listed_ids "$1" <<<"$archive_manifest" || { echo "the archive has no $1" >&2; return 1; }
 }
+
+# Tar reads a whole archive to find this file, so it is kept for archived_id.
+read_manifest() { archive_manifest=$(tar -xOf "$1" manifest.json); }
 
 # Reads a JSON list of images, each of which has its id first, and prints the ids of those with this name. Docker leaves out docker.io.
 listed_ids() {

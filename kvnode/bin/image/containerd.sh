@@ -1,11 +1,12 @@
-# Checks that a containerd has the images of an archive. Sourced by images and .ci/kubernetes, after archive.sh.
+# Checks that a containerd has the images of an archive. Sourced by images and .ci/kubernetes, after archive.sh, whose
+# read_manifest names the archive.
 
-# expect_in_containerd CTR FILE NAME...: CTR is a function that runs that containerd's ctr, in the namespace of Kubernetes.
+# expect_in_containerd CTR NAME...: CTR is a function that runs that containerd's ctr, in the namespace of Kubernetes.
 expect_in_containerd() {
   local ctr=$1 listed image id digest
   listed=$("$ctr" images ls) || return
-  for image in "${@:3}"; do
-    id=$(archived_id "$2" "$image") || return
+  for image in "${@:2}"; do
+    id=$(archived_id "$image") || return
     digest=$(awk -v name="$image" '$1 == name { print $3 }' <<<"$listed")
     [ -n "$digest" ] || { echo "$image is not there" >&2; return 1; }
     leads_to "$digest" "$id" || { echo "$image is another image than ${id:0:12}, which was built" >&2; return 1; }

@@ -15,6 +15,7 @@ load() {
   [ -z "$unchecked" ] || words="sending them to $where"
   [ "$where" != microk8s ] ||
     advice=('It sends them to port 25000 of each machine, this one too: a proxy in the environment, a firewall or a full disk may be the cause.')
+  read_manifest "$archive" || fail "$archive can't be read"
   step "$words" "load_into_$where" ||
     fail "$where did not load the images" "They are in $archive." ${advice[@]+"${advice[@]}"}
   [ -z "$unchecked" ] || echo "It is NOT CHECKED that $where has the images: $unchecked."
@@ -37,7 +38,7 @@ expect_microk8s() {
 # ctr reaches only this machine. For the others there is what they have answered to the import.
 load_into_microk8s() {
   run_loader microk8s images import <"$archive" || return
-  [ -n "$unchecked" ] || expect_in_containerd microk8s_ctr "$archive" "${names[@]}"
+  [ -n "$unchecked" ] || expect_in_containerd microk8s_ctr "${names[@]}"
 }
 
 microk8s_ctr() { microk8s ctr "$@"; }
@@ -52,7 +53,7 @@ expect_k3s() {
 # The kubelet deletes unused images from a filling disk, and these can't be pulled. k3s imports its folder again at each start.
 load_into_k3s() {
   k3s_ctr images import "$archive" &&
-    expect_in_containerd k3s_ctr "$archive" "${names[@]}" &&
+    expect_in_containerd k3s_ctr "${names[@]}" &&
     as_root mkdir -p "$k3s_images" &&
     as_root cp "$archive" "$k3s_images/kvorum.part" &&
     as_root mv "$k3s_images/kvorum.part" "$k3s_images/kvorum-$version.tar"
@@ -82,7 +83,7 @@ load_into_kind() {
   local machine
   kind load image-archive "$archive" --name "$name" || return
   for machine in $machines; do
-    expect_in_containerd kind_ctr "$archive" "${names[@]}" || { echo "That is on the machine $machine."; return 1; }
+    expect_in_containerd kind_ctr "${names[@]}" || { echo "That is on the machine $machine."; return 1; }
   done
 }
 
@@ -100,7 +101,7 @@ load_into_minikube() {
   run_loader minikube image load "$archive" --alsologtostderr ${name:+--profile "$name"} || return
   listed=$(minikube image ls --format json ${name:+--profile "$name"}) || return
   for image in "${names[@]}"; do
-    id=$(archived_id "$archive" "$image") || return
+    id=$(archived_id "$image") || return
     found=$(listed_ids "$image" <<<"$listed" | sort -u) || { echo "$image is not there"; return 1; }
     [ "$found" = "$id" ] || { echo "$image is another image than ${id:0:12}, which was built"; return 1; }
   done

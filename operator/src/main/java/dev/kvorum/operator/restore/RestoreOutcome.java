@@ -40,24 +40,28 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
   private RestoreState restored(JsonNode result) {
     String leftOut = names(result.path("leftOut"));
     String fewerReplicas = names(result.path("fewerReplicas"));
-    String reason = restored().reason();
-    String message = restored().message();
-    if (!leftOut.isEmpty()) {
-      reason = RestoreState.KEYSPACE_LEFT_OUT;
-      message +=
-          " without the keyspaces %s: they have no increments, and are newer than the last full backup"
-              .formatted(leftOut);
-    }
-    if (!fewerReplicas.isEmpty()) {
-      reason = leftOut.isEmpty() ? RestoreState.FEWER_REPLICAS : reason;
-      message +=
-          ". The keyspaces %s have the cluster's replication factor: it has too few nodes for that in the backup"
-              .formatted(fewerReplicas);
-    }
+    RestoreState plain = restored();
+    String reason =
+        !leftOut.isEmpty()
+            ? RestoreState.KEYSPACE_LEFT_OUT
+            : !fewerReplicas.isEmpty() ? RestoreState.FEWER_REPLICAS : plain.reason();
+    String message =
+        plain.message()
+            + naming(
+                leftOut,
+                " without the keyspaces %s: they have no increments, and are newer than the last full backup")
+            + naming(
+                fewerReplicas,
+                ". The keyspaces %s have the cluster's replication factor: it has too few nodes for that in the backup");
     var state = new RestoreState(RestorePhase.COMPLETED, reason, message);
     // Keyspaces without increments come from an older point. Ids begin with their time.
     return state.withPoint(
         result.path("backups").valueStream().map(JsonNode::asText).max(Comparator.naturalOrder()));
+  }
+
+  /** The remark with the names in it; nothing if there are none. */
+  private static String naming(String names, String remark) {
+    return names.isEmpty() ? "" : remark.replace("%s", names);
   }
 
   private static String names(JsonNode array) {

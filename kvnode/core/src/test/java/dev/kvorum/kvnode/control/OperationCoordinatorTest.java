@@ -29,7 +29,6 @@ import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
@@ -38,6 +37,7 @@ import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.TestQueues;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.sim.world.SimDisk;
@@ -130,7 +130,7 @@ class OperationCoordinatorTest {
             new Answering(),
             new RoundTrips(),
             map,
-            new BackgroundQueues(Runnable::run, Runnable::run),
+            TestQueues.immediate(),
             _ -> {},
             ReplicaContext.Limits.DEFAULT,
             new LongAdder(),

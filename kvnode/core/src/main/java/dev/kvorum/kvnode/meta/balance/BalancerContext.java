@@ -173,8 +173,13 @@ final class BalancerContext implements NodeRoom.Reports {
 
   /** Whether a node has come back without its disk, under another id. */
   boolean isReplaced(NodeInfo node) {
+    return successors(node).findAny().isPresent();
+  }
+
+  /** The nodes that have the place of this one, and aren't dead. */
+  Stream<NodeInfo> successors(NodeInfo node) {
     return nodes.values().stream()
-        .anyMatch(
+        .filter(
             other ->
                 other.ordinal() == node.ordinal()
                     && other.id() != node.id()
@@ -267,6 +272,15 @@ final class BalancerContext implements NodeRoom.Reports {
         .filter(_ -> !health(place.node()).rulesOut(place.replica()))
         .filter(replica -> replica.lag() <= balancerLimits.caughtUpEntries())
         .isPresent();
+  }
+
+  /** A voter that its leader doesn't hear, or whose node is dead. */
+  Optional<Placement> silentVoter(ShardDescriptor shard) {
+    return shard.voters().stream()
+        .filter(
+            voter ->
+                isDead(voter.node()) || seenOf(shard, voter).filter(ReplicaSeen::heard).isEmpty())
+        .min(Comparator.comparing(voter -> !isDead(voter.node())));
   }
 
   /** Whether a replica of the shard still takes over data of another shard, as far as is known. */

@@ -7,7 +7,8 @@ package dev.kvorum.kvnode.meta.balance;
  *     copies all data, so a restart should be over by then
  * @param caughtUpEntries entries that a replica may lack and still count as caught up: under load
  *     it always lacks those that are on their way
- * @param receivingMax moves into one node at a time, as they compete with its requests
+ * @param receivingMax moves into one node at a time: one snapshot travels while another is
+ *     installed
  * @param splitsMax shards that split at a time, with the children that have no leader yet
  * @param mergesMax shards that merge at a time, each of which serves nothing for a moment
  * @param freezeMillis how long a donor may be frozen before its merge is given up
@@ -40,5 +41,5 @@ public record BalancerLimits(
   }
 
   public static final BalancerLimits DEFAULT =
-      new BalancerLimits(60_000, 1_000, 1, 4, 4, 400, 5_000, 3_600_000, 86_400_000);
+      new BalancerLimits(60_000, 1_000, 4, 4, 4, 400, 5_000, 3_600_000, 86_400_000);
 }

@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 final class CompletionRecorder {
 
+  /** Enough for a new coordinator to hear from all nodes that run. */
+  private static final long REPLACED_AFTER_MILLIS = 2_000;
+
   private CompletionRecorder() {}
 
   static Optional<BalancerStep> next(BalancerContext balancerContext) {
@@ -104,11 +107,22 @@ final class CompletionRecorder {
     }
     return !node.state().isDead()
             && !seen.reachable()
-            && seen.silentMillis() >= balancerContext.limits().deadAfterMillis()
+            && seen.silentMillis() >= deadAfterMillis(balancerContext, node)
         ? balancerContext.commit(
             new NodeDied(node.id(), node.boot()),
             "%s is silent for %d s".formatted(node.label(), seen.silentMillis() / 1000))
         : Optional.empty();
+  }
+
+  /** A node that another one has replaced has lost its disk, and isn't waited for. */
+  private static long deadAfterMillis(BalancerContext balancerContext, NodeInfo node) {
+    boolean isReplaced =
+        balancerContext
+            .successors(node)
+            .anyMatch(other -> balancerContext.seenOf(other.id()).reachable());
+    return Math.min(
+        balancerContext.limits().deadAfterMillis(),
+        isReplaced ? REPLACED_AFTER_MILLIS : Long.MAX_VALUE);
   }
 
   private static Optional<BalancerStep> permit(BalancerContext balancerContext) {

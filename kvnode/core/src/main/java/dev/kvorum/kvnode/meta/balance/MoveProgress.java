@@ -84,7 +84,7 @@ final class MoveProgress {
       return Optional.empty(); // a retracted step has left it there; it is let go first
     }
     if (to.get().standing() == IntendedRole.VOTER) {
-      return from.flatMap(old -> balancerContext.removeReplica(shard, old, why));
+      return from.flatMap(old -> removeOld(balancerContext, move, shard, old));
     }
     if (!balancerContext.isCaughtUp(shard, to.get())) {
       return Optional.empty();
@@ -92,6 +92,25 @@ final class MoveProgress {
     return from.isPresent() && balancerContext.isDead(move.from())
         ? balancerContext.removeReplica(shard, from.get(), why)
         : promote(balancerContext, shard, to.get(), why);
+  }
+
+  /**
+   * A sound replica stays while another voter is silent, whose data may be gone. If that one turns
+   * out to be dead, the new replica takes its place instead.
+   */
+  private static Optional<BalancerStep> removeOld(
+      BalancerContext cluster, Move move, ShardDescriptor shard, Placement old) {
+    boolean isSound = cluster.isCaughtUp(shard, old) && !shard.isSuspect(old.node());
+    Optional<Long> silent = cluster.silentVoter(shard).map(Placement::node).filter(_ -> isSound);
+    if (silent.isEmpty() || silent.get() == old.node()) {
+      return cluster.removeReplica(shard, old, move.course().because());
+    }
+    String kept = "%s keeps its replica".formatted(cluster.label(old.node()));
+    if (cluster.isDead(silent.get())) {
+      return abort(cluster, move, "%s is dead, so %s".formatted(cluster.label(silent.get()), kept));
+    }
+    cluster.addBlocked("%s while %s is silent".formatted(kept, cluster.label(silent.get())), shard);
+    return Optional.empty();
   }
 
   private static Optional<BalancerStep> removeReplaced(

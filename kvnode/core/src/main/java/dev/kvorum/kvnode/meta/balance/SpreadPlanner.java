@@ -30,7 +30,7 @@ final class SpreadPlanner {
     if (ReliefPlanner.isUnderWay(balancerContext)) {
       return Optional.empty(); // the next move off that node needs the room first
     }
-    if (awaitsTopology(balancerContext)) {
+    if (awaitsRepair(balancerContext) || awaitsTopology(balancerContext)) {
       return Optional.empty();
     }
     List<NodeInfo> sources =
@@ -42,12 +42,23 @@ final class SpreadPlanner {
     return balancerContext.serving().stream()
         .filter(shard -> balancerContext.state().reshardOf(shard.keyspace()).isEmpty())
         .filter(balancerContext::isAtRest)
+        .filter(shard -> balancerContext.silentVoter(shard).isEmpty())
         .flatMap(shard -> improvements(balancerContext.layout(), shard, sources, targets).stream())
         .filter(candidate -> fits(balancerContext, candidate))
         .sorted(order(balancerContext))
         .filter(candidate -> balancerContext.hasCaughtUpMajority(candidate.shard()))
         .findFirst()
         .flatMap(candidate -> begin(balancerContext, candidate));
+  }
+
+  /**
+   * Repairs go first. A node that is silent may need them soon, and a copy that has begun by then
+   * would be in their way.
+   */
+  private static boolean awaitsRepair(BalancerContext cluster) {
+    return cluster.state().moves().anyMatch(move -> move.course().cause() == OperationCause.REPAIR)
+        || cluster.nodes().stream()
+            .anyMatch(node -> !cluster.isDead(node.id()) && !cluster.seenOf(node.id()).reachable());
   }
 
   /** A machine that is not listed would count as a zone of its own. */

@@ -150,12 +150,14 @@ class BalancerTest {
   }
 
   @Test
-  void oneMoveAtATimeIntoANode() {
+  void fourMovesAtATimeIntoANode() {
     BalancerFixture cluster = new BalancerFixture(3, 3, 8).does(new NodeDrained(B));
     cluster.does(new NodeJoined(D, 3, 1, "h:1", ""));
     cluster.next(AddLearner.class);
-    cluster.next(BeginMove.class);
-    assertEquals(1, cluster.next(AddLearner.class).shard());
+    for (long shard = 1; shard <= 4; shard++) {
+      cluster.next(BeginMove.class);
+      assertEquals(shard, cluster.next(AddLearner.class).shard());
+    }
     cluster.assertNoStep();
   }
 

@@ -1186,13 +1186,13 @@ spec:
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
                 \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay, tls-old-ca-trust,\
                 \ slow-request, tracing-endpoint, tracing-ratio, compare-interval,\
-                \ warm-up and auto-repair; the rest is the operator's"
+                \ warm-up, auto-repair and background-rate; the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
                 \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request',\
                 \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up',\
-                \ 'auto-repair'])"
+                \ 'auto-repair', 'background-rate'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -1211,6 +1211,10 @@ spec:
                 \ an image from 0.4.0 on"
               rule: "!has(self.config) || !('auto-repair' in self.config) || (self.config['auto-repair']\
                 \ in ['on', 'off'] && !self.image.matches(':0[.][123][.]0(@|$)'))"
+            - message: "config.background-rate must be auto or a size in Mi or Gi,\
+                \ as 50Mi, and needs an image from 0.5.0 on"
+              rule: "!has(self.config) || !('background-rate' in self.config) || (self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$')\
+                \ && !self.image.matches(':0[.][1-4][.]0(@|$)'))"
             - message: "config.compare-interval must be off, or a duration from a\
                 \ minute to a year, with its unit, as 24h"
               rule: "!has(self.config) || !('compare-interval' in self.config) ||\

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * The settings of scratch nodes. They have the TLS and the access mode of the real node: that code
@@ -66,6 +67,7 @@ record ScratchSettings(NodeConfig real) {
         real.sweepInterval(),
         Optional.empty(),
         false,
+        OptionalLong.empty(),
         new TracingConfig(real.tracing().slowRequest(), Optional.empty(), 0),
         Duration.ZERO,
         1,

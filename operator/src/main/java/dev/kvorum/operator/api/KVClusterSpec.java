@@ -44,12 +44,12 @@ import java.util.Map;
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
             + " 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request', 'tracing-endpoint',"
-            + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair'])",
+            + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair', 'background-rate'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
             + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
             + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio,"
-            + " compare-interval, warm-up and auto-repair; the"
+            + " compare-interval, warm-up, auto-repair and background-rate; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -74,6 +74,13 @@ import java.util.Map;
             + " !self.image.matches(':0[.][123][.]0(@|$)'))",
     message =
         "config.auto-repair must be 'on' or 'off', in quotes, and needs an image from 0.4.0 on")
+@ValidationRule(
+    value =
+        "!has(self.config) || !('background-rate' in self.config) ||"
+            + " (self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$') &&"
+            + " !self.image.matches(':0[.][1-4][.]0(@|$)'))",
+    message =
+        "config.background-rate must be auto or a size in Mi or Gi, as 50Mi, and needs an image from 0.5.0 on")
 @ValidationRule(
     value =
         "!has(self.config) || !('compare-interval' in self.config) ||"

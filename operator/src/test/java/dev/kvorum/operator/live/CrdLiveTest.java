@@ -75,6 +75,10 @@ class CrdLiveTest {
         Arguments.of("config: {warm-up: 21s}, " + SIZE, "config.warm-up must be auto, off"),
         Arguments.of(
             "image: 'kvorum/kvnode:0.2.0', config: {warm-up: 5s}, " + SIZE, "from 0.3.0 on"),
+        Arguments.of("config: {background-rate: 50MB}, " + SIZE, "auto or a size in Mi or Gi"),
+        Arguments.of(
+            "image: 'kvorum/kvnode:0.4.0', config: {background-rate: 50Mi}, " + SIZE,
+            "from 0.5.0 on"),
         Arguments.of("config: {compare-interval: 1s}, " + SIZE, "must be off, or a duration"),
         Arguments.of(
             "image: 'kvorum/kvnode:0.2.0', config: {slow-request: 1s}, " + SIZE, "from 0.3.0 on"),
@@ -107,7 +111,7 @@ class CrdLiveTest {
         "config: {sync: interval, sync-interval: 50ms, dead-after: 24h, block-cache: 64Mi}",
         "config: {tracing-endpoint: 'http://collector.tracing:4318', tracing-ratio: '0.01'}",
         "config: {slow-request: 100ms, compare-interval: 'off', warm-up: 10s}",
-        "config: {finish-upgrade-after: 168h, sweep-interval: 10m}");
+        "config: {finish-upgrade-after: 168h, sweep-interval: 10m, background-rate: 50Mi}");
   }
 
   @ParameterizedTest

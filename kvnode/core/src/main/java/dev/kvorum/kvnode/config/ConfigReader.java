@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -30,6 +31,9 @@ import java.util.regex.Pattern;
  * {@code client-port} in the file and as a flag, {@code KVORUM_CLIENT_PORT} in the environment.
  */
 public final class ConfigReader {
+
+  /** At a lower rate, the senders of snapshots would take a resting receiver for dead. */
+  private static final long BACKGROUND_RATE_MIN = 1 << 20;
 
   private static final String PREFIX = "KVORUM_";
   private static final int PORT_MAX = 65_535;
@@ -162,6 +166,7 @@ public final class ConfigReader {
         duration("sweep-interval"),
         compareInterval(),
         autoRepair(),
+        backgroundRate(),
         TracingConfig.read(this),
         WarmUpSetting.read(this),
         replicaThreads(),
@@ -400,6 +405,18 @@ public final class ConfigReader {
       case "off" -> false;
       default -> throw wrong("auto-repair", "on or off");
     };
+  }
+
+  private OptionalLong backgroundRate() {
+    String name = "background-rate";
+    if (text(name).equals("auto")) {
+      return OptionalLong.empty();
+    }
+    long bytes = Quantities.bytes(text(name)).orElse(0L);
+    if (bytes < BACKGROUND_RATE_MIN) {
+      throw wrong(name, "auto, or the bytes of a second from 1Mi on, as 50Mi");
+    }
+    return OptionalLong.of(bytes);
   }
 
   private long bytes(String name) {

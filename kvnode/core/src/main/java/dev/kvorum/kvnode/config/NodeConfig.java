@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * A node's settings, from {@code kvorum.yaml}, then {@code KVORUM_*} of the environment, then
@@ -49,6 +50,7 @@ import java.util.OptionalInt;
  * @param compareInterval between two comparisons of a shard's replicas; empty if they are only made
  *     on request
  * @param autoRepair whether the node rebuilds damaged data from the other nodes without a request
+ * @param backgroundBytesPerSecond for snapshots, splits and merges; empty: they yield to clients
  * @param warmUp how long a restarted node may warm up before it reports ready; zero for not at all
  * @param blockCacheBytes RocksDB's block cache
  * @param writeBufferBytes memory of RocksDB, LMDB or LevelDB for unflushed writes, over all
@@ -79,6 +81,7 @@ public record NodeConfig(
     Duration sweepInterval,
     Optional<Duration> compareInterval,
     boolean autoRepair,
+    OptionalLong backgroundBytesPerSecond,
     TracingConfig tracing,
     Duration warmUp,
     int replicaThreads,

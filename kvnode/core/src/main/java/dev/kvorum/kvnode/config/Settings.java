@@ -27,6 +27,7 @@ final class Settings {
           "client-tls-port",
           "admin-tls-port",
           "replica-threads",
+          "background-rate",
           "block-cache",
           "write-buffers");
 
@@ -81,6 +82,7 @@ final class Settings {
     all.put("sweep-interval", "1h");
     all.put("compare-interval", "24h");
     all.put("auto-repair", "on");
+    all.put("background-rate", "auto");
     all.put("slow-request", "500ms");
     all.put("tracing-endpoint", "");
     all.put("tracing-ratio", "0");

@@ -117,6 +117,12 @@ public final class FeatureLevel {
   /** Histories with renewals or values, watches of all changes, and incremental backups. */
   public static final int FULL_HISTORIES = 4;
 
+  /**
+   * Snapshots that begin with an estimated size and outlast their sender's leadership, and replicas
+   * that tell the others how far they have caught up.
+   */
+  public static final int SNAPSHOT_STREAMS = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

@@ -1,9 +1,12 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.BackgroundRate;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 
 /** The node's threads for tasks that take longer than a heartbeat: one for each queue. */
 final class BackgroundThreads implements AutoCloseable {
@@ -12,14 +15,24 @@ final class BackgroundThreads implements AutoCloseable {
 
   private final ExecutorService shortTasks;
   private final ExecutorService snapshotTasks;
+  private final ExecutorService transferTasks;
   private final BackgroundQueues queues;
 
-  BackgroundThreads(NodeThreads nodeThreads) {
+  /**
+   * @param bytesPerSecond see {@link BackgroundRate}
+   */
+  BackgroundThreads(NodeThreads nodeThreads, OptionalLong bytesPerSecond) {
+    var rate = new BackgroundRate(bytesPerSecond, System.nanoTime());
+    transferTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("transfers"));
     shortTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("background"));
     snapshotTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("snapshots"));
     queues =
         new BackgroundQueues(
-            task -> execute(shortTasks, task), task -> execute(snapshotTasks, task));
+            task -> execute(shortTasks, task),
+            task -> execute(snapshotTasks, task),
+            task -> execute(transferTasks, task),
+            (bytes, workNanos) ->
+                LockSupport.parkNanos(rate, rate.restNanos(bytes, workNanos, System.nanoTime())));
   }
 
   BackgroundQueues queues() {
@@ -30,7 +43,8 @@ final class BackgroundThreads implements AutoCloseable {
   @Override
   public void close() {
     queues.stop();
-    snapshotTasks.close(); // first: it may still add tasks to the other
+    transferTasks.close(); // in this order: each may still add tasks to the next
+    snapshotTasks.close();
     shortTasks.close();
   }
 

@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -75,7 +76,7 @@ final class OfflineReplicas implements AutoCloseable {
   private final ClusterMap map = new ClusterMap();
   private final LocalShards local = new LocalShards(Clock.SYSTEM, () -> true);
   private final ReplicaThreads scheduler = new ReplicaThreads(1, Clock.SYSTEM, Optional.empty());
-  private final BackgroundThreads background = new BackgroundThreads(threads);
+  private final BackgroundThreads background = new BackgroundThreads(threads, OptionalLong.empty());
   private final Map<Long, RecoveredReplica> logs = new HashMap<>();
   private final DataDirectory directory;
   private final Engines engines;

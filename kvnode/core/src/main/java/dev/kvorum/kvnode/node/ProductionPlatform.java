@@ -72,7 +72,7 @@ final class ProductionPlatform implements NodePlatform {
             config.replicaThreads(),
             Clock.SYSTEM,
             config.sync() instanceof SyncPolicy.Never ? Optional.of(walWriter) : Optional.empty());
-    background = new BackgroundThreads(threads);
+    background = new BackgroundThreads(threads, config.backgroundBytesPerSecond());
     engines = new Engines(config, heap, threads);
     termination = new NodeTermination(disk.membership(), threads);
   }

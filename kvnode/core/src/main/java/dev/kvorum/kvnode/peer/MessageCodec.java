@@ -43,7 +43,7 @@ final class MessageCodec {
           case Message.AppendRejected _ -> 5 * Long.BYTES;
           case Message.Heartbeat _ -> 2 * Long.BYTES;
           case Message.HeartbeatReply _ -> Long.BYTES;
-          case Message.StateMissing _ -> Long.BYTES + 1;
+          case Message.StateMissing _, Message.CatchingUp _ -> Long.BYTES + 1;
           case Message.Quiesce _ -> 3 * Long.BYTES;
           case Message.QuiesceReply _ -> Long.BYTES;
           case Message.Wake _, Message.TimeoutNow _ -> 0;
@@ -79,6 +79,8 @@ final class MessageCodec {
       }
       case Message.Heartbeat beat -> out.putLong(beat.commit()).putLong(beat.round());
       case Message.HeartbeatReply reply -> out.putLong(reply.round());
+      case Message.CatchingUp notice ->
+          out.putLong(notice.afterIndex()).put((byte) (notice.isReceiving() ? 1 : 0));
       case Message.StateMissing reply ->
           out.putLong(reply.round()).put((byte) (reply.wantsSnapshot() ? 1 : 0));
       case Message.Quiesce quiesce -> {

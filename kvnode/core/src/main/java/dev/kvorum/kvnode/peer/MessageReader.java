@@ -59,6 +59,7 @@ final class MessageReader {
       case TIMEOUT_NOW -> new Message.TimeoutNow(route, term);
       case READ_INDEX -> new Message.ReadIndex(route, term, in.getLong());
       case READ_INDEX_REPLY -> new Message.ReadIndexReply(route, term, in.getLong(), in.getLong());
+      case CATCHING_UP -> new Message.CatchingUp(route, term, in.getLong(), in.get() != 0);
       case STATE_MISSING -> new Message.StateMissing(route, term, in.getLong(), in.get() != 0);
       case READ_REFUSED -> new Message.ReadRefused(route, term, in.getLong());
       case SNAPSHOT_CHUNK ->

@@ -22,7 +22,8 @@ enum MessageType {
   QUIESCE_REPLY(16),
   WAKE(17),
   READ_REFUSED(18),
-  STATE_MISSING(19);
+  STATE_MISSING(19),
+  CATCHING_UP(20);
 
   private static final MessageType[] ALL = values();
 
@@ -64,6 +65,7 @@ enum MessageType {
       case Message.QuiesceReply _ -> QUIESCE_REPLY;
       case Message.Wake _ -> WAKE;
       case Message.StateMissing _ -> STATE_MISSING;
+      case Message.CatchingUp _ -> CATCHING_UP;
     };
   }
 }

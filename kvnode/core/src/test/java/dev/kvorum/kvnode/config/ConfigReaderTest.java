@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,15 @@ class ConfigReaderTest {
   void aCollectorWithoutAPathGetsTheUsualOne(String given, URI used) {
     NodeConfig config = ConfigReader.read(Map.of("tracing-endpoint", given), Map.of());
     assertEquals(Optional.of(used), config.tracing().endpoint());
+  }
+
+  @Test
+  void backgroundWorkHasARateOnlyIfOneIsSet() {
+    assertEquals(
+        OptionalLong.empty(), ConfigReader.read(Map.of(), Map.of()).backgroundBytesPerSecond());
+    assertEquals(
+        OptionalLong.of(50 << 20),
+        ConfigReader.read(Map.of("background-rate", "50Mi"), Map.of()).backgroundBytesPerSecond());
   }
 
   @ParameterizedTest
@@ -197,6 +207,8 @@ class ConfigReaderTest {
         "ordinal | first | a number from 0",
         "dead-after | 0s | a duration above zero",
         "slow-request | 500 | a duration above zero",
+        "background-rate | 512Ki | auto, or the bytes of a second from 1Mi on",
+        "background-rate | fast | auto, or the bytes of a second from 1Mi on",
         "warm-up | 21s | auto, off, or a duration up to 20s",
         "warm-up | 0s | auto, off, or a duration up to 20s",
         "tracing-ratio | 1.5 | a number from 0 to 1",

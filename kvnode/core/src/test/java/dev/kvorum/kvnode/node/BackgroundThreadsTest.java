@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class BackgroundThreadsTest {
   /** Otherwise Kubernetes kills a node that copies a large shard, after a minute. */
   @Test
   void aStopWaitsForFlushesAndNotForCopies() {
-    var threads = new BackgroundThreads(new NodeThreads());
+    var threads = new BackgroundThreads(new NodeThreads(), OptionalLong.empty());
     BackgroundQueues queues = threads.queues();
     var copying = new CountDownLatch(1);
     var flushed = new AtomicBoolean();

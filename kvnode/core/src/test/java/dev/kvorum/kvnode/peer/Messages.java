@@ -47,7 +47,8 @@ final class Messages {
         new Message.SnapshotReply(ROUTE, 13, snapshot, 4099),
         new Message.Quiesce(ROUTE, 13, logPosition, 79),
         new Message.QuiesceReply(ROUTE, 13, 79),
-        new Message.Wake(ROUTE, 13));
+        new Message.Wake(ROUTE, 13),
+        new Message.CatchingUp(ROUTE, 13, 900, true));
   }
 
   static Message.Heartbeat heartbeat(long round) {
@@ -82,6 +83,8 @@ final class Messages {
       case READ_INDEX_REPLY -> new Message.ReadIndexReply(route, term, random.nextLong(), term);
       case STATE_MISSING ->
           new Message.StateMissing(route, term, random.nextLong(), random.nextBoolean());
+      case CATCHING_UP ->
+          new Message.CatchingUp(route, term, random.nextLong(), random.nextBoolean());
       case READ_REFUSED -> new Message.ReadRefused(route, term, random.nextLong());
       case SNAPSHOT_CHUNK ->
           new Message.SnapshotChunk(

@@ -59,7 +59,9 @@ public enum Feature {
   /** The threads of requests lose their processor while they read an engine. */
   SLOW_READS(7),
   /** The clients of the first keyspace pause for so long that shards go quiet. */
-  IDLE_PERIODS(2);
+  IDLE_PERIODS(2),
+  /** Each byte stands for many, so that snapshots, splits and merges take seconds. */
+  LARGE_DATA(4);
 
   private final int oneIn;
   private final Optional<Feature> parent;

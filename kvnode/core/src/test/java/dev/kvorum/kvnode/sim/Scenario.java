@@ -198,6 +198,11 @@ public record Scenario(
         : OptionalLong.empty();
   }
 
+  /** The pretended time for each byte of a snapshot, a split or a merge. */
+  public long nanosPerByte() {
+    return has(Feature.LARGE_DATA) ? (10L << random("size").nextInt(5)) * MILLI / 1_000 : 0;
+  }
+
   /** Replicas try their files again, and the limit of repairs ends, within a run. */
   public RepairOptions repairs(boolean isAutomatic) {
     return new RepairOptions(

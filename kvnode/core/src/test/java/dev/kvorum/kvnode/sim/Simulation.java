@@ -90,6 +90,7 @@ public final class Simulation {
       nodes.add(another);
       nemesis.letJoin(another, world.nextLong(scenario.nanos() / 2));
     }
+    nodes.forEach(node -> node.disk().faults().pretendSize(scenario.nanosPerByte()));
     recorder = new Recorder(context::now);
     addClients();
     addAdministrators();

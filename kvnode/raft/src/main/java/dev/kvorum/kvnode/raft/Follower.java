@@ -172,7 +172,7 @@ final class Follower implements Role {
 
   private void quiesce(Quiesce quiesce) {
     quiet =
-        !replicaState.isStateMissing
+        canServe()
             && replicaState.log.last().equals(quiesce.last())
             && replicaState.log.persisted() == quiesce.last().index();
     if (quiet) {
@@ -186,10 +186,17 @@ final class Follower implements Role {
 
   private void answerHeartbeat(Message.Route toLeader, long round) {
     replicaState.sendWhenHardStateSynced(
-        replicaState.isStateMissing
-            ? new Message.StateMissing(
-                toLeader, replicaState.term(), round, replicaState.wantsSnapshot)
-            : new HeartbeatReply(toLeader, replicaState.term(), round));
+        canServe()
+            ? new HeartbeatReply(toLeader, replicaState.term(), round)
+            : new Message.StateMissing(
+                toLeader,
+                replicaState.term(),
+                round,
+                replicaState.isStateMissing && replicaState.wantsSnapshot));
+  }
+
+  private boolean canServe() {
+    return !replicaState.isStateMissing && !replicaState.isCatchingUp;
   }
 
   /** A snapshot became the beginning of the log. */

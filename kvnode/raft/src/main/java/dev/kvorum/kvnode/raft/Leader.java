@@ -331,7 +331,7 @@ final class Leader implements Role {
         wake();
         serveFollowerRead(new LeadershipRounds.Read(read.route().from(), read.token()));
       }
-      case Message.SnapshotReply _ -> {} // handled by the driver
+      case Message.SnapshotReply _, Message.CatchingUp _ -> {} // handled by the driver
     }
     return this;
   }

@@ -95,7 +95,7 @@ public sealed interface Message {
 
   /**
    * Replaces the reply to a heartbeat while the sender has its log and its vote, but has lost the
-   * state that the log follows (safety rule D1).
+   * state that the log follows (safety rule D1), or still restores it from a snapshot.
    *
    * @param wantsSnapshot whether it would install a snapshot now
    */
@@ -137,7 +137,8 @@ public sealed interface Message {
    *
    * @param snapshot identifies the snapshot; a chunk of another one starts a new transfer
    * @param offset of {@code bytes} in the snapshot's stream
-   * @param total bytes of the whole stream
+   * @param total bytes of the whole stream. In all chunks but the last ones it may be an estimate,
+   *     which is beyond the end of the chunk
    */
   record SnapshotChunk(
       Route route,
@@ -150,10 +151,19 @@ public sealed interface Message {
       implements FromLeader {}
 
   /**
-   * @param next the offset that the receiver expects next; it is {@code total} only once the
-   *     snapshot is installed
+   * @param next the offset that the receiver expects next; never the end of the snapshot
    */
   record SnapshotReply(Route route, long term, SnapshotId snapshot, long next)
+      implements ToLeader {}
+
+  /**
+   * Tells the leader which entries the sender needs while it catches up by a snapshot. Each other
+   * member gets it too, as it may be the next leader, so it counts in any term.
+   *
+   * @param afterIndex the sender needs the entries after this one
+   * @param isReceiving whether the snapshot is still on its way
+   */
+  record CatchingUp(Route route, long term, long afterIndex, boolean isReceiving)
       implements ToLeader {}
 
   /**

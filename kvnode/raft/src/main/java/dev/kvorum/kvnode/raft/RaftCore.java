@@ -290,6 +290,14 @@ public final class RaftCore {
     replicaState.wantsSnapshot = wants;
   }
 
+  /**
+   * Sets whether this replica has yet to restore a snapshot, or to apply the entries that have
+   * gathered meanwhile. Its leader counts it as one without state, and so not as caught up.
+   */
+  public void setCatchingUp(boolean isCatchingUp) {
+    replicaState.isCatchingUp = isCatchingUp;
+  }
+
   /** Whether a snapshot at this index has something that log and state machine here lack. */
   public boolean needsSnapshotAt(long index) {
     return hasState() ? index > replicaState.commit() : index >= replicaState.log.base().index();

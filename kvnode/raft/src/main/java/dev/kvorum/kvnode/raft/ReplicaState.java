@@ -50,6 +50,9 @@ final class ReplicaState {
   /** Whether a snapshot may replace the missing state now. */
   boolean wantsSnapshot;
 
+  /** Whether the state machine has yet to restore a snapshot, or to apply the entries after it. */
+  boolean isCatchingUp;
+
   /**
    * This replica grants no vote before this time: a leader's lease may rely on it (safety rule 4).
    */

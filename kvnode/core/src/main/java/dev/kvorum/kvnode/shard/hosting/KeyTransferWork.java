@@ -7,46 +7,46 @@ import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.Throttle;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
  * Finishes splits and merges on a node in the background: copies keys that were taken over, removes
- * keys that were given away, and makes replicas durable that still depend on another one. It works
- * in slices, one at a time, each read in the background and applied in a turn of its replica. A
- * {@link Throttle} leaves most of the node to requests. Used on one thread.
+ * keys that were given away, and makes replicas durable that still depend on another one. A replica
+ * works in slices, one at a time, each read in the background and applied in a turn of the replica,
+ * which then asks for the next. {@link #tick} is called on one thread.
  */
 final class KeyTransferWork {
 
-  /** Bytes read in one slice: some milliseconds of background work. */
+  /** Bytes read in one slice: some milliseconds of work. */
   private static final long SLICE_BYTES = 256 << 10;
 
-  /** Even if all nodes of a machine do this at once, requests get the larger part of it. */
-  private static final int PARTS_OF_REST = 9;
+  /**
+   * Replicas that work at a time, so that the slice of one is read while that of another is
+   * applied.
+   */
+  private static final int REPLICAS_MAX = 2;
 
   private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final LocalLineage lineage;
-  private final Executor background;
+  private final BackgroundQueues background;
   private final LongAdder copiedBytes;
   private final DiskSpaceMonitor space;
   private final Clock clock;
-  private final Throttle throttle;
   private final Deque<LocalReplica> due = new ArrayDeque<>();
-  private final Queue<Runnable> arrived = new ConcurrentLinkedQueue<>();
 
-  /** The replica whose slice is read or applied. */
-  private Optional<RaftReplica> underWay = Optional.empty();
+  /** The replicas whose slice is read or applied. */
+  private final Set<RaftReplica> underWay = ConcurrentHashMap.newKeySet();
 
   private long nextCheckNanos;
 
@@ -55,7 +55,7 @@ final class KeyTransferWork {
    */
   KeyTransferWork(
       LocalLineage lineage,
-      Executor background,
+      BackgroundQueues background,
       LongAdder copiedBytes,
       DiskSpaceMonitor space,
       Clock clock) {
@@ -65,24 +65,21 @@ final class KeyTransferWork {
     this.space = space;
     this.clock = clock;
     nextCheckNanos = clock.nanos();
-    throttle = new Throttle(PARTS_OF_REST, nextCheckNanos);
   }
 
   /** Called at every tick. Returns whether a replica has become independent. */
   boolean tick(long now) {
-    for (Runnable next = arrived.poll(); next != null; next = arrived.poll()) {
-      next.run();
-    }
-    if (underWay.filter(RaftReplica::hasEnded).isPresent()) { // it may have dropped the slice
-      underWay = Optional.empty();
-    }
+    underWay.removeIf(RaftReplica::hasEnded); // it may have dropped the slice
     boolean ended = false;
     if (now - nextCheckNanos >= 0) {
       nextCheckNanos = now + CHECK_INTERVAL_NANOS;
       ended = findDueReplicas();
     }
-    while (underWay.isEmpty() && !due.isEmpty() && throttle.isRested(now)) {
-      begin(due.poll());
+    while (underWay.size() < REPLICAS_MAX && !due.isEmpty()) {
+      LocalReplica next = due.remove();
+      if (underWay.add(next.raftReplica().orElseThrow())) {
+        begin(next, 0);
+      }
     }
     return ended;
   }
@@ -125,26 +122,35 @@ final class KeyTransferWork {
         && !lineage.mayBeNeededUnseen(localReplica);
   }
 
-  private void begin(LocalReplica localReplica) {
+  /**
+   * Has the next slice read, or ends the replica's work for now.
+   *
+   * @param applyNanos how long the last slice took in the replica's turn
+   */
+  private void begin(LocalReplica localReplica, long applyNanos) {
     TransferringEngine engine = localReplica.engine();
-    if (!localReplica.raftReplica().orElseThrow().isEngineFree()) {
-      return;
-    }
-    if (engine.isUnfinished()) {
-      inBackground(localReplica, () -> engine.next(SLICE_BYTES), slice -> copy(engine, slice));
-    } else if (mayBeSwept(localReplica)) {
+    RaftReplica replica = localReplica.raftReplica().orElseThrow();
+    if (replica.isEngineFree() && engine.isUnfinished()) {
+      inBackground(
+          localReplica, applyNanos, () -> engine.next(SLICE_BYTES), slice -> copy(engine, slice));
+    } else if (replica.isEngineFree() && mayBeSwept(localReplica)) {
       inBackground(
           localReplica,
+          applyNanos,
           () -> engine.sweeper().next(() -> foreign(localReplica), SLICE_BYTES),
           slice -> sweep(localReplica, slice));
+    } else {
+      underWay.remove(replica);
     }
   }
 
   /** Skipped if another replica has come to need the keys of this slice meanwhile. */
-  private void sweep(LocalReplica localReplica, TransferSlice transferSlice) {
-    if (mayBeSwept(localReplica)) {
-      localReplica.engine().sweeper().applySlice(transferSlice);
+  private boolean sweep(LocalReplica localReplica, TransferSlice transferSlice) {
+    if (!mayBeSwept(localReplica)) {
+      return false;
     }
+    localReplica.engine().sweeper().applySlice(transferSlice);
+    return true;
   }
 
   private static Optional<Predicate<KeyValue>> foreign(LocalReplica localReplica) {
@@ -155,12 +161,13 @@ final class KeyTransferWork {
   }
 
   /** On a full disk only slices of deleted keys go on, so that deletions can end a transfer. */
-  private void copy(TransferringEngine engine, TransferSlice transferSlice) {
+  private boolean copy(TransferringEngine engine, TransferSlice transferSlice) {
     if (space.space().isFull() && engine.isTransferring() && transferSlice.bytes() > 0) {
-      return;
+      return false;
     }
     engine.applySlice(transferSlice);
     copiedBytes.add(transferSlice.bytes());
+    return true;
   }
 
   @FunctionalInterface
@@ -168,20 +175,20 @@ final class KeyTransferWork {
     Optional<TransferSlice> find();
   }
 
+  /**
+   * @param apply returns whether it has applied the slice
+   */
   private void inBackground(
-      LocalReplica localReplica, Search search, Consumer<TransferSlice> apply) {
+      LocalReplica localReplica, long applyNanos, Search search, Predicate<TransferSlice> apply) {
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
-    underWay = Optional.of(replica);
-    background.execute(
+    background.transfer(
         () -> {
           long begun = clock.nanos();
-          Optional<TransferSlice> slice = find(search, replica);
-          long searchNanos = clock.nanos() - begun;
-          slice.ifPresentOrElse(
-              found ->
-                  replica.execute(
-                      () -> apply(localReplica, () -> apply.accept(found), searchNanos)),
-              () -> arrived.add(() -> ended(replica)));
+          find(search, replica)
+              .ifPresentOrElse(
+                  found -> replica.execute(() -> apply(localReplica, () -> apply.test(found))),
+                  () -> underWay.remove(replica));
+          background.rest(SLICE_BYTES, applyNanos + clock.nanos() - begun);
         });
   }
 
@@ -197,28 +204,14 @@ final class KeyTransferWork {
     }
   }
 
-  /** In a turn of the replica. */
-  private void apply(LocalReplica localReplica, Runnable apply, long searchNanos) {
+  /** In a turn of the replica. One that can't go on now makes way for others. */
+  private void apply(LocalReplica localReplica, BooleanSupplier apply) {
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
     long begun = clock.nanos();
-    boolean isReady = replica.isEngineFree() && localReplica.engine().hasRoom();
-    if (isReady) {
-      apply.run();
-    }
-    long workNanos = searchNanos + clock.nanos() - begun;
-    arrived.add(
-        () -> {
-          ended(replica);
-          throttle.worked(workNanos, clock.nanos());
-          if (isReady) {
-            due.add(localReplica);
-          }
-        });
-  }
-
-  private void ended(RaftReplica replica) {
-    if (underWay.equals(Optional.of(replica))) {
-      underWay = Optional.empty();
+    if (replica.isEngineFree() && localReplica.engine().hasRoom() && apply.getAsBoolean()) {
+      begin(localReplica, clock.nanos() - begun);
+    } else {
+      underWay.remove(replica);
     }
   }
 }

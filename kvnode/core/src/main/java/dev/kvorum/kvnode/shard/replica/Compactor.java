@@ -30,6 +30,11 @@ final class Compactor {
   /** The engine's size at the last snapshot that was written here. */
   private long savedBytes = Long.MAX_VALUE;
 
+  /**
+   * By how much the log may exceed its limits, from when it is kept for a peer until it is short.
+   */
+  private long catchUpBytes;
+
   /** The durable state that the log on disk follows. */
   private LogBase.State baseState;
 
@@ -48,14 +53,12 @@ final class Compactor {
     this.baseState = baseState;
     this.onReplicaThread = onReplicaThread;
     notBeforeNanos = context.clock().nanos();
-    snapshots =
-        new SnapshotMaker(
-            SnapshotMaker.Reader.LOG, options.shard(), context, files, onReplicaThread);
+    snapshots = new SnapshotMaker(options.shard(), context, files, onReplicaThread);
   }
 
   /** Deletes the snapshots that are no longer needed. */
   void clean() {
-    files.keepOnly(baseState, context.background());
+    files.keepOnly(baseState, context::freeSpace);
   }
 
   /** The next {@link #check} begins a checkpoint, however short the log is. */
@@ -95,19 +98,24 @@ final class Compactor {
    * #want}; the latter alone removes no entries.
    *
    * @param pinned the last index that may be removed, as a snapshot that is being sent needs the
-   *     entries after it. Ignored once the log is half way to the hard limit: otherwise one slow
-   *     receiver stops all writes
+   *     entries after it. Ignored once the log is longer than the shard's data and half the hard
+   *     limit together: the receiver is slower than the writes then, and would stop them
    */
   void check(RaftCore core, StateMachine machine, long pinned) {
     long retained = context.wal().retainedBytes(options.replica());
     boolean isLong = retained >= context.limits().logBytesSoft();
+    long keptMax = context.limits().logBytesHard() / 2;
+    if (retained < keptMax) {
+      catchUpBytes = 0;
+    } else if (pinned < core.applied()) {
+      catchUpBytes = Math.max(catchUpBytes, machine.engine().sizeBytes());
+    }
     if (!isLong && !wanted || !mayBegin()) {
       return;
     }
     SnapshotMark mark = core.appliedMark();
     long behindTail = mark.position().index() - tail(core, retained);
-    long upTo =
-        retained < context.limits().logBytesHard() / 2 ? Math.min(pinned, behindTail) : behindTail;
+    long upTo = retained < keptMax + catchUpBytes ? Math.min(pinned, behindTail) : behindTail;
     long base = core.status().base();
     if (wanted) {
       wanted = false;
@@ -143,6 +151,11 @@ final class Compactor {
   private boolean isWorthACheckpoint(Engine engine) {
     return options.keeping() == ReplicaOptions.Keeping.IN_ENGINE
         || context.wal().retainedBytes(options.replica()) >= engine.sizeBytes() / 4;
+  }
+
+  /** The size of the log above which proposals are refused. */
+  long logBytesMax() {
+    return context.limits().logBytesHard() + catchUpBytes;
   }
 
   /** Whether a requested checkpoint has yet to begin. */

@@ -70,6 +70,20 @@ public final class InboundEntries {
       }
     }
 
+    /** Counts a chunk that has left the inbox, until any thread runs the result. */
+    synchronized Runnable hold(Message.SnapshotChunk chunk) {
+      long more = countedBytes(chunk);
+      held += more;
+      bytes.addAndGet(more);
+      return () -> releaseUnlessEnded(more);
+    }
+
+    private synchronized void releaseUnlessEnded(long less) {
+      if (!hasEnded) {
+        release(less);
+      }
+    }
+
     synchronized void end() {
       hasEnded = true;
       release(held);

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The one snapshot that a replica is receiving or installing. Used on the replica thread; the
- * received file is checked in the background.
+ * The one snapshot that a replica is receiving or installing. Used on the replica thread; its file
+ * is written and checked in the background.
  */
 final class IncomingSnapshot {
 
@@ -35,6 +35,9 @@ final class IncomingSnapshot {
    */
   private static final long ABANDONED_NANOS = Duration.ofSeconds(60).toNanos();
 
+  /** After so long without a chunk, another leader had better begin anew. */
+  private static final long STALLED_NANOS = Duration.ofMillis(1_500).toNanos();
+
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ReplicaOptions options;
@@ -43,6 +46,7 @@ final class IncomingSnapshot {
   private final Consumer<Runnable> onReplicaThread;
   private final Runnable clean;
   private final SnapshotRoom room;
+  private final InboundEntries.Part inbound;
   private Optional<SnapshotReceiver> receiving = Optional.empty();
   private long begunAt;
   private long heardAt;
@@ -58,7 +62,7 @@ final class IncomingSnapshot {
   /**
    * @param from the replica that has sent it, in this term
    */
-  private record Installing(LogPosition position, long term, long from, long bytes) {}
+  private record Installing(SnapshotReceiver receiver, long term, long from) {}
 
   /**
    * @param clean deletes files that are no longer needed
@@ -68,6 +72,7 @@ final class IncomingSnapshot {
       ReplicaContext context,
       SnapshotFiles files,
       SnapshotRoom room,
+      InboundEntries.Part inbound,
       Consumer<Runnable> onReplicaThread,
       Runnable clean) {
     this.options = options;
@@ -76,6 +81,7 @@ final class IncomingSnapshot {
     this.onReplicaThread = onReplicaThread;
     this.clean = clean;
     this.room = room;
+    this.inbound = inbound;
   }
 
   /** Whether {@link #tick} may have something to do later. */
@@ -85,6 +91,21 @@ final class IncomingSnapshot {
 
   boolean isInstalling() {
     return installing.isPresent();
+  }
+
+  /** The snapshot that a sender is sending now, or that has arrived. An offer doesn't count. */
+  Optional<SnapshotMark> arriving() {
+    return receiving
+        .filter(receiver -> receiver.received() > SnapshotOffer.BYTES)
+        .filter(_ -> context.clock().nanos() - heardAt < STALLED_NANOS)
+        .map(SnapshotReceiver::mark)
+        .or(() -> installing.map(done -> done.receiver().mark()));
+  }
+
+  /** Whether a chunk is of the snapshot that is being received or installed. */
+  boolean isReceiving(SnapshotChunk chunk) {
+    return receiving.filter(receiver -> receiver.isOf(chunk)).isPresent()
+        || installing.filter(done -> done.receiver().isOf(chunk)).isPresent();
   }
 
   /**
@@ -104,8 +125,8 @@ final class IncomingSnapshot {
   }
 
   /**
-   * Accepts nothing yet, but replies. Otherwise the sender gives up and deletes the file, and its
-   * leader writes the whole shard again.
+   * Accepts nothing yet, but replies. Otherwise the sender gives up, and begins anew again and
+   * again.
    */
   void putOff(SnapshotChunk chunk, RaftCore core) {
     reply(chunk, core, 0);
@@ -140,7 +161,8 @@ final class IncomingSnapshot {
                 if (emptiesFirst) {
                   engine.restore(Collections.emptyIterator(), 0);
                 }
-                SnapshotFiles.restore(files, name, engine, context.background()::throwIfStopping);
+                files.restore(
+                    name, engine, context.background()::throwIfStopping, context.pacedWork()::rest);
                 onReplicaThread.accept(restored);
               } catch (EngineException e) {
                 if (e.isDamage()) {
@@ -150,12 +172,7 @@ final class IncomingSnapshot {
                 if (e.reason() != EngineException.Reason.CLOSED) { // a store that is opened again
                   e.throwUnlessDiskFull();
                 }
-                LOG.log(
-                    System.Logger.Level.WARNING,
-                    "shard "
-                        + options.shard()
-                        + ": a snapshot can't be restored yet: "
-                        + e.getMessage());
+                warn("a snapshot can't be restored yet: " + e.getMessage());
                 onReplicaThread.accept(() -> retryLater(() -> restore(name, engine, restored)));
               }
             });
@@ -168,7 +185,7 @@ final class IncomingSnapshot {
 
   /** The engine holds the snapshot. */
   void restored() {
-    installing.map(Installing::bytes).ifPresent(room::restored);
+    installing.ifPresent(done -> room.restored(done.receiver().received()));
     installing.ifPresent(
         done ->
             context
@@ -177,14 +194,14 @@ final class IncomingSnapshot {
                     options.shard(),
                     done.term(),
                     done.from(),
-                    done.bytes(),
+                    done.receiver().received(),
                     context.clock().nanos() - begunAt));
     ended();
   }
 
   /** The engine holds the snapshot, or the snapshot is not needed or not usable. */
   void ended() {
-    installing.map(Installing::position).ifPresent(files::release);
+    installing.ifPresent(done -> files.release(done.receiver().position()));
     installing = Optional.empty();
     room.end();
   }
@@ -197,25 +214,25 @@ final class IncomingSnapshot {
   private void take(SnapshotChunk chunk, RaftCore core, ReceivedListener receivedListener) {
     heardAt = context.clock().nanos();
     receiving.filter(receiver -> !receiver.isOf(chunk)).ifPresent(this::drop);
-    try {
-      boolean isFirst = receiving.isEmpty() && chunk.offset() == 0;
-      if ((isFirst || receiving.isPresent()) && !hasRoomFor(chunk)) {
-        receiving.ifPresent(this::drop); // and ask for the first chunk until there is room
-      } else if (isFirst) {
-        receiving = Optional.of(begin(chunk));
-        begunAt = heardAt;
-      }
-      long next = receiving.isPresent() ? receiving.get().take(chunk) : 0;
-      if (next < chunk.total()) {
-        reply(chunk, core, next);
-      } else {
-        install(receiving.orElseThrow(), chunk, receivedListener);
-      }
-    } catch (IOException e) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "shard " + options.shard() + ": a snapshot can't be received: " + e.getMessage());
-      receiving.ifPresent(this::drop);
+    boolean isFirst = receiving.isEmpty() && chunk.offset() == 0;
+    if ((isFirst || receiving.isPresent()) && !hasRoomFor(chunk)) {
+      receiving.ifPresent(this::drop); // and ask for the first chunk until there is room
+    } else if (isFirst) {
+      files.hold(chunk.snapshot().position());
+      receiving = Optional.of(new SnapshotReceiver(files, chunk));
+      begunAt = heardAt;
+    }
+    if (receiving.isEmpty()) {
+      reply(chunk, core, 0);
+      return;
+    }
+    SnapshotReceiver receiver = receiving.get();
+    if (!receiver.accept(chunk)) {
+      reply(chunk, core, receiver.next());
+    } else if (receiver.received() < chunk.total()) {
+      write(receiver, chunk, core);
+    } else {
+      install(receiver, chunk, receivedListener);
     }
   }
 
@@ -223,60 +240,90 @@ final class IncomingSnapshot {
     return room.reserve(chunk.total(), receiving.map(SnapshotReceiver::received).orElse(0L));
   }
 
-  private SnapshotReceiver begin(SnapshotChunk first) throws IOException {
-    files.hold(first.snapshot().position());
-    try {
-      return SnapshotReceiver.begin(files, first);
-    } catch (IOException e) {
-      forget(first.snapshot().position());
-      throw e;
+  private void write(SnapshotReceiver receiver, SnapshotChunk chunk, RaftCore core) {
+    if (!receiver.isBehind()) {
+      reply(chunk, core, receiver.next());
+    }
+    Runnable release = inbound.hold(chunk);
+    context
+        .background()
+        .transfer(
+            () -> {
+              PacedWork work = context.pacedWork();
+              receiver.file().write(chunk.bytes(), chunk.offset());
+              release.run();
+              onReplicaThread.accept(() -> written(receiver, chunk, core));
+              work.rest(chunk.bytes().length);
+            });
+  }
+
+  private void written(SnapshotReceiver receiver, SnapshotChunk chunk, RaftCore core) {
+    if (!receiving.equals(Optional.of(receiver))) {
+      return;
+    }
+    Optional<IOException> failure = receiver.file().failure();
+    if (failure.isPresent()) {
+      warn("a snapshot can't be received: " + failure.get().getMessage());
+      drop(receiver);
+      return;
+    }
+    boolean wasBehind = receiver.isBehind();
+    receiver.written();
+    if (wasBehind) {
+      reply(chunk, core, receiver.next());
     }
   }
 
   private void install(
       SnapshotReceiver received, SnapshotChunk last, ReceivedListener receivedListener) {
     receiving = Optional.empty();
-    installing =
-        Optional.of(
-            new Installing(
-                last.snapshot().position(), last.term(), last.route().from(), last.total()));
+    installing = Optional.of(new Installing(received, last.term(), last.route().from()));
+    BackgroundQueues background = context.background();
+    // First in the queue of the other chunks, whose writes it must follow.
+    background.transfer(
+        () -> {
+          received.file().write(last.bytes(), last.offset());
+          background.copy(() -> check(received.file(), last, receivedListener));
+        });
+  }
+
+  /** In the background. */
+  private void check(IncomingSnapshotFile file, SnapshotChunk last, ReceivedListener listener) {
+    try (file) {
+      List<LogPosition> splits = file.check(context.background()::throwIfStopping);
+      String name = file.finish();
+      onReplicaThread.accept(() -> listener.received(last, name, splits));
+    } catch (IOException | UncheckedIOException e) {
+      // The sender repeats the last chunk, is asked for the first one, and starts again.
+      warn("a received snapshot is not usable: " + e.getMessage());
+      onReplicaThread.accept(
+          () -> {
+            ended();
+            clean.run();
+          });
+    }
+  }
+
+  /** Its file closes after the writes that wait, and is deleted then. */
+  private void drop(SnapshotReceiver receiver) {
+    receiving = Optional.empty();
+    room.end();
+    receiver.file().cancel();
     context
         .background()
-        .copy(
+        .transfer(
             () -> {
-              try (received) {
-                List<LogPosition> splits = received.finish(context.background()::throwIfStopping);
-                String name =
-                    files.finish(
-                        files.incoming(last.snapshot().position()), last.snapshot().position());
-                onReplicaThread.accept(() -> receivedListener.received(last, name, splits));
-              } catch (IOException | UncheckedIOException e) {
-                // The sender repeats the last chunk, is asked for the first one, and starts again.
-                LOG.log(
-                    System.Logger.Level.WARNING,
-                    "shard "
-                        + options.shard()
-                        + ": a received snapshot is not usable: "
-                        + e.getMessage());
-                onReplicaThread.accept(
-                    () -> {
-                      ended();
-                      clean.run();
-                    });
-              }
+              receiver.file().close();
+              onReplicaThread.accept(
+                  () -> {
+                    files.release(receiver.position());
+                    clean.run();
+                  });
             });
   }
 
-  private void drop(SnapshotReceiver receiver) {
-    receiver.close();
-    receiving = Optional.empty();
-    forget(receiver.position());
-  }
-
-  private void forget(LogPosition logPosition) {
-    room.end();
-    files.release(logPosition);
-    clean.run();
+  private void warn(String problem) {
+    LOG.log(System.Logger.Level.WARNING, "shard " + options.shard() + ": " + problem);
   }
 
   private void reply(SnapshotChunk chunk, RaftCore core, long next) {

@@ -269,10 +269,10 @@ final class Proposals implements StateMachine.Applied {
         .isPresent();
   }
 
-  void tick(long now) {
+  void tick(long now, long logBytesMax) {
     writes.expire(now);
     entries.tick(core);
-    logIsFull = context.wal().retainedBytes(options.replica()) > context.limits().logBytesHard();
+    logIsFull = context.wal().retainedBytes(options.replica()) > logBytesMax;
   }
 
   void endAll() {

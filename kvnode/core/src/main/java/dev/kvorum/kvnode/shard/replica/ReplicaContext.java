@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
@@ -21,6 +22,7 @@ import java.util.function.LongPredicate;
  * @param pressure the room for writes, here and on other nodes
  * @param room on the disk, for snapshots from node to node
  * @param spareChunks of snapshots, which may be in flight beside one for each transfer
+ * @param snapshotSenders permits for the snapshots that the node sends at a time
  * @param entries memory for the log entries of all replicas
  * @param inbound memory for the entries that followers have received
  * @param runningTime without the pauses of this process
@@ -42,6 +44,7 @@ public record ReplicaContext(
     NodePressure pressure,
     SnapshotDiskBudget room,
     AtomicInteger spareChunks,
+    Semaphore snapshotSenders,
     EntryMemory entries,
     InboundEntries inbound,
     RunningTime runningTime,
@@ -78,6 +81,7 @@ public record ReplicaContext(
         pressure,
         new SnapshotDiskBudget(disk, limits.freeBytesMin()),
         SnapshotWindow.spareChunks(pressure.heap(), limits.chunkBytes()),
+        SnapshotTransfer.permits(pressure.heap(), limits.chunkBytes()),
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new InboundEntries(limits.entryBytesMax() / 2),
         new RunningTime(clock.nanos()),
@@ -97,9 +101,24 @@ public record ReplicaContext(
     return node.isPresent() ? roundTrips.nanosTo(node.getAsLong()) : 0;
   }
 
+  /** Called on a background thread, as the first step begins. */
+  PacedWork pacedWork() {
+    return new PacedWork(background, clock);
+  }
+
+  /** Runs a step that frees the space of a deleted file. */
+  void freeSpace(Runnable step) {
+    background.transfer(
+        () -> {
+          PacedWork work = pacedWork();
+          step.run();
+          work.rest(0);
+        });
+  }
+
   /** Deletes the snapshots of all replicas except those to keep. */
   public void clearSnapshots(LongPredicate kept) {
-    SnapshotFiles.keepOnly(disk, kept, background);
+    SnapshotFiles.keepOnly(disk, kept, this::freeSpace);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Effects;
@@ -36,6 +37,7 @@ final class ReplicaDriver {
   private final InboundEntries.Part inbound;
   private final Compactor compactor;
   private final OutgoingSnapshots outgoing;
+  private final CatchUpNotices notices;
   private final SnapshotInstall install;
   private final TracedWrites traced;
   private final Proposals proposals;
@@ -71,17 +73,21 @@ final class ReplicaDriver {
             restoredState,
             new StartOptions(now, options.seed(), options.urgency()));
     var files = new SnapshotFiles(context.disk(), options.replica());
-    files.keepOnly(baseState, context.background());
+    files.keepOnly(baseState, context::freeSpace);
     applier = new Applier(options.replica(), context, machine);
     compactor = new Compactor(options, context, files, baseState, inbox::execute);
-    outgoing = new OutgoingSnapshots(options, context, files, inbox::execute, compactor::clean);
+    outgoing = new OutgoingSnapshots(options, context, inbox::execute);
     admission = new DiskAdmission(options, context);
     missingState = new MissingState(options.replica(), context, core);
     inbound = context.inbound().new Part();
     var room = new SnapshotRoom(options, context, machine.engine(), admission);
     var incoming =
-        new IncomingSnapshot(options, context, files, room, inbox::execute, compactor::clean);
-    install = new SnapshotInstall(incoming, compactor, applier, machine, core, now, this::restored);
+        new IncomingSnapshot(
+            options, context, files, room, inbound, inbox::execute, compactor::clean);
+    notices = new CatchUpNotices(options, context);
+    install =
+        new SnapshotInstall(
+            incoming, notices, compactor, applier, machine, core, now, this::restored);
     traced = new TracedWrites(options, context, core);
     proposals = new Proposals(options, context, machine, core, traced);
     reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
@@ -139,6 +145,8 @@ final class ReplicaDriver {
     context.runningTime().at(now);
     updateRoundTrips(now);
     core.tick(now);
+    core.setCatchingUp(
+        install.isCatchingUp(core) && context.map().allows(FeatureLevel.SNAPSHOT_STREAMS));
     int work = turn.size();
     while (!turn.isEmpty()) {
       handle(turn.getFirst(), now);
@@ -224,7 +232,7 @@ final class ReplicaDriver {
   }
 
   boolean isBeingCopied() {
-    return outgoing.isWriting() || install.isInstalling();
+    return outgoing.isMeasuring() || install.isInstalling();
   }
 
   void allowRebuild(boolean allows) {
@@ -234,7 +242,7 @@ final class ReplicaDriver {
   void shortenLog(LogPressure pressure) {
     missingState.logIsPressed(pressure);
     if (!install.isUnderWay()) {
-      compactor.shorten(core, machine, outgoing.neededAfter(core.status()), pressure);
+      compactor.shorten(core, machine, outgoing.neededAfter(core), pressure);
     }
   }
 
@@ -275,8 +283,15 @@ final class ReplicaDriver {
         prove(read, now);
       }
       case ReplicaInput.Received(Message.SnapshotReply reply) -> outgoing.replied(reply, core);
+      case ReplicaInput.Received(Message.CatchingUp notice) -> outgoing.heard(notice, core);
+      // Its sender may no longer lead. The core would drop the chunk, or put elections off for it.
+      case ReplicaInput.Received(Message.SnapshotChunk chunk) when install.isReceiving(chunk) -> {
+        inbound.handled(chunk);
+        install.receive(chunk, core, missingState.takesSnapshots());
+      }
       case ReplicaInput.Received(Message.Append append) -> {
         inbound.handled(append);
+        notices.received(append, now);
         if (missingState.admits(append, now) && admission.admits(append, core, now)) {
           core.receive(append);
         }
@@ -377,7 +392,7 @@ final class ReplicaDriver {
       return;
     }
     lastTick = now;
-    proposals.tick(now);
+    proposals.tick(now, compactor.logBytesMax());
     lockQueue.expire(now);
     if (core.leads()) {
       published.stamp(Math.abs(proposals.stamp()), now);
@@ -388,9 +403,10 @@ final class ReplicaDriver {
     if (!core.hasState()) {
       missingState.tick(admission.isBehind(now), now);
     }
+    outgoing.tick(core);
     if (!install.isUnderWay()) { // otherwise the engine isn't at the applied index
-      outgoing.tick(core, machine.engine());
-      compactor.check(core, machine, outgoing.pinned());
+      outgoing.beginTransfers(core, machine.engine());
+      compactor.check(core, machine, outgoing.pinned(core));
     }
     publishStatus();
     boolean isEngineFull = applier.isEngineFull();

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.log.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,14 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SnapshotDiskBudget {
 
-  /** Replicas of a node that may have snapshots for peers at a time. */
-  private static final int SENDERS_MAX = 8;
-
   /** Work that frees space leaves this part of the usual free space: half of the reserve. */
   private static final int FLOOR_DIVISOR = 12;
 
-  private final Semaphore senders = new Semaphore(SENDERS_MAX);
-  private final Semaphore streams = new Semaphore(1);
   private final Disk disk;
   private final long freeBytesMin;
   private final AtomicLong promised = new AtomicLong();
@@ -36,11 +30,6 @@ public final class SnapshotDiskBudget {
   public SnapshotDiskBudget(Disk disk, long freeBytesMin) {
     this.disk = disk;
     this.freeBytesMin = freeBytesMin;
-  }
-
-  /** Whether there is free space beyond the reservations. Thread-safe. */
-  boolean isLeft() {
-    return freeBytes() >= freeBytesMin;
   }
 
   /** The usable space without the reservations. Thread-safe. */
@@ -55,16 +44,6 @@ public final class SnapshotDiskBudget {
   /** The space that stays free even for work that frees space in the end. */
   public long floorBytes() {
     return freeBytesMin / FLOOR_DIVISOR;
-  }
-
-  /** The same for a {@link SnapshotStream}, which holds a view and a few blocks. */
-  Semaphore streams() {
-    return streams;
-  }
-
-  /** A replica holds a permit while it writes or sends snapshots for peers. */
-  Semaphore senders() {
-    return senders;
   }
 
   /** The reservation of one replica. Used on the replica thread. */

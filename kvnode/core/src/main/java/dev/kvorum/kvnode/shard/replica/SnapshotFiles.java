@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,11 +34,10 @@ public final class SnapshotFiles {
 
   private final Disk disk;
   private final long replica;
-  private final AtomicInteger parts = new AtomicInteger();
 
   /**
-   * Files that are being written, received, sent or installed, by name without suffix, with the
-   * number of their users.
+   * Files that are being written, received or installed, by name without suffix, with the number of
+   * their users.
    */
   private final Map<String, Integer> held = new HashMap<>();
 
@@ -77,12 +76,9 @@ public final class SnapshotFiles {
     held.computeIfPresent(stem(logPosition), (_, holders) -> holders == 1 ? null : holders - 1);
   }
 
-  /**
-   * Writes a durable snapshot of a view, closes the view, and returns the file's name. Two may be
-   * written at once, even at the same position: one for the log and one for peers.
-   */
+  /** Writes a durable snapshot of a view, closes the view, and returns the file's name. */
   String write(SnapshotMark mark, View view, CancellationCheck between) throws IOException {
-    String part = stem(mark.position()) + PART + parts.incrementAndGet();
+    String part = stem(mark.position()) + PART;
     try (view;
         DiskFile file = disk.create(path(part))) {
       SnapshotWriter.write(file, mark, view, between);
@@ -136,15 +132,17 @@ public final class SnapshotFiles {
   /**
    * Replaces an engine's content by that of a snapshot.
    *
+   * @param progress gets the bytes that were read since its last call, about each mebibyte
    * @throws EngineException with damage if the file is missing or damaged
    */
-  public static void restore(
-      SnapshotFiles files, String name, Engine engine, CancellationCheck between) {
-    try (var file = files.disk().open(path(name))) {
+  public void restore(
+      String name, Engine engine, CancellationCheck between, LongConsumer progress) {
+    try (var file = disk.open(path(name))) {
       var reader = new SnapshotReader(file, between);
-      if (!files.nameOf(reader.mark().position()).equals(name)) {
+      if (!nameOf(reader.mark().position()).equals(name)) {
         throw new IOException("it holds the state at " + reader.mark().position());
       }
+      reader.reportTo(progress);
       engine.restore(reader, reader.mark().position().index());
     } catch (IOException | UncheckedIOException e) {
       throw new EngineException(

@@ -23,9 +23,16 @@ final class SnapshotInstall {
   private final Compactor compactor;
   private final Applier applier;
   private final StateMachine machine;
+  private final CatchUpNotices notices;
   private final LongConsumer restored;
   private long transferredAt;
   private boolean isStateMissing;
+
+  /** Whether the log begins with a snapshot that the engine doesn't have yet. */
+  private boolean isRestoring;
+
+  /** The entries up to this one were committed while the last snapshot was restored. */
+  private long backlogEnd;
 
   /** File of the last snapshot that was received completely. */
   private Optional<String> receivedFile = Optional.empty();
@@ -35,6 +42,7 @@ final class SnapshotInstall {
    */
   SnapshotInstall(
       IncomingSnapshot incoming,
+      CatchUpNotices notices,
       Compactor compactor,
       Applier applier,
       StateMachine machine,
@@ -43,6 +51,7 @@ final class SnapshotInstall {
       LongConsumer restored) {
     isStateMissing = !core.hasState();
     this.incoming = incoming;
+    this.notices = notices;
     this.compactor = compactor;
     this.applier = applier;
     this.machine = machine;
@@ -63,9 +72,21 @@ final class SnapshotInstall {
     return isStateMissing;
   }
 
+  /**
+   * Whether the replica can't serve yet: it has a snapshot to restore, or the entries after one.
+   */
+  boolean isCatchingUp(RaftCore core) {
+    return incoming.isInstalling() || core.applied() < backlogEnd;
+  }
+
+  /** Whether a chunk is of the snapshot that is being received or installed. */
+  boolean isReceiving(SnapshotChunk chunk) {
+    return incoming.isReceiving(chunk);
+  }
+
   /** Whether {@link #tick} may have something to do later. */
   boolean isBusy() {
-    return incoming.isBusy();
+    return incoming.isBusy() || incoming.isInstalling() || notices.isBusy();
   }
 
   /**
@@ -75,6 +96,10 @@ final class SnapshotInstall {
    */
   void tick(RaftCore core, long nowNanos) {
     incoming.tick(core);
+    if (isRestoring) {
+      backlogEnd = core.status().commit();
+    }
+    notices.tick(incoming.arriving().filter(_ -> !isRestoring), isRestoring, core, nowNanos);
     if (isUnderWay() && core.leads() && nowNanos - transferredAt >= TRANSFERS_EVERY_NANOS) {
       transferredAt = nowNanos;
       core.transferLeadership();
@@ -121,6 +146,8 @@ final class SnapshotInstall {
     switch (core.snapshotReceived(mark, last)) {
       case INSTALLED -> {
         receivedFile = Optional.of(file);
+        isRestoring = true;
+        notices.installed();
         applier.suspendFor(mark.position().index());
       }
       case OUTRUN -> {
@@ -138,6 +165,7 @@ final class SnapshotInstall {
   private void restored(long index) {
     machine.reload();
     isStateMissing = false;
+    isRestoring = false;
     applier.resume();
     restored.accept(index);
     compactor.restored();

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Writes the content of an engine as a snapshot, in the background. All else is done on the replica
- * thread.
+ * Writes the content of an engine in memory as a snapshot for the next start, in the background.
+ * All else is done on the replica thread.
  */
 final class SnapshotMaker {
 
@@ -19,27 +19,6 @@ final class SnapshotMaker {
   /** Pause after a snapshot could not be written, most likely for lack of space. */
   private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /**
-   * Pause after a failed snapshot for peers, as a multiple of the time spent: minutes for a large
-   * shard.
-   */
-  private static final int PARTS_OF_REST = 10;
-
-  /** The users of a snapshot. */
-  enum Reader {
-    /**
-     * The next start of this replica: the log is compacted when the snapshot is written, which
-     * frees space.
-     */
-    LOG,
-    /**
-     * Peers that need entries which the log no longer has. They wait rather than cause refused
-     * writes.
-     */
-    PEERS
-  }
-
-  private final Reader reader;
   private final long shard;
   private final ReplicaContext context;
   private final SnapshotFiles files;
@@ -53,12 +32,7 @@ final class SnapshotMaker {
    * @param onReplicaThread runs a task on the replica thread, later
    */
   SnapshotMaker(
-      Reader reader,
-      long shard,
-      ReplicaContext context,
-      SnapshotFiles files,
-      Consumer<Runnable> onReplicaThread) {
-    this.reader = reader;
+      long shard, ReplicaContext context, SnapshotFiles files, Consumer<Runnable> onReplicaThread) {
     this.shard = shard;
     this.context = context;
     this.files = files;
@@ -79,17 +53,12 @@ final class SnapshotMaker {
    */
   void begin(SnapshotMark mark, View view, Consumer<String> made, Runnable failed) {
     files.hold(mark.position());
-    Runnable writing = () -> write(mark, view, made, failed);
-    switch (reader) {
-      case LOG -> context.background().execute(writing);
-      case PEERS -> context.background().copy(writing);
-    }
+    context.background().execute(() -> write(mark, view, made, failed));
   }
 
   private void write(SnapshotMark mark, View view, Consumer<String> made, Runnable failed) {
-    long begun = context.clock().nanos();
     try {
-      String name = files.write(mark, view, this::throwIfCancelled);
+      String name = files.write(mark, view, context.background()::throwIfStopping);
       onReplicaThread.accept(
           () -> {
             complaint = "";
@@ -99,30 +68,13 @@ final class SnapshotMaker {
       if (e instanceof EngineException failure) {
         failure.throwUnlessDamage();
       }
-      long tookNanos = context.clock().nanos() - begun;
       onReplicaThread.accept(
           () -> {
             complain(Objects.requireNonNullElse(e.getMessage(), e.toString()));
-            notBefore = context.clock().nanos() + restNanos(tookNanos);
+            notBefore = context.clock().nanos() + RETRY_NANOS;
             failed.run();
           });
     }
-  }
-
-  private void throwIfCancelled() throws IOException {
-    context.background().throwIfStopping();
-    if (reader == Reader.PEERS && !context.room().isLeft()) {
-      throw new IOException(
-          "it would leave less than %d MiB of disk space, so it is sent without a file"
-              .formatted(context.limits().freeBytesMin() >> 20));
-    }
-  }
-
-  private long restNanos(long tookNanos) {
-    return switch (reader) {
-      case LOG -> RETRY_NANOS;
-      case PEERS -> Math.max(RETRY_NANOS, PARTS_OF_REST * tookNanos);
-    };
   }
 
   /** Logs a reason once, however often the attempt is repeated. */

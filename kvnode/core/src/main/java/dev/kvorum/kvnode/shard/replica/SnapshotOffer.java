@@ -10,13 +10,15 @@ import java.time.Duration;
 
 /**
  * Asks a peer without disk space again and again whether a snapshot would fit, before the leader
- * writes one. Meanwhile the leader keeps neither a file nor entries for it. The size follows the
+ * sends one. Meanwhile the leader keeps neither a view nor entries for it. The size follows the
  * shard, so the peer learns of deletions that it has missed.
  *
  * <p>The offer is the first byte of a snapshot that never continues. A peer with room asks for the
  * next.
  */
 final class SnapshotOffer {
+  static final int BYTES = 1;
+
   private static final SnapshotId NONE = new SnapshotId(0, LogPosition.ZERO);
   private static final long REPEAT_NANOS = Duration.ofMillis(800).toNanos();
   private static final long GIVE_UP_NANOS = Duration.ofSeconds(10).toNanos();
@@ -68,7 +70,7 @@ final class SnapshotOffer {
     isNeeded |= isRequest(reply) && mayFit(now);
   }
 
-  /** Whether to write the snapshot. */
+  /** Whether to send the snapshot. */
   boolean isTaken(long now) {
     return isNeeded && mayFit(now);
   }
@@ -85,7 +87,13 @@ final class SnapshotOffer {
   SnapshotChunk chunk(Route route, long term, long estimatedBytes, long now) {
     nextAt = now + REPEAT_NANOS;
     return new SnapshotChunk(
-        route, term, id, mark.membership(), 0, Math.max(2, estimatedBytes), new byte[1]);
+        route,
+        term,
+        id,
+        mark.membership(),
+        0,
+        Math.max(BYTES + 1, estimatedBytes),
+        new byte[BYTES]);
   }
 
   private boolean mayFit(long now) {

@@ -12,15 +12,20 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.LongConsumer;
 
 /** Reads a file of {@link SnapshotWriter} once from begin to end and checks every block. */
 public final class SnapshotReader implements Iterator<KeyValue> {
+
+  private static final int PROGRESS_BYTES = 1 << 20;
 
   private final DiskFile file;
   private final CancellationCheck between;
   private final SnapshotMark mark;
   private long position;
   private ByteBuffer block;
+  private LongConsumer progress = _ -> {};
+  private long reported;
 
   /**
    * @throws IOException if the file is no snapshot, is damaged, or comes from a newer version
@@ -64,6 +69,11 @@ public final class SnapshotReader implements Iterator<KeyValue> {
     return reader.mark;
   }
 
+  /** Reports the bytes that are read, about each mebibyte. */
+  void reportTo(LongConsumer bytesRead) {
+    progress = bytesRead;
+  }
+
   SnapshotMark mark() {
     return mark;
   }
@@ -97,6 +107,10 @@ public final class SnapshotReader implements Iterator<KeyValue> {
 
   private ByteBuffer nextBlock() throws IOException {
     between.throwIfCancelled();
+    if (position - reported >= PROGRESS_BYTES) {
+      progress.accept(position - reported);
+      reported = position;
+    }
     ByteBuffer header = read(SnapshotWriter.BLOCK_HEADER_BYTES);
     int length = header.getInt();
     int crc = header.getInt();

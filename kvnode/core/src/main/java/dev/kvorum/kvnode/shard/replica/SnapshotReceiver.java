@@ -1,74 +1,76 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.log.DiskFile;
+import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message.SnapshotChunk;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
-import dev.kvorum.kvnode.shard.machine.ShardState;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
- * Collects the chunks of one snapshot in a file. A chunk is only accepted if it continues the same
- * snapshot of the same sender (safety rule 14).
+ * Knows how much of one snapshot has arrived. A chunk is only accepted if it continues the same
+ * snapshot of the same sender (safety rule 14). Used on the replica thread.
  */
-final class SnapshotReceiver implements AutoCloseable {
+final class SnapshotReceiver {
 
-  private final DiskFile file;
   private final SnapshotId id;
+  private final SnapshotMark mark;
   private final long sender;
+  private final IncomingSnapshotFile file;
   private long received;
 
-  private SnapshotReceiver(DiskFile file, SnapshotChunk first) {
-    this.file = file;
-    this.id = first.snapshot();
-    this.sender = first.route().from();
-  }
+  /** The ends of the accepted chunks that are not written yet. */
+  private final Deque<Long> unwritten = new ArrayDeque<>();
 
-  static SnapshotReceiver begin(SnapshotFiles files, SnapshotChunk first) throws IOException {
-    String path = SnapshotFiles.path(files.incoming(first.snapshot().position()));
-    return new SnapshotReceiver(files.disk().create(path), first);
+  SnapshotReceiver(SnapshotFiles files, SnapshotChunk first) {
+    id = first.snapshot();
+    mark = new SnapshotMark(id.position(), first.membership());
+    sender = first.route().from();
+    file = new IncomingSnapshotFile(files, id.position());
   }
 
   boolean isOf(SnapshotChunk chunk) {
     return chunk.snapshot().equals(id) && chunk.route().from() == sender;
   }
 
+  SnapshotMark mark() {
+    return mark;
+  }
+
   LogPosition position() {
     return id.position();
+  }
+
+  IncomingSnapshotFile file() {
+    return file;
   }
 
   long received() {
     return received;
   }
 
-  /** Writes the chunk if it is the next one; returns the next offset to ask for. */
-  long take(SnapshotChunk chunk) throws IOException {
-    if (chunk.offset() == received && received < chunk.total()) {
-      file.write(new ByteBuffer[] {ByteBuffer.wrap(chunk.bytes())}, received);
-      received += chunk.bytes().length;
+  /** Returns whether the chunk is the next one; then the caller has it written. */
+  boolean accept(SnapshotChunk chunk) {
+    if (chunk.offset() != received || chunk.bytes().length == 0) {
+      return false;
     }
-    return received;
+    received += chunk.bytes().length;
+    unwritten.addLast(received);
+    return true;
   }
 
-  /** Forces the file and checks every block; returns the positions of the shard's latest splits. */
-  List<LogPosition> finish(CancellationCheck between) throws IOException {
-    file.force();
-    LogPosition found = SnapshotReader.check(file, between).position();
-    if (!found.equals(id.position())) {
-      throw new IOException("it is at " + found + ", not at " + id.position());
-    }
-    return ShardState.splitsIn(new SnapshotReader(file, between));
+  /** The oldest accepted chunk is written. */
+  void written() {
+    unwritten.removeFirst();
   }
 
-  @Override
-  public void close() {
-    try {
-      file.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** The offset to ask for. It follows the writes, so a slow disk slows the sender down. */
+  long next() {
+    return unwritten.isEmpty() ? received : unwritten.getFirst();
+  }
+
+  /** Whether {@link #next} is behind the chunks that have arrived. */
+  boolean isBehind() {
+    return unwritten.size() > 1;
   }
 }

@@ -5,60 +5,65 @@ import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 
 /**
- * A snapshot that is sent straight from a view, by a leader without room for a file. Otherwise no
- * new node could relieve full ones. The view is read twice: for the size, and chunk by chunk.
+ * Cuts the snapshot of a view into chunks, from its beginning to its end. Used in the background,
+ * by one thread at a time.
  */
-final class SnapshotStream implements SnapshotSource {
+final class SnapshotStream implements AutoCloseable {
+
+  /** A part of the snapshot. */
+  record Chunk(long offset, byte[] bytes, boolean isLast) {
+    long end() {
+      return offset + bytes.length;
+    }
+  }
+
   private final SnapshotMark mark;
   private final View view;
-  private SnapshotWriter writer;
-  private long size;
+  private final int chunkBytes;
+  private final SnapshotWriter writer;
 
-  /** The last chunk, which may be asked for again, and the rest of its last block. */
-  private byte[] window = {};
+  /** What the writer has written beyond {@link #offset}. Only the last buffer has room. */
+  private final Deque<ByteBuffer> written = new ArrayDeque<>();
 
-  private long windowOffset;
+  private long offset;
 
-  SnapshotStream(SnapshotMark mark, View view) {
+  /**
+   * @param view closed with the stream
+   */
+  SnapshotStream(SnapshotMark mark, View view, int chunkBytes) {
     this.mark = mark;
     this.view = view;
-    writer = new SnapshotWriter(mark, view, this::add);
+    this.chunkBytes = chunkBytes;
+    writer = new SnapshotWriter(mark, view, (block, _) -> add(block));
   }
 
-  /** Called once, in the background, before anything is read. */
-  void measure(Runnable betweenBlocks) {
+  /** Reads the whole view, and returns the size of the snapshot. */
+  long measure(Runnable betweenBlocks) {
     var counter = new SnapshotWriter(mark, view, (_, _) -> betweenBlocks.run());
-    try {
-      counter.writeUpTo(Long.MAX_VALUE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    size = counter.position();
+    writeUpTo(counter, Long.MAX_VALUE);
+    return counter.position();
   }
 
-  @Override
-  public long size() {
-    return size;
-  }
-
-  @Override
-  public byte[] read(long offset, int length) throws IOException {
-    if (offset == 0 && windowOffset > 0) {
-      writer = new SnapshotWriter(mark, view, this::add);
-      window = new byte[0];
-    } else if (offset < windowOffset) {
-      return new byte[0]; // for a late reply; the peer answers with its true offset
-    } else {
-      window =
-          Arrays.copyOfRange(
-              window, (int) Math.min(window.length, offset - windowOffset), window.length);
+  /** The next chunks; fewer only at the end. */
+  List<Chunk> next(int count) {
+    // With one byte more, the last of these chunks is known to be the last of all or not.
+    writeUpTo(writer, offset + (long) count * chunkBytes + 1);
+    List<Chunk> chunks = new ArrayList<>();
+    while (chunks.size() < count && !written.isEmpty()) {
+      ByteBuffer next = written.removeFirst();
+      byte[] bytes =
+          next.hasRemaining() ? Arrays.copyOf(next.array(), next.position()) : next.array();
+      chunks.add(new Chunk(offset, bytes, written.isEmpty()));
+      offset += bytes.length;
     }
-    windowOffset = offset;
-    writer.writeUpTo(offset + length);
-    return Arrays.copyOf(window, length);
+    return chunks;
   }
 
   @Override
@@ -66,10 +71,23 @@ final class SnapshotStream implements SnapshotSource {
     view.close();
   }
 
-  private void add(ByteBuffer block, long position) {
-    block.position(Math.clamp(windowOffset - position, 0, block.limit()));
-    int before = window.length;
-    window = Arrays.copyOf(window, before + block.remaining());
-    block.get(window, before, block.remaining());
+  private void add(ByteBuffer block) {
+    while (block.hasRemaining()) {
+      if (written.isEmpty() || !written.getLast().hasRemaining()) {
+        written.addLast(ByteBuffer.allocate(chunkBytes));
+      }
+      ByteBuffer chunk = written.getLast();
+      int length = Math.min(chunk.remaining(), block.remaining());
+      chunk.put(block.slice(block.position(), length));
+      block.position(block.position() + length);
+    }
+  }
+
+  private static void writeUpTo(SnapshotWriter writer, long end) {
+    try {
+      writer.writeUpTo(end);
+    } catch (IOException e) {
+      throw new UncheckedIOException("nothing is written to a file", e);
+    }
   }
 }

@@ -7,16 +7,21 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The chunks of one snapshot that are in flight. A distant peer gets several, as long as they don't
+ * The chunks of one snapshot that are in flight. A distant peer gets more, as long as they don't
  * queue up on the way: heartbeats and appends would wait in the same queues.
  */
 final class SnapshotWindow {
-  /** Each further chunk needs so much round trip, so no transfer exceeds about 50 MB/s. */
-  private static final long NANOS_PER_CHUNK = 5_000_000;
+  /** With so many, one is read, one travels and one is written at the same time. */
+  private static final int NEARBY_CHUNKS = 4;
+
+  /** Each further chunk needs so much round trip, which is enough for about 200 MB/s. */
+  private static final long NANOS_PER_CHUNK = 1_250_000;
 
   private static final int CHUNKS_MAX = 32;
 
-  /** A reply may be later than the fastest one by half a round trip, and by this much at most. */
+  /** A reply may be later than the fastest one by half a round trip, within these bounds. */
+  private static final long QUEUED_NANOS_MIN = 10_000_000;
+
   private static final long QUEUED_NANOS_MAX = 25_000_000;
 
   /** After a loss, so many chunks must arrive for each further one in flight. */
@@ -43,11 +48,7 @@ final class SnapshotWindow {
     return new AtomicInteger(Math.clamp(bytes / chunkBytes, 0, Integer.MAX_VALUE));
   }
 
-  static boolean isDistant(long roundTripNanos) {
-    return roundTripNanos >= NANOS_PER_CHUNK;
-  }
-
-  boolean isEmpty() {
+  private boolean isEmpty() {
     return inFlight.isEmpty();
   }
 
@@ -84,8 +85,10 @@ final class SnapshotWindow {
   private void resize(long tookNanos, long roundTripNanos) {
     fastestNanos = Math.min(fastestNanos, tookNanos);
     sizeMax = Math.min(CHUNKS_MAX, sizeMax + 1.0 / ARRIVALS_PER_CHUNK);
-    boolean hasQueued = tookNanos - fastestNanos > Math.min(roundTripNanos / 2, QUEUED_NANOS_MAX);
-    int limit = (int) Math.min((long) sizeMax, 1 + roundTripNanos / NANOS_PER_CHUNK);
+    boolean hasQueued =
+        tookNanos - fastestNanos
+            > Math.clamp(roundTripNanos / 2, QUEUED_NANOS_MIN, QUEUED_NANOS_MAX);
+    int limit = (int) Math.min((long) sizeMax, NEARBY_CHUNKS + roundTripNanos / NANOS_PER_CHUNK);
     size = Math.clamp(hasQueued ? size - 1 : size + 1, 1, limit);
   }
 

@@ -77,7 +77,7 @@ public final class SnapshotWriter {
    * Appends to a file, and forces it now and then. One force of a whole large file would hold up
    * those of the log for seconds.
    */
-  private static void writeAndForceInSteps(DiskFile file, ByteBuffer bytes, long position)
+  static void writeAndForceInSteps(DiskFile file, ByteBuffer bytes, long position)
       throws IOException {
     long end = position + bytes.remaining();
     file.write(new ByteBuffer[] {bytes}, position);

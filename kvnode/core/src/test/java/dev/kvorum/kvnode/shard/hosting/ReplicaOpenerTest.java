@@ -16,7 +16,6 @@ import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -25,6 +24,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
+import dev.kvorum.kvnode.shard.replica.TestQueues;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.SplittableRandom;
@@ -168,7 +168,7 @@ class ReplicaOpenerTest {
             null,
             new RoundTrips(),
             group.map,
-            new BackgroundQueues(Runnable::run, Runnable::run),
+            TestQueues.immediate(),
             _ -> {},
             TestGroup.SMALL,
             new LongAdder(),

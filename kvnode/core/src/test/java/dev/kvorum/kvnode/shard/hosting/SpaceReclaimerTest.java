@@ -11,9 +11,9 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.SnapshotDiskBudget;
+import dev.kvorum.kvnode.shard.replica.TestQueues;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class SpaceReclaimerTest {
 
   private SpaceReclaimer reclaimer() throws IOException {
     return new SpaceReclaimer(
-        new BackgroundQueues(Runnable::run, Runnable::run),
+        TestQueues.immediate(),
         new SnapshotDiskBudget(disk, 6_000),
         DiskSpaceMonitor.start(disk, new DiskSpaceLimits(4_000, 6_000, 1_000)),
         clock);

@@ -12,7 +12,8 @@ class BackgroundQueuesTest {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Deque<Runnable> copies = new ArrayDeque<>();
-  private final BackgroundQueues backgroundQueues = new BackgroundQueues(tasks::add, copies::add);
+  private final BackgroundQueues backgroundQueues =
+      new BackgroundQueues(tasks::add, copies::add, Runnable::run, (_, _) -> {});
   private final List<String> done = new ArrayList<>();
 
   @Test

@@ -166,7 +166,7 @@ class RaftReplicaTest {
             null,
             new RoundTrips(),
             group.map,
-            new BackgroundQueues(Runnable::run, Runnable::run),
+            TestQueues.immediate(),
             _ -> turns.release(),
             ReplicaContext.Limits.DEFAULT,
             new LongAdder(),

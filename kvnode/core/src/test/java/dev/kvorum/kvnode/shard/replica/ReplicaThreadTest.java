@@ -275,7 +275,7 @@ class ReplicaThreadTest {
             null,
             new RoundTrips(),
             new ClusterMap(),
-            new BackgroundQueues(Runnable::run, Runnable::run),
+            TestQueues.immediate(),
             wakeup,
             ReplicaContext.Limits.DEFAULT,
             new LongAdder(),

@@ -107,10 +107,10 @@ class SnapshotRoomTest {
     group.delivers = _ -> true;
     group.passMillis(300_000);
     assertEquals(List.of(), behind.snapshots());
-    assertEquals(1, snapshotsSent(), "its leader doesn't write the shard again and again");
+    assertEquals(1, snapshotsSent(), "its leader doesn't read the shard again and again");
     behind.disk.faults().limitCapacity(Long.MAX_VALUE);
     catchUp();
-    assertEquals(1, snapshotsSent());
+    assertEquals(2, snapshotsSent());
   }
 
   @Test
@@ -166,28 +166,9 @@ class SnapshotRoomTest {
     group.delivers = _ -> true;
     group.passMillis(60_000);
     assertTrue(behind.replica.status().applied() < leader.replica.status().applied());
-    assertEquals(1, snapshotsSent(), "its leader doesn't write the shard again and again");
+    assertEquals(1, snapshotsSent(), "its leader doesn't read the shard again and again");
     mayNotBeReplaced = false;
     catchUp();
-  }
-
-  @Test
-  void writingInVainIsFollowedByARestTenTimesAsLong() {
-    var clock = new FakeClock();
-    var disk = new SimDisk(9);
-    SnapshotMaker maker = maker(clock, disk);
-    // Something else fills the disk in the minute that it takes to read.
-    Runnable filling =
-        () -> {
-          clock.passMillis(60_000);
-          disk.faults().limitCapacity(disk.usedBytes());
-        };
-    maker.begin(MARK, new DisturbedView(filling), _ -> {}, () -> {});
-    assertEquals(List.of(), disk.list("snapshots"));
-    clock.passMillis(599_000);
-    assertFalse(maker.mayBegin());
-    clock.passMillis(1_000);
-    assertTrue(maker.mayBegin());
   }
 
   /** A failure on the replica thread would end the node. */
@@ -220,15 +201,14 @@ class SnapshotRoomTest {
             null,
             new RoundTrips(),
             new ClusterMap(),
-            new BackgroundQueues(Runnable::run, Runnable::run),
+            TestQueues.immediate(),
             _ -> {},
             TestGroup.SMALL,
             new LongAdder(),
             NodePressure.withoutPeers(),
             new EventLog(clock, new ClusterMap()),
             ComparisonListener.NONE);
-    return new SnapshotMaker(
-        SnapshotMaker.Reader.PEERS, 1, context, new SnapshotFiles(disk, 7), Runnable::run);
+    return new SnapshotMaker(1, context, new SnapshotFiles(disk, 7), Runnable::run);
   }
 
   /** Something happens while it is read. */
@@ -262,7 +242,9 @@ class SnapshotRoomTest {
   private long snapshotsSent() {
     return group.sent.stream()
         .filter(Message.SnapshotChunk.class::isInstance)
-        .map(message -> ((Message.SnapshotChunk) message).snapshot())
+        .map(Message.SnapshotChunk.class::cast)
+        .filter(chunk -> chunk.bytes().length > SnapshotOffer.BYTES)
+        .map(Message.SnapshotChunk::snapshot)
         .distinct()
         .count();
   }

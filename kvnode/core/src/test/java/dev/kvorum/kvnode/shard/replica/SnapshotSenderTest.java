@@ -4,107 +4,96 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.DiskFile;
-import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
 import dev.kvorum.kvnode.raft.Message.SnapshotReply;
-import dev.kvorum.kvnode.sim.world.SimDisk;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import dev.kvorum.kvnode.shard.replica.SnapshotStream.Chunk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SnapshotSenderTest {
 
-  private static final Message.Route TO_PEER = new Message.Route(1, 1, 2);
+  private static final Message.Route FROM_PEER = new Message.Route(1, 2, 1);
   private static final SnapshotId ID = new SnapshotId(7, new LogPosition(5, 1));
-  private static final int BYTES = 2_000;
   private static final long LATER = 1_000_000_000;
   private static final long MILLI = 1_000_000;
+  private static final long FAR = 10 * MILLI;
 
-  private static final long FAR = 40 * MILLI;
   private final AtomicInteger spareChunks = new AtomicInteger(100);
-  private final SnapshotSender sender = sender();
+  private final SnapshotSender sender = new SnapshotSender(ID, new SnapshotWindow(spareChunks));
+  private boolean isReadable = true;
 
   @Test
   void answersADoubledReplyOnce() {
-    sender.chunk(TO_PEER, 1, 0);
-    assertTrue(isDueAfter(10, 1));
-    sender.chunk(TO_PEER, 1, 1);
-    assertFalse(isDueAfter(10, 2));
-    assertTrue(isDueAfter(20, 3));
-    sender.chunk(TO_PEER, 1, 3);
-    assertFalse(isDueAfter(10, 4), "a late reply");
+    assertEquals(List.of(0L), sendDue(0));
+    assertEquals(List.of(10L, 20L), dueAfter(10, 1));
+    assertEquals(List.of(), dueAfter(10, 2));
+    assertEquals(List.of(30L, 40L), dueAfter(20, 3));
+    assertEquals(List.of(), dueAfter(10, 4), "a late reply");
   }
 
   @Test
-  void goesBackForAPeerThatHasRestarted() {
-    sender.chunk(TO_PEER, 1, 0);
-    assertTrue(isDueAfter(10, 1));
-    sender.chunk(TO_PEER, 1, 1);
-    assertFalse(isDueAfter(0, 2));
-    assertFalse(sender.wantsResend(3));
-    assertTrue(sender.wantsResend(LATER));
-    assertEquals(0, sender.chunkAgain(TO_PEER, 1, LATER).offset());
-    assertTrue(isDueAfter(10, LATER));
+  void aPeerThatHasRestartedRefusesTheRest() {
+    sendDue(0);
+    dueAfter(10, 1);
+    dueAfter(0, 2);
+    assertFalse(sender.isRefused(), "that may be a late reply");
+    dueAfter(0, LATER);
+    assertTrue(sender.isRefused());
   }
 
   @Test
-  void restsAfterEverySliceAndSendsNothingAgainMeanwhile() {
-    for (int chunk = 1; chunk <= 4; chunk++) {
-      sender.chunk(TO_PEER, 1, (chunk - 1) * MILLI);
-      assertEquals(chunk < 4, isDueAfter(10L * chunk, chunk * MILLI));
-    }
-    assertFalse(sender.isDue(4 * MILLI + 28 * MILLI - 1), "seven times what the slice took");
-    assertFalse(sender.wantsResend(4 * MILLI + LATER));
-    assertTrue(sender.isDue(4 * MILLI + 28 * MILLI));
-    assertEquals(40, sender.chunk(TO_PEER, 1, 32 * MILLI).offset());
-    assertTrue(isDueAfter(50, 33 * MILLI), "a new slice has begun");
+  void aPeerThatTakesNothingForTwoSecondsRefuses() {
+    sendDue(0);
+    assertEquals(List.of(0L), dueAfter(0, 2 * LATER));
+    assertFalse(sender.isRefused());
+    dueAfter(0, 3 * LATER);
+    assertTrue(sender.isRefused());
+    assertFalse(sender.hasBegun());
   }
 
   @Test
-  void theDistanceToThePeerEarnsNoRest() {
-    for (int chunk = 1; chunk <= 4; chunk++) {
-      sender.chunk(TO_PEER, 1, (chunk - 1) * 5L * MILLI);
-      sender.replied(wants(10L * chunk), 4 * MILLI, chunk * 5L * MILLI);
-    }
-    assertFalse(sender.isDue(20 * MILLI + 56 * MILLI - 1));
-    assertTrue(sender.isDue(20 * MILLI + 56 * MILLI), "seven times 2 ms for each chunk");
-  }
-
-  /** Otherwise the leader writes the whole shard again and again for this peer. */
-  @Test
-  void waitsTenMinutesForAPeerThatGoesOnToWantTheBeginning() {
-    sender.chunk(TO_PEER, 1, 0);
-    for (long second = 0; second <= 600; second++) {
-      assertFalse(isDueAfter(0, second * LATER));
-      assertFalse(sender.isGivenUp(second * LATER), "after " + second + " s");
-    }
-    sender.replied(wants(0), 0, 601 * LATER);
-    assertTrue(sender.isGivenUp(601 * LATER));
-    sender.replied(wants(10), 0, 602 * LATER);
-    assertFalse(sender.isGivenUp(602 * LATER), "it has room now");
+  void givesUpOnASilentPeerButNotOnASlowRead() {
+    assertFalse(sender.isGivenUp(100 * LATER));
+    sendDue(100 * LATER);
+    assertFalse(sender.isGivenUp(110 * LATER));
+    assertTrue(sender.isGivenUp(111 * LATER));
   }
 
   @Test
-  void aDistantPeerGetsAChunkMoreForEachFiveMilliseconds() {
-    assertEquals(List.of(1, 2, 4, 8, 9, 9), rounds(FAR, FAR, FAR, FAR, FAR, FAR));
+  void sendsEmptyChunksWhileNothingCanBeRead() {
+    sender.add(List.of(new Chunk(0, new byte[10], false)), 0);
+    isReadable = false;
+    sendDue(0);
+    assertEquals(List.of(), dueAfter(10, 1));
+    Chunk empty = sender.next(LATER).orElseThrow();
+    assertEquals(List.of(10L, 10L), List.of(empty.offset(), empty.end()));
+    assertEquals(Optional.empty(), sender.next(LATER + 1));
+  }
+
+  @Test
+  void aNearbyPeerGetsFourChunksAtATime() {
+    assertEquals(List.of(1, 2, 4, 4), rounds(0, MILLI, MILLI, MILLI, MILLI));
+  }
+
+  @Test
+  void aDistantPeerGetsMore() {
+    assertEquals(List.of(1, 2, 4, 8, 12, 12), rounds(FAR, FAR, FAR, FAR, FAR, FAR, FAR));
   }
 
   @Test
   void fewerChunksAreInFlightWhenTheyQueueUp() {
-    assertEquals(List.of(1, 2, 4, 8, 1, 2), rounds(FAR, FAR, FAR, 2 * FAR, FAR, FAR));
+    assertEquals(List.of(1, 2, 4, 8, 1, 2), rounds(FAR, FAR, FAR, FAR, 3 * FAR, FAR, FAR));
   }
 
   @Test
   void theNodeBoundsTheChunksInFlightAndGetsThemBack() {
     spareChunks.set(2);
-    assertEquals(List.of(1, 2, 3, 3), rounds(FAR, FAR, FAR, FAR));
+    assertEquals(List.of(1, 2, 3, 3), rounds(FAR, FAR, FAR, FAR, FAR));
     assertEquals(3, sendDue(4 * FAR).size());
     assertEquals(0, spareChunks.get());
 
@@ -114,23 +103,20 @@ class SnapshotSenderTest {
 
   @Test
   void goesBackToALostChunkOnceHoweverOftenThePeerAsks() {
-    rounds(FAR, FAR, FAR);
+    rounds(FAR, FAR, FAR, FAR);
     List<Long> sent = sendDue(3 * FAR);
     long lost = sent.getFirst();
     for (int later = 1; later < sent.size(); later++) {
-      sender.replied(wants(lost), FAR, 4 * FAR);
-      assertFalse(sender.isDue(4 * FAR));
+      assertEquals(List.of(), dueAfter(lost, 4 * FAR));
     }
 
-    assertTrue(sender.wantsResend(LATER));
-    assertEquals(lost, sender.chunkAgain(TO_PEER, 1, LATER).offset());
+    assertEquals(List.of(lost), sendDue(LATER));
     assertEquals(100, spareChunks.get());
-    sender.replied(wants(lost + 10), FAR, LATER + FAR);
-    assertEquals(List.of(lost + 10, lost + 20), sendDue(LATER + FAR));
+    assertEquals(List.of(lost + 10, lost + 20), dueAfter(lost + 10, LATER + FAR));
   }
 
   /** How many chunks leave in each round, if all replies of a round take this long. */
-  private List<Integer> rounds(long... tookNanos) {
+  private List<Integer> rounds(long roundTripNanos, long... tookNanos) {
     List<Integer> counts = new ArrayList<>();
     long now = 0;
     for (long took : tookNanos) {
@@ -138,42 +124,33 @@ class SnapshotSenderTest {
       counts.add(offsets.size());
       now += took;
       for (long offset : offsets) {
-        sender.replied(wants(offset + 10), FAR, now);
+        sender.replied(wants(offset + 10), roundTripNanos, now);
       }
     }
     return counts;
   }
 
+  /** The offsets of the chunks that leave, of a snapshot without an end. */
   private List<Long> sendDue(long nowNanos) {
     List<Long> offsets = new ArrayList<>();
-    while (sender.isDue(nowNanos)) {
-      offsets.add(sender.chunk(TO_PEER, 1, nowNanos).offset());
+    while (true) {
+      if (isReadable && sender.wantsChunks()) {
+        sender.add(List.of(new Chunk(sender.readBytes(), new byte[10], false)), nowNanos);
+      }
+      Optional<Chunk> due = sender.next(nowNanos);
+      if (due.isEmpty()) {
+        return offsets;
+      }
+      offsets.add(due.get().offset());
     }
-    return offsets;
   }
 
-  private boolean isDueAfter(long next, long nowNanos) {
+  private List<Long> dueAfter(long next, long nowNanos) {
     sender.replied(wants(next), 0, nowNanos);
-    return sender.isDue(nowNanos);
+    return sendDue(nowNanos);
   }
 
   private static SnapshotReply wants(long next) {
-    return new SnapshotReply(TO_PEER.back(), 1, ID, next);
-  }
-
-  private SnapshotSender sender() {
-    try {
-      DiskFile file = new SimDisk(1).create("snapshots/s");
-      file.write(new ByteBuffer[] {ByteBuffer.allocate(BYTES)}, 0);
-      return new SnapshotSender(
-          new SnapshotSource.OfFile(file),
-          ID,
-          new SnapshotMark(ID.position(), Membership.of(1L, 2L)),
-          10,
-          new SnapshotWindow(spareChunks),
-          0);
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
+    return new SnapshotReply(FROM_PEER, 1, ID, next);
   }
 }

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +51,7 @@ class SnapshotTransferTest {
     assertEquals(
         kind == EngineUnderTest.MEMORY ? 1 : 0,
         leader.snapshots().size(),
-        "the sent snapshot is removed");
+        "no file is written for a peer");
     assertEquals(
         kind == EngineUnderTest.MEMORY ? 1 : 0,
         behind.snapshots().size(),
@@ -60,7 +59,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void twoThatLagGetTheSameSnapshotOneFile() {
+  void twoThatLagGetTheirSnapshotsSideBySide() {
     Member leader = leaderOf(EngineUnderTest.MEMORY, 5);
     Set<Long> behind =
         followers(leader).subList(0, 2).stream()
@@ -129,26 +128,6 @@ class SnapshotTransferTest {
     assertSameEverywhere();
   }
 
-  @Test
-  void aPeerNeedsNoneOfASnapshotThatItsLogCovers() throws IOException {
-    var disk = new SimDisk(1);
-    disk.create("file").close();
-    var mark =
-        new dev.kvorum.kvnode.raft.Effects.SnapshotMark(
-            new LogPosition(9, 2), dev.kvorum.kvnode.raft.Membership.of(List.of(1L), List.of(), 1));
-    try (var sender =
-        new SnapshotSender(
-            new SnapshotSource.OfFile(disk.open("file")),
-            new Message.SnapshotId(1, mark.position()),
-            mark,
-            100,
-            new SnapshotWindow(new AtomicInteger()),
-            0)) {
-      assertTrue(!sender.isCoveredBy(8));
-      assertTrue(sender.isCoveredBy(9));
-    }
-  }
-
   /**
    * An acknowledgement counts only for its term, its replicas and its index: one with a lower index
    * is a late reply about an earlier snapshot.
@@ -195,16 +174,6 @@ class SnapshotTransferTest {
     group.sent.clear();
     group.settle();
     assertEquals(List.of(), chunks());
-  }
-
-  @Test
-  void aSnapshotThatFindsNoRoomIsSentWithoutAFile() {
-    Member leader = leaderOf(EngineUnderTest.MEMORY, 3);
-    Member behind = followers(leader).getFirst();
-    leaveBehind(leader, Set.of(behind.replica.id()));
-    leader.disk.faults().limitCapacity(0);
-    rejoin(leader);
-    assertSameEverywhere();
   }
 
   @Test

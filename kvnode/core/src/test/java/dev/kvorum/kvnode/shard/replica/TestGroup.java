@@ -61,6 +61,7 @@ public final class TestGroup implements AutoCloseable {
     public final SimDisk disk;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Deque<Runnable> copies = new ArrayDeque<>();
+    private final Deque<Runnable> transfers = new ArrayDeque<>();
     BackgroundQueues background;
     final EngineUnderTest kind;
     EngineStore store;
@@ -80,7 +81,7 @@ public final class TestGroup implements AutoCloseable {
     public void open() {
       try {
         wal = Wal.open(disk, WAL);
-        background = new BackgroundQueues(tasks::add, copies::add);
+        background = new BackgroundQueues(tasks::add, copies::add, transfers::add, (_, _) -> {});
         var context =
             new ReplicaContext(
                 clock,
@@ -127,6 +128,7 @@ public final class TestGroup implements AutoCloseable {
       replica = null;
       tasks.clear();
       copies.clear();
+      transfers.clear();
       disk.kill();
       kind.crash(store);
     }
@@ -147,6 +149,7 @@ public final class TestGroup implements AutoCloseable {
       }
       busy |= !holdsBackground && runFirst(tasks);
       busy |= !holdsBackground && !holdsCopies && runFirst(copies);
+      busy |= !holdsBackground && !holdsCopies && runFirst(transfers);
       return busy;
     }
 

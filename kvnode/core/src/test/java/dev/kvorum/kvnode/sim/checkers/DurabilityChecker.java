@@ -45,7 +45,10 @@ public final class DurabilityChecker {
     Promises promises = byReplica.computeIfAbsent(message.route().from(), _ -> new Promises());
     switch (message) {
       // These have a term that isn't the sender's yet, or promise nothing.
-      case Message.PreVote _, Message.PreVoteReply _, Message.ReadIndex _ -> {}
+      case Message.PreVote _,
+          Message.PreVoteReply _,
+          Message.ReadIndex _,
+          Message.CatchingUp _ -> {}
       case Message.SnapshotReply reply -> resumes(promises, reply);
       case Message.Vote vote -> vote(promises, vote.term(), vote.route().from());
       case Message.VoteReply reply -> {

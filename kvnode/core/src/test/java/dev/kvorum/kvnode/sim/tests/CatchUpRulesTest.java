@@ -45,7 +45,7 @@ class CatchUpRulesTest {
       SimNode leader = cluster.leader();
       SimNode follower = cluster.others(leader).getFirst();
       leaveBehind(cluster, follower, 150);
-      cluster.network().conditions(SimNetwork.Conditions.CALM.withDelay(30 * MILLI));
+      cluster.network().conditions(SimNetwork.Conditions.CALM.withDelay(100 * MILLI));
       cluster.rejoin(follower);
       cluster.until("it is sent", () -> cluster.totals().counted("snapshot chunks") > 0);
       long last = cluster.replica(leader).status().last();
@@ -57,7 +57,7 @@ class CatchUpRulesTest {
         cluster.pass(10);
       }
       long snapshot = cluster.replica(follower).status().base();
-      long kept = bases.get(bases.size() - 10); // since then the leader may have heard of it
+      long kept = bases.get(bases.size() - 25); // since then the leader may have heard of it
       assertTrue(
           cluster.replica(leader).status().last() > last + 60, "enough happened to be compacted");
       assertTrue(kept <= snapshot, "it goes on where the snapshot ends: " + kept + ", " + snapshot);

@@ -12,6 +12,7 @@ public final class SimFaults {
   private long capacityBytes = Long.MAX_VALUE;
   private long logNanos;
   private long backgroundNanos;
+  private long nanosPerByte;
   private boolean hasPromptBackground;
   private long operationsUntilPowerCut = NEVER;
   private Honesty honesty = Honesty.HONEST;
@@ -71,6 +72,11 @@ public final class SimFaults {
     backgroundNanos = nanos;
   }
 
+  /** Snapshots, splits and merges take so long for each byte that they read or write. */
+  public void pretendSize(long nanos) {
+    nanosPerByte = nanos;
+  }
+
   /** No background task takes longer than 10 ms. Otherwise one in ten takes up to 500 ms. */
   public void promptBackground() {
     hasPromptBackground = true;
@@ -122,6 +128,10 @@ public final class SimFaults {
 
   long backgroundNanos() {
     return backgroundNanos;
+  }
+
+  long nanosPerByte() {
+    return nanosPerByte;
   }
 
   boolean hasPromptBackground() {

@@ -89,7 +89,7 @@ final class SimProcess implements SimPlatform.Host {
     this.node = node;
     this.random = random;
     this.membership = membership;
-    background = new BackgroundQueues(thread(), thread());
+    background = new SimBackground(node, random).queues(this::walTurn);
     var self =
         new PeerIdentity(
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());
@@ -555,15 +555,5 @@ final class SimProcess implements SimPlatform.Host {
     long usual =
         random.nextInt(50) == 0 ? random.nextLong(20 * MILLI) : random.nextLong(20 * MICRO, MILLI);
     return usual + (long) (node.disk().faults().logNanos() * random.nextDouble());
-  }
-
-  private SimThread thread() {
-    return new SimThread(node, this::backgroundNanos, this::walTurn);
-  }
-
-  private long backgroundNanos() {
-    SimFaults faults = node.disk().faults();
-    boolean isSlow = random.nextInt(10) == 0 && !faults.hasPromptBackground();
-    return random.nextLong(isSlow ? 500 * MILLI : 10 * MILLI) + faults.backgroundNanos();
   }
 }

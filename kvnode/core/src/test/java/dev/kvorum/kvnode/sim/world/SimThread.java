@@ -14,6 +14,9 @@ final class SimThread implements Executor {
   private final LongSupplier nanos;
   private final Runnable afterwards;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private boolean isBusy;
+  private boolean isRunningTask;
+  private long restNanos;
 
   /**
    * @param nanos how long a task takes
@@ -28,7 +31,21 @@ final class SimThread implements Executor {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (tasks.size() == 1) {
+    if (!isBusy) {
+      next();
+    }
+  }
+
+  /** If the caller is a task of this thread, the next one begins so much later. */
+  void rest(long more) {
+    if (isRunningTask) {
+      restNanos += more;
+    }
+  }
+
+  private void next() {
+    isBusy = !tasks.isEmpty();
+    if (isBusy) {
       node.after(nanos.getAsLong(), this::first);
     }
   }
@@ -38,11 +55,15 @@ final class SimThread implements Executor {
       node.after(100 * MILLI, this::first);
       return;
     }
-    tasks.getFirst().run();
-    tasks.removeFirst();
+    restNanos = 0;
+    isRunningTask = true;
+    tasks.removeFirst().run();
+    isRunningTask = false;
     afterwards.run();
-    if (!tasks.isEmpty()) {
-      node.after(nanos.getAsLong(), this::first);
+    if (restNanos > 0) {
+      node.after(restNanos, this::next);
+    } else {
+      next();
     }
   }
 }

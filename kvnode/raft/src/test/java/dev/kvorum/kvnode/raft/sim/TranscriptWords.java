@@ -52,6 +52,7 @@ final class TranscriptWords {
       case Message.Wake _, Message.TimeoutNow _ -> "";
       case Message.ReadIndex m -> " token " + m.token();
       case Message.ReadIndexReply m -> " token " + m.token() + " index " + m.index();
+      case Message.CatchingUp m -> " after " + m.afterIndex();
       case Message.StateMissing m -> " round " + m.round() + " wants " + m.wantsSnapshot();
       case Message.ReadRefused m -> " token " + m.token();
       case Message.SnapshotChunk m ->

@@ -12,19 +12,19 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.sim.world.SimDisk;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class SnapshotSourceTest {
+class SnapshotChunksTest {
   @ParameterizedTest
   @EnumSource
-  void hasTheBytesOfTheFileAlsoWhenChunksAreRepeatedOrSkipped(
-      EngineUnderTest kind, @TempDir Path folder) throws IOException {
+  void chunksOfAnySizeHaveTheBytesOfTheFile(EngineUnderTest kind, @TempDir Path folder)
+      throws IOException {
     var mark = new SnapshotMark(new LogPosition(5, 1), Membership.of(7L));
     try (var engines = new OpenEngines(folder)) {
       Engine engine = engines.open(kind);
@@ -37,18 +37,28 @@ class SnapshotSourceTest {
       }
       engine.apply(batch);
       var disk = new SimDisk(1);
-      View view = engine.view();
-      SnapshotWriter.write(disk.create("file"), mark, view, () -> {});
+      try (View view = engine.view()) {
+        SnapshotWriter.write(disk.create("file"), mark, view, () -> {});
+      }
       byte[] file = disk.bytes("file");
-      try (var stream = new SnapshotStream(mark, view)) {
-        stream.measure(() -> {});
-        assertEquals(file.length, stream.size());
-        for (int chunk : new int[] {0, 0, 1, 2, 2, 3, 4, 0, 5, 6, 7, 8, 9, 10, 10}) {
-          int from = chunk * 100_000;
-          int to = Math.min(file.length, from + 100_000);
-          assertArrayEquals(Arrays.copyOfRange(file, from, to), stream.read(from, to - from));
+      for (int chunkBytes : new int[] {1_000, 100_000, file.length - 1, file.length, 2 << 20}) {
+        try (var stream = new SnapshotStream(mark, engine.view(), chunkBytes)) {
+          assertEquals(file.length, stream.measure(() -> {}));
+          assertArrayEquals(file, joined(stream));
         }
-        assertEquals(0, stream.read(100_000, 100_000).length);
+      }
+    }
+  }
+
+  private static byte[] joined(SnapshotStream stream) {
+    var bytes = new ByteArrayOutputStream();
+    for (int count = 1; ; count = 1 + count % 4) {
+      for (SnapshotStream.Chunk chunk : stream.next(count)) {
+        assertEquals(bytes.size(), chunk.offset());
+        bytes.writeBytes(chunk.bytes());
+        if (chunk.isLast()) {
+          return bytes.toByteArray();
+        }
       }
     }
   }

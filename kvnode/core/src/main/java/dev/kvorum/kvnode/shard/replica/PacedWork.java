@@ -1,0 +1,24 @@
+package dev.kvorum.kvnode.shard.replica;
+
+/**
+ * Work on a background thread that rests between its steps, for as long as the node's pace says.
+ */
+final class PacedWork {
+
+  private final BackgroundQueues background;
+  private final Clock clock;
+  private long begunAt;
+
+  /** The first step begins now. */
+  PacedWork(BackgroundQueues background, Clock clock) {
+    this.background = background;
+    this.clock = clock;
+    begunAt = clock.nanos();
+  }
+
+  /** Ends a step that has read or written so many bytes. The next one begins when this returns. */
+  void rest(long bytes) {
+    background.rest(bytes, clock.nanos() - begunAt);
+    begunAt = clock.nanos();
+  }
+}

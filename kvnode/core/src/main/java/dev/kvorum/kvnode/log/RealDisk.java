@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -18,9 +19,6 @@ import java.util.stream.Stream;
 public final class RealDisk implements Disk {
 
   private static final System.Logger LOG = System.getLogger(RealDisk.class.getName());
-
-  /** The space that one step frees. */
-  private static final long FREED_BYTES_MAX = 32 << 20;
 
   private final Path root;
 
@@ -83,7 +81,7 @@ public final class RealDisk implements Disk {
   @Override
   public void deleteInSteps(String path, Executor steps) throws IOException {
     Path target = root.resolve(path);
-    if (target.toFile().length() <= FREED_BYTES_MAX) {
+    if (!LargeFiles.needsSteps(target)) {
       delete(path);
       return;
     }
@@ -99,9 +97,7 @@ public final class RealDisk implements Disk {
 
   private static void shrink(FileChannel file, Executor steps) {
     try {
-      if (file.size() > FREED_BYTES_MAX) {
-        file.truncate(file.size() - FREED_BYTES_MAX);
-        file.force(true); // otherwise the journal gathers the steps, and frees all at once
+      if (LargeFiles.shrink(file)) {
         steps.execute(() -> shrink(file, steps));
         return;
       }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.shard.hosting.StorageRepair;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -171,7 +172,7 @@ public final class EngineStores implements AutoCloseable {
       mayHaveSetAside = false;
       for (EngineKind kind : EngineKind.values()) {
         try {
-          Directories.delete(asideOf(kind));
+          LargeFiles.deleteDirectory(asideOf(kind));
         } catch (IOException e) {
           LOG.log(System.Logger.Level.WARNING, asideOf(kind) + " can't be deleted: " + e);
         }

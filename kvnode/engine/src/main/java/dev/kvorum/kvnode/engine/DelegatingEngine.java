@@ -79,6 +79,11 @@ public abstract class DelegatingEngine implements Engine {
   }
 
   @Override
+  public long pairBytes() {
+    return delegate().pairBytes();
+  }
+
+  @Override
   public long skippedVersions() {
     return delegate().skippedVersions();
   }

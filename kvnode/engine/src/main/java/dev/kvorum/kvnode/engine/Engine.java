@@ -103,6 +103,11 @@ public interface Engine extends AutoCloseable {
     return sizeBytes();
   }
 
+  /** A cheap estimate of the size of all keys and values, as a scan gives them. */
+  default long pairBytes() {
+    return liveBytes();
+  }
+
   /** About how many replaced values scans have stepped over since the last {@link #compact}. */
   default long skippedVersions() {
     return 0;

@@ -13,12 +13,15 @@ final class Generation {
 
   private final GenerationDirectory generationDirectory;
   private final Table table;
-  private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
+  private final ReferenceCount referenceCount = new ReferenceCount(this::close);
 
   /** The position of the last commit. */
   private volatile AppliedPosition durable;
 
   private volatile boolean discarded;
+
+  /** The thread that has discarded a large table. No other user may be held up by its deletion. */
+  private volatile Optional<Thread> deleter = Optional.empty();
 
   Generation(GenerationDirectory generationDirectory, Table table) {
     this.generationDirectory = generationDirectory;
@@ -71,6 +74,9 @@ final class Generation {
     try {
       generationDirectory.markVoid();
       discarded = true;
+      if (generationDirectory.isLarge()) {
+        deleter = Optional.of(Thread.currentThread());
+      }
     } finally {
       release();
     }
@@ -79,6 +85,14 @@ final class Generation {
   @Override
   public String toString() {
     return generationDirectory.toString();
+  }
+
+  private void close() {
+    if (deleter.filter(thread -> !thread.equals(Thread.currentThread())).isPresent()) {
+      Thread.ofPlatform().name("kvorum-delete").daemon().start(this::closeNow);
+    } else {
+      closeNow();
+    }
   }
 
   private void closeNow() {

@@ -3,11 +3,14 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
@@ -113,10 +116,17 @@ final class GenerationDirectory {
     return !Files.exists(mark());
   }
 
+  /** Whether {@link #delete} takes several steps. */
+  boolean isLarge() {
+    File[] files = path.toFile().listFiles();
+    return files != null
+        && Arrays.stream(files).mapToLong(File::length).sum() > LargeFiles.STEP_BYTES;
+  }
+
   /** Deletes the directory first and its void mark last. */
   void delete() {
     try {
-      Directories.delete(path);
+      LargeFiles.deleteDirectory(path);
       Directories.force(storeDirectory.root());
       Files.deleteIfExists(mark());
     } catch (IOException e) {

@@ -78,6 +78,11 @@ public final class GarbageEstimate {
     return Math.min(storedBytes - liveBytes, freedBytes - reclaimedBytes);
   }
 
+  /** The bytes that are no garbage. */
+  public synchronized long liveBytes() {
+    return liveBytes;
+  }
+
   /** Called before a compaction, for {@link #reclaimed}. */
   public synchronized long mark() {
     return freedBytes;

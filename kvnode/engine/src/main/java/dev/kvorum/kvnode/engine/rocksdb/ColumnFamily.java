@@ -32,6 +32,7 @@ final class ColumnFamily {
   private final ColumnFamilyHandle handle;
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
   private final FamilyCompaction compaction;
+  private final FamilyGrowth growth;
   private final GarbageEstimate garbage;
   private final LongAdder skippedVersions = new LongAdder();
   private volatile long appliedIndex;
@@ -67,6 +68,7 @@ final class ColumnFamily {
     damage = found;
     durableIndex = appliedIndex;
     compaction = new FamilyCompaction(sharedDatabase, handle);
+    growth = new FamilyGrowth(sharedDatabase, handle);
     garbage = new GarbageEstimate(bytes);
     sharedDatabase.acquire();
   }
@@ -174,6 +176,7 @@ final class ColumnFamily {
     }
     appliedIndex = batch.appliedIndex();
     garbage.add(sample);
+    growth.written(batch.changes().size(), sample.addedBytes());
   }
 
   /** Does nothing if the family was dropped: a restore has replaced it by a durable one. */
@@ -215,6 +218,7 @@ final class ColumnFamily {
     long needed = size - live > size / GARBAGE_DIVISOR ? live : live + keptFreeBytes;
     try {
       compaction.adaptTo(needed - roomBytes);
+      compaction.unlessRunning(() -> growth.adaptTo(Math.min(size, pairBytes())));
     } catch (RocksDBException e) {
       throw failure("changing", e);
     }
@@ -228,6 +232,10 @@ final class ColumnFamily {
   long liveBytes() {
     long raw = Math.max(1, rawBytes());
     return (long) (sizeBytes() * (1 - (double) garbage.garbageBytes(raw) / raw));
+  }
+
+  long pairBytes() {
+    return garbage.liveBytes();
   }
 
   /** The size of the indexes and filters that are not partitioned, as in the files of 0.2.0. */

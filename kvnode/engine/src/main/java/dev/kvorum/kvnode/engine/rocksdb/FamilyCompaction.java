@@ -56,20 +56,36 @@ final class FamilyCompaction {
 
   /** Pauses the background compactions while the largest one would not fit, and resumes them. */
   void adaptTo(long missingBytes) throws RocksDBException {
-    if (isPaused == (missingBytes > 0) || !running.tryLock()) {
-      return;
+    if (isPaused != (missingBytes > 0)) {
+      unlessRunning(
+          () -> {
+            isPaused = missingBytes > 0; // RocksDB changes the option even if it can't record that
+            database
+                .db()
+                .setOptions(
+                    handle,
+                    MutableColumnFamilyOptions.builder()
+                        .setDisableAutoCompactions(isPaused)
+                        .build());
+          });
     }
-    try {
-      if (!isEnded) {
-        isPaused = missingBytes > 0; // RocksDB changes the option even if it can't record that
-        database
-            .db()
-            .setOptions(
-                handle,
-                MutableColumnFamilyOptions.builder().setDisableAutoCompactions(isPaused).build());
+  }
+
+  /** A change of the family's options. */
+  interface Change {
+    void make() throws RocksDBException;
+  }
+
+  /** Leaves the change out while {@link #run} is under way, and once the family may be dropped. */
+  void unlessRunning(Change change) throws RocksDBException {
+    if (running.tryLock()) {
+      try {
+        if (!isEnded) {
+          change.make();
+        }
+      } finally {
+        running.unlock();
       }
-    } finally {
-      running.unlock();
     }
   }
 

@@ -150,6 +150,11 @@ public final class RocksDbEngine implements Engine {
   }
 
   @Override
+  public long pairBytes() {
+    return columnFamily.pairBytes();
+  }
+
+  @Override
   public long skippedVersions() {
     return columnFamily.skippedVersions().sum();
   }

@@ -20,6 +20,9 @@ import org.rocksdb.WriteBufferManager;
 /** The options of RocksDB with their reasons. This object owns the native options and caches. */
 final class RocksDbTuning implements AutoCloseable {
 
+  /** Number of a replica's sorted runs at which some are merged. */
+  static final int RUNS = 4;
+
   private static final long MIB = 1 << 20;
 
   /**
@@ -41,7 +44,7 @@ final class RocksDbTuning implements AutoCloseable {
    * Size of a replica's outdated data, in percent of its current data, at which all of it is
    * compacted.
    */
-  private static final int SPACE_AMPLIFICATION_PERCENT = 50;
+  static final int SPACE_AMPLIFICATION_PERCENT = 50;
 
   /**
    * Number of flushed memtables of a replica at which writes are delayed. They accumulate while the
@@ -74,6 +77,7 @@ final class RocksDbTuning implements AutoCloseable {
 
   private static final long DELETED_BYTES_PER_STEP = 32 * MIB;
 
+  private final RocksDbOptions options;
   private final Options listOptions = new Options();
   private final Cache cache;
   private final long memtableBytesMax;
@@ -87,12 +91,17 @@ final class RocksDbTuning implements AutoCloseable {
   private final ColumnFamilyOptions damagedFamilyOptions;
 
   RocksDbTuning(RocksDbOptions options) {
+    this.options = options;
     cache = cache(options.blockCacheBytes(), options.writeBufferBytes());
     writeBuffers = new WriteBufferManager(options.writeBufferBytes(), cache);
     memtableBytesMax = options.writeBufferBytes() + options.blockCacheBytes() / 2;
     dbOptions = dbOptions(options);
     familyOptions = familyOptions(options);
     damagedFamilyOptions = familyOptions(options).setDisableAutoCompactions(true);
+  }
+
+  RocksDbOptions options() {
+    return options;
   }
 
   /** Options to list the column families before the database is open. */
@@ -212,6 +221,7 @@ final class RocksDbTuning implements AutoCloseable {
         // memtables: with a million values of 1 KiB puts take 50 % more CPU time.
         .setCompactionStyle(CompactionStyle.UNIVERSAL)
         .setCompactionOptionsUniversal(compaction)
+        .setLevel0FileNumCompactionTrigger(RUNS)
         .setLevel0SlowdownWritesTrigger(RUNS_MAX)
         .setLevel0StopWritesTrigger(2 * RUNS_MAX)
         .setArenaBlockSize(ARENA_BLOCK_BYTES);

@@ -114,6 +114,10 @@ final class SharedDatabase {
     return db;
   }
 
+  RocksDbOptions options() {
+    return rocksDbTuning.options();
+  }
+
   DBOptions dbOptions() {
     return rocksDbTuning.dbOptions();
   }

@@ -17,7 +17,7 @@ final class CleanupStage implements TransferStage {
 
   private final Engine own;
   private final KeyTransferRecord record;
-  private final SlicedWalk slicedWalk = new SlicedWalk(LocalKeys.ALL_TOMBSTONES);
+  private final SlicedWalk slicedWalk = new SlicedWalk(LocalKeys.ALL_TOMBSTONES, 0);
   private volatile boolean durable;
 
   CleanupStage(Engine own, KeyTransferRecord record) {

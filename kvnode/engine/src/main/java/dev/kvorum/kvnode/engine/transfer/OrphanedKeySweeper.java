@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
@@ -24,15 +25,19 @@ public final class OrphanedKeySweeper {
   /**
    * @param since applied index of the first batch whose foreign pairs are not removed yet
    */
-  private record Due(long since, SlicedWalk walk) {
-    static Due since(long index) {
-      return new Due(index, new SlicedWalk(LocalKeys.VISIBLE));
-    }
-  }
+  private record Due(long since, SlicedWalk walk) {}
 
   OrphanedKeySweeper(Engine own) {
     this.own = own;
-    due = own.get(LocalKeys.SWEEP).map(LocalKeys::index).map(Due::since);
+    due = own.get(LocalKeys.SWEEP).map(LocalKeys::index).map(this::dueSince);
+  }
+
+  private Due dueSince(long index) {
+    return new Due(index, new SlicedWalk(LocalKeys.VISIBLE, own.pairBytes()));
+  }
+
+  Optional<ByteProgress> progress() {
+    return due.map(now -> now.walk().progress());
   }
 
   public boolean isDue() {
@@ -90,7 +95,7 @@ public final class OrphanedKeySweeper {
 
   /** Restarts the sweep, because the new foreign pairs may be before its current position. */
   void begin(Batch batch) {
-    due = Optional.of(Due.since(since(batch)));
+    due = Optional.of(dueSince(since(batch)));
   }
 
   /** Ends the sweep: a restore has replaced all pairs. */

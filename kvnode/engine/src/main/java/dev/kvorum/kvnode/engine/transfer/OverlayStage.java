@@ -11,7 +11,11 @@ record OverlayStage(
     implements TransferStage {
 
   OverlayStage(Engine own, KeyTransferRecord transferRecord, SourceEngine source) {
-    this(own, transferRecord, source, new SlicedWalk(LocalKeys.VISIBLE));
+    this(
+        own,
+        transferRecord,
+        source,
+        new SlicedWalk(LocalKeys.VISIBLE, source.engine().pairBytes()));
   }
 
   @Override

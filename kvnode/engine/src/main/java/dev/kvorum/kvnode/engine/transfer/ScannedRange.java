@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  *
  * @param next the key at which the scan continues; empty at its end
  */
-record ScannedRange(List<KeyValue> found, Optional<byte[]> next) {
+record ScannedRange(List<KeyValue> found, Optional<byte[]> next, long readBytes) {
 
   /**
    * @param bytesMax limit for all pairs that are read, wanted or not, so that a part also ends if
@@ -33,11 +33,11 @@ record ScannedRange(List<KeyValue> found, Optional<byte[]> next) {
         }
         bytes += pair.key().length + pair.value().length;
         if (bytes >= bytesMax) {
-          return new ScannedRange(found, Optional.of(successor(pair.key())));
+          return new ScannedRange(found, Optional.of(successor(pair.key())), bytes);
         }
       }
     }
-    return new ScannedRange(found, Optional.empty());
+    return new ScannedRange(found, Optional.empty(), bytes);
   }
 
   /** The smallest possible key above this one: the key with a zero byte appended. */

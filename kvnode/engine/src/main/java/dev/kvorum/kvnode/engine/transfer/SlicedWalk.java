@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,6 +19,7 @@ final class SlicedWalk {
 
   private final KeyRange range;
   private volatile byte[] position;
+  private volatile ByteProgress progress;
 
   /**
    * The keys that were changed since the search for the latest slice began; empty once that slice
@@ -25,7 +27,11 @@ final class SlicedWalk {
    */
   private volatile Optional<ChangedKeys> underWay = Optional.empty();
 
-  SlicedWalk(KeyRange range) {
+  /**
+   * @param bytes about the size of the pairs in the range
+   */
+  SlicedWalk(KeyRange range, long bytes) {
+    progress = new ByteProgress(0, bytes);
     this.range = range;
     position = range.start();
   }
@@ -50,6 +56,11 @@ final class SlicedWalk {
 
   void advance(TransferSlice transferSlice) {
     transferSlice.next().ifPresent(next -> position = next);
+    progress = progress.after(transferSlice.readBytes());
     underWay = Optional.empty();
+  }
+
+  ByteProgress progress() {
+    return progress;
   }
 }

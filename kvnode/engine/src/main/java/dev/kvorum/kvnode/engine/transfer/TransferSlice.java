@@ -36,6 +36,10 @@ public final class TransferSlice {
     return scannedRange.next();
   }
 
+  long readBytes() {
+    return scannedRange.readBytes();
+  }
+
   boolean isLast() {
     return scannedRange.next().isEmpty();
   }

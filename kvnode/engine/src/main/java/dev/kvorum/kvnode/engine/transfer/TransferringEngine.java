@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
@@ -105,6 +106,13 @@ public final class TransferringEngine extends DelegatingEngine {
   /** Any thread. */
   public boolean isTransferring() {
     return transfer().isPresent();
+  }
+
+  /** How much the transfer has read, or else the sweep; empty without either. Any thread. */
+  public Optional<ByteProgress> progress() {
+    return transferStage instanceof OverlayStage overlayStage
+        ? Optional.of(overlayStage.walk().progress())
+        : orphanedKeySweeper.progress();
   }
 
   /**
@@ -224,6 +232,15 @@ public final class TransferringEngine extends DelegatingEngine {
         throwIfStill(seen, e);
       }
     }
+  }
+
+  /** During a transfer it includes the rest of the source, so it may be too high. */
+  @Override
+  public long pairBytes() {
+    return super.pairBytes()
+        + (transferStage instanceof OverlayStage overlayStage
+            ? overlayStage.walk().progress().leftBytes()
+            : 0);
   }
 
   @Override

@@ -65,10 +65,12 @@ class OrphanedKeySweeperTest {
     engine.applyAndSweep(new Batch(2));
     int slices = 0;
     while (engine.sweeper().isDue()) {
+      assertEquals(slices * 10L * 2 * key(0).length, engine.progress().orElseThrow().doneBytes());
       engine.sweeper().applySlice(next().orElseThrow());
       slices++;
     }
     assertEquals(KEYS / 10 + 1, slices);
+    assertEquals(Optional.empty(), engine.progress());
     assertEquals(KEYS / 2, count(raw));
     assertTrue(engine.get(key(4)).isPresent());
     assertEquals(Optional.empty(), engine.get(key(5)));

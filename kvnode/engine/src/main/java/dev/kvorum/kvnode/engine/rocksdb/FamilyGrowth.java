@@ -1,0 +1,85 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Lets a large family of large values flush and compact less often. With small memtables and few
+ * sorted runs, each byte of a gigabyte is rewritten six times. Those settings are right for small
+ * values, whose searches in memtables and runs cost more than their bytes.
+ */
+final class FamilyGrowth {
+
+  private static final int LARGE_VALUE_BYTES = 1 << 10;
+
+  /** The size of values is judged anew after so many bytes. */
+  private static final long SAMPLE_BYTES = 16 << 20;
+
+  /** A memtable is at most this part of the family. */
+  private static final int MEMTABLE_DIVISOR = 16;
+
+  /** Each further sorted run makes gets and short scans slower. */
+  private static final int GROWN_RUNS_MAX = 12;
+
+  /** The settings stay until the size has changed by this part, so that they don't flap. */
+  private static final int STEP_DIVISOR = 8;
+
+  private record Settings(long memtableBytes, int runs) {}
+
+  private final SharedDatabase database;
+  private final ColumnFamilyHandle handle;
+  private long sampledChanges;
+  private long sampledBytes;
+  private volatile boolean hasLargeValues;
+  private Settings settings;
+  private long settingsForBytes;
+
+  FamilyGrowth(SharedDatabase database, ColumnFamilyHandle handle) {
+    this.database = database;
+    this.handle = handle;
+    settings = settingsFor(0, database.options());
+  }
+
+  /** Called after each batch, on the thread that applies them. */
+  void written(int changes, long bytes) {
+    sampledChanges += changes;
+    sampledBytes += bytes;
+    if (sampledBytes >= SAMPLE_BYTES) {
+      hasLargeValues = sampledBytes >= sampledChanges * LARGE_VALUE_BYTES;
+      sampledChanges = 0;
+      sampledBytes = 0;
+    }
+  }
+
+  /** Called now and then, by one thread at a time. */
+  void adaptTo(long liveBytes) throws RocksDBException {
+    long bytes = hasLargeValues ? liveBytes : 0;
+    if (Math.abs(bytes - settingsForBytes) <= settingsForBytes / STEP_DIVISOR) {
+      return;
+    }
+    settingsForBytes = bytes;
+    Settings wanted = settingsFor(bytes, database.options());
+    if (!wanted.equals(settings)) {
+      settings = wanted;
+      database
+          .db()
+          .setOptions(
+              handle,
+              MutableColumnFamilyOptions.builder()
+                  .setWriteBufferSize(wanted.memtableBytes())
+                  .setLevel0FileNumCompactionTrigger(wanted.runs())
+                  .build());
+    }
+  }
+
+  /** The runs that wait for a compaction are about the outdated data that a family may have. */
+  private static Settings settingsFor(long bytes, RocksDbOptions options) {
+    long allowed = Math.min(bytes / MEMTABLE_DIVISOR, options.writeBufferBytes() / 3);
+    long memtableBytes = Math.max(options.memtableBytes(), Long.highestOneBit(allowed));
+    long outdatedBytes = bytes * RocksDbTuning.SPACE_AMPLIFICATION_PERCENT / 100;
+    return new Settings(
+        memtableBytes,
+        Math.clamp(1 + outdatedBytes / memtableBytes, RocksDbTuning.RUNS, GROWN_RUNS_MAX));
+  }
+}

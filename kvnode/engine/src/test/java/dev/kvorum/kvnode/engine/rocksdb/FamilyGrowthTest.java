@@ -1,0 +1,54 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
+
+class FamilyGrowthTest {
+
+  private static final long MIB = 1 << 20;
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "128, 4096, 4, 4",
+    "8192, 20, 4, 4",
+    "8192, 100, 4, 12",
+    "8192, 256, 16, 9",
+    "8192, 4096, 32, 12"
+  })
+  void onlyLargeFamiliesOfLargeValuesGetLargerMemtablesAndMoreRuns(
+      int valueBytes, int mebibytes, int memtableMebibytes, int runs) throws RocksDBException {
+    List<ColumnFamilyHandle> handles = new ArrayList<>();
+    var database =
+        SharedDatabase.open(
+            directory, RocksDbOptions.DEFAULT.withMemory(129 * MIB, 106 * MIB), Set.of(), handles);
+    try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
+      var growth = new FamilyGrowth(database, handle);
+      growth.written((int) (16 * MIB / valueBytes), 16 * MIB);
+      growth.adaptTo(mebibytes * MIB);
+      assertEquals(List.of(memtableMebibytes * MIB, runs), settings(database, handle));
+
+      growth.adaptTo(MIB);
+      assertEquals(List.of(4 * MIB, 4), settings(database, handle), "after deletions");
+    } finally {
+      database.release();
+    }
+  }
+
+  private static List<Number> settings(SharedDatabase database, ColumnFamilyHandle handle)
+      throws RocksDBException {
+    var options = database.db().getOptions(handle);
+    return List.of(options.writeBufferSize(), options.level0FileNumCompactionTrigger());
+  }
+}

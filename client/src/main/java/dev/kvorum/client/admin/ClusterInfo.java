@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param conductorHeard false if the node can't reach the coordinator; what only that one knows is
  *     then missing
  * @param operations those that run
+ * @param copies of data that take a while; none before feature level 5
  * @param topology empty from nodes before 0.3.0
  * @param survives empty from nodes before 0.3.0
  * @param comparison empty before feature level 3
@@ -27,6 +28,7 @@ public record ClusterInfo(
     List<Shard> shards,
     List<OperationInfo> operations,
     List<OperationInfo.Waiting> waiting,
+    List<Copy> copies,
     Optional<Permit> permit,
     Optional<ComparisonInfo> comparison) {
 
@@ -43,6 +45,7 @@ public record ClusterInfo(
         json.list("shards", Shard::new),
         json.list("operations", OperationInfo::new),
         json.list("waiting", OperationInfo.Waiting::new),
+        json.optionalList("copies", Copy::new).orElse(List.of()),
         json.optional("permit", Permit::new),
         json.optional("comparison", ComparisonInfo::new));
   }
@@ -53,6 +56,44 @@ public record ClusterInfo(
 
   public Optional<KeyspaceInfo> keyspace(String name) {
     return keyspaces.stream().filter(keyspace -> keyspace.name().equals(name)).findFirst();
+  }
+
+  /** What the copies of some kinds say. */
+  public List<String> copyTexts(String... kinds) {
+    return copies.stream()
+        .filter(copy -> List.of(kinds).contains(copy.kind()))
+        .map(Copy::text)
+        .toList();
+  }
+
+  /**
+   * The progress of a snapshot, or of all that a resharding, a backup or a restore copies in one
+   * keyspace.
+   *
+   * @param bytesLeft an estimate; 0 also if it is unknown
+   * @param text all of it, for people
+   */
+  public record Copy(
+      String kind,
+      String keyspace,
+      List<String> shards,
+      List<String> nodes,
+      long bytesDone,
+      long bytesLeft,
+      Optional<Long> millisLeft,
+      String text) {
+
+    Copy(JsonMembers json) {
+      this(
+          json.text("kind"),
+          json.text("keyspace"),
+          json.texts("shards"),
+          json.texts("nodes"),
+          json.longValue("bytesDone"),
+          json.longValue("bytesLeft"),
+          json.optionalLong("millisLeft"),
+          json.text("text"));
+    }
   }
 
   /**

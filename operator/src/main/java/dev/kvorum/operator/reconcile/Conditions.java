@@ -33,6 +33,7 @@ final class Conditions {
   /** The reason for {@code Degraded} when the cluster's state can't be read. */
   static final String OBSERVATION_FAILED = "LookFailed";
 
+  static final String PROGRESSING = "Progressing";
   private static final String DEGRADED = "Degraded";
 
   private final DesiredState desiredState;
@@ -155,7 +156,7 @@ final class Conditions {
             || stepOutcome.phase() == StepOutcome.Phase.REFUSED
             || stepOutcome.waitsFor(Reason.PAUSED)
             || stepOutcome.waitsFor(Reason.HIBERNATING);
-    return condition("Progressing", !rests, stepOutcome.reason(), stepOutcome.message());
+    return condition(PROGRESSING, !rests, stepOutcome.reason(), stepOutcome.message());
   }
 
   private Condition degraded() {

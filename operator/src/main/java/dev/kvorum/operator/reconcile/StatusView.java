@@ -106,6 +106,13 @@ final class StatusView {
     conditions.add(ComparisonCondition.of(desiredState.name(), observation.cluster(), metadata));
     conditions.addAll(security.all(metadata));
     backups.condition().ifPresent(conditions::add);
+    observation
+        .cluster()
+        .map(
+            cluster ->
+                new CopyConditions(
+                    cluster, stepOutcome.phase() == StepOutcome.Phase.IDLE, metadata))
+        .ifPresent(copies -> conditions.replaceAll(copies::withProgress));
     return new KVClusterStatus(
         resource.getMetadata().getGeneration(),
         conditions,

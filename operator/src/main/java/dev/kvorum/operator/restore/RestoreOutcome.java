@@ -74,12 +74,14 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
       return restored(result);
     }
     boolean mayEndSoon = Duration.between(recordTime(), now).abs().compareTo(JOB_END_MAX) < 0;
-    return mayEndSoon ? loading() : restored();
+    return mayEndSoon ? loading(List.of()) : restored();
   }
 
-  private RestoreState loading() {
+  private RestoreState loading(List<String> copies) {
     return RestoreState.running(
-        "Loading", "Job %s loads the backup".formatted(RestoreJob.name(restore)));
+        "Loading",
+        "Job %s loads the backup".formatted(RestoreJob.name(restore))
+            + copies.stream().map(copy -> "; " + copy).collect(Collectors.joining()));
   }
 
   private Instant recordTime() {
@@ -124,7 +126,8 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
               name + " tries again; its last attempt failed: " + failure.get());
       // The node that answered may not have the end of the record yet.
       case JobState.Complete(_, JsonNode result) when record.isEmpty() -> restored(result);
-      case JobState.Running _, JobState.Complete _ -> loading();
+      case JobState.Running _, JobState.Complete _ ->
+          loading(cluster.info().copyTexts("restore", "restore-check"));
       case JobState.Failed(String cause, Set<Integer> exitCodes) ->
           exitCodes.contains(RestoreJob.REFUSED) ? refused(cause) : failed(cause);
     };

@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
@@ -20,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** Makes and reads cuts, and loads rows, for the clients of this node. */
 public final class BackupCoordinator implements BackupControl {
@@ -36,9 +39,12 @@ public final class BackupCoordinator implements BackupControl {
   private final LeaderlessReader leaderless;
   private final LeaderlessStore leaderlessStore;
   private final Executor threads;
+  private final BackgroundQueues.Pace pace;
+  private final RestoreLoads restoreLoads = new RestoreLoads();
 
   /**
    * @param threads runs each task on a virtual thread of its own
+   * @param pace lets a request rest after its work
    */
   public BackupCoordinator(
       NodeContext node,
@@ -46,7 +52,9 @@ public final class BackupCoordinator implements BackupControl {
       Router router,
       LeaderlessReader leaderless,
       LeaderlessStore leaderlessStore,
-      Executor threads) {
+      Executor threads,
+      BackgroundQueues.Pace pace) {
+    this.pace = pace;
     this.node = node;
     this.calls = calls;
     this.router = router;
@@ -110,12 +118,25 @@ public final class BackupCoordinator implements BackupControl {
 
   @Override
   public CutReply read(long at, CutRequest.ReadPage page) {
-    return calls.send(List.of(new CutRequestSender.Call(at, page)), ROWS_NANOS).getFirst();
+    return paced(calls.send(List.of(new CutRequestSender.Call(at, page)), ROWS_NANOS).getFirst());
   }
 
   @Override
   public CutReply readLeaderless(LeaderlessPage.Request page) {
-    return leaderless.read(page);
+    return paced(leaderless.read(page));
+  }
+
+  private CutReply paced(CutReply reply) {
+    if (reply instanceof CutReply.Page(byte[] encoded)) {
+      pace.rest(encoded.length, 0); // its client limits the bandwidth by default
+    }
+    return reply;
+  }
+
+  /** Of the restores that load rows through this node. */
+  public Stream<CopyProgress> copies() {
+    return node.map().state().stream()
+        .flatMap(state -> restoreLoads.copies(state, node.clock().nanos()).stream());
   }
 
   @Override
@@ -141,7 +162,9 @@ public final class BackupCoordinator implements BackupControl {
       long shard = tiles.at(PartitionKey.hash(row.key())).id();
       byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(row);
     }
-    long deadline = node.clock().nanos() + ROWS_NANOS;
+    long bytes = rows.stream().mapToLong(BackupRow::bytes).sum();
+    long begun = node.clock().nanos();
+    long deadline = begun + ROWS_NANOS;
     List<CompletableFuture<Outcome.OfWrite>> loads = new ArrayList<>();
     byShard.forEach(
         (shard, own) ->
@@ -152,8 +175,14 @@ public final class BackupCoordinator implements BackupControl {
                             ? leaderlessStore.load(shard, own, deadline)
                             : router.load(shard, own, deadline),
                     threads)));
-    return loads.stream().map(CompletableFuture::join).toList().stream()
-        .filter(outcome -> !(outcome instanceof Outcome.Replaced))
-        .findFirst();
+    Optional<Outcome.OfWrite> failure =
+        loads.stream().map(CompletableFuture::join).toList().stream()
+            .filter(outcome -> !(outcome instanceof Outcome.Replaced))
+            .findFirst();
+    if (failure.isEmpty() && !rows.isEmpty()) {
+      restoreLoads.loaded(keyspace, tiles.at(0).id(), rows.size(), bytes, node.clock().nanos());
+    }
+    pace.rest(bytes, node.clock().nanos() - begun);
+    return failure;
   }
 }

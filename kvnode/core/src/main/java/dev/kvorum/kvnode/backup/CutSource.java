@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
+import java.util.Optional;
+
 /** A cut with its rows: of a running cluster, or of the disk of a stopped node. */
 public interface CutSource extends AutoCloseable {
 
@@ -8,8 +10,13 @@ public interface CutSource extends AutoCloseable {
   /** Whether all keyspaces were asked for, and not named ones. */
   boolean isOfAllKeyspaces();
 
-  /** Reads the pages of a shard one after the other, from 0 on. */
+  /** Reads the pages of a shard one after the other, from 0 on; several shards at a time. */
   RowPage page(CutShard shard, int number, int bytesMax);
+
+  /** How far the rows of a keyspace are read, in words; empty if that is unknown. */
+  default Optional<String> progress(String keyspace) {
+    return Optional.empty();
+  }
 
   @Override
   void close();

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.time.Duration;
@@ -9,7 +10,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The views that this node keeps for cuts: of each shard one for a backup, one for an increment and
@@ -93,6 +96,26 @@ public final class PinnedViews {
 
   void release(long cut) {
     closeIf(kept -> kept.hold().cut() == cut);
+  }
+
+  /**
+   * How far the views of backups are read.
+   *
+   * @param shardBytes about the size of a shard's rows
+   */
+  public Stream<CopyProgress> copies(LongUnaryOperator shardBytes) {
+    List<Kept> all;
+    synchronized (this) {
+      all = List.copyOf(views);
+    }
+    return all.stream()
+        .filter(kept -> kept.hold().purpose() == Purpose.BACKUP)
+        .map(
+            kept ->
+                new CopyProgress(
+                    CopyProgress.Kind.BACKUP,
+                    kept.hold().shard(),
+                    kept.pages().progress(shardBytes.applyAsLong(kept.hold().shard()))));
   }
 
   /** Closes the views whose lease has ended. */

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
@@ -17,7 +19,8 @@ import java.util.Optional;
 public final class ShardViewPager implements AutoCloseable {
 
   /** The begin of a page. */
-  private record Position(int page, List<WatchPosition> after, byte[] key, RowChecksum sumBefore) {}
+  private record Position(
+      int page, List<WatchPosition> after, byte[] key, RowChecksum sumBefore, long bytesBefore) {}
 
   private final ShardView view;
   private final ShardView.Selection selection;
@@ -26,6 +29,8 @@ public final class ShardViewPager implements AutoCloseable {
   private List<Position> readable = List.of();
 
   private boolean isClosed;
+  private volatile long readBytes;
+  private volatile boolean hasReadAll;
 
   public ShardViewPager(ShardView view, ShardView.Selection selection) {
     this.view = view;
@@ -56,7 +61,7 @@ public final class ShardViewPager implements AutoCloseable {
       return Optional.empty();
     }
     return page == 0
-        ? Optional.of(new Position(0, after, new byte[0], RowChecksum.ZERO))
+        ? Optional.of(new Position(0, after, new byte[0], RowChecksum.ZERO, 0))
         : readable.stream()
             .filter(each -> each.page() == page && each.after().equals(after))
             .findFirst();
@@ -65,6 +70,11 @@ public final class ShardViewPager implements AutoCloseable {
   /** Empty before the commits are set, and after the view was closed. */
   synchronized Optional<ShardScan> scan(ScanRequest request) {
     return isClosed || !view.isReadable() ? Optional.empty() : Optional.of(view.scan(request));
+  }
+
+  /** Doesn't wait for a page that is being read. */
+  ByteProgress progress(long expectedBytes) {
+    return new ByteProgress(readBytes, hasReadAll ? 0 : expectedBytes);
   }
 
   Map<AttemptId, Tickets> decisionsOf(List<AttemptId> attempts) {
@@ -86,13 +96,16 @@ public final class ShardViewPager implements AutoCloseable {
 
   private RowPage page(Position position, ShardView.Rows found) {
     RowChecksum sum = position.sumBefore().plus(RowChecksum.of(found.rows()));
+    readBytes = position.bytesBefore() + found.rows().stream().mapToLong(BackupRow::bytes).sum();
+    hasReadAll = found.next().isEmpty();
     readable =
         found
             .next()
             .map(
                 key ->
                     List.of(
-                        position, new Position(position.page() + 1, position.after(), key, sum)))
+                        position,
+                        new Position(position.page() + 1, position.after(), key, sum, readBytes)))
             .orElseGet(() -> List.of(position));
     return new RowPage(found.rows(), sum, found.next().isPresent());
   }

@@ -20,6 +20,7 @@ import java.util.Map;
  * @param roundTrips to other nodes; nodes of feature level 1 don't know it
  * @param warmingUp whether its JVM still compiles much; nodes of feature level 1 don't know it
  * @param capacity nodes below feature level 3 don't know it
+ * @param copies nodes below feature level 5 don't know it
  */
 public record NodeReport(
     boolean stopping,
@@ -28,7 +29,8 @@ public record NodeReport(
     Traffic traffic,
     @OmittedIfDefault List<RoundTrip> roundTrips,
     @OmittedIfDefault boolean warmingUp,
-    @OmittedIfDefault NodeCapacity capacity) {
+    @OmittedIfDefault NodeCapacity capacity,
+    @OmittedIfDefault List<CopyReport> copies) {
 
   public record RoundTrip(long node, long micros) {}
 
@@ -111,5 +113,6 @@ public record NodeReport(
     led = List.copyOf(led);
     here = Map.copyOf(here);
     roundTrips = List.copyOf(roundTrips);
+    copies = List.copyOf(copies);
   }
 }

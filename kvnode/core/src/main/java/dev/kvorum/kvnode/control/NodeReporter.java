@@ -62,6 +62,11 @@ public final class NodeReporter {
       return NodeCapacity.UNKNOWN;
     }
 
+    /** None while some node may not understand them. */
+    default List<CopyReport> copies() {
+      return List.of();
+    }
+
     /** Whether all nodes understand reports that say which replicas were written. */
     default boolean reportsWrites() {
       return false;
@@ -107,7 +112,8 @@ public final class NodeReporter {
         meter.traffic(backNanos),
         isDetailed ? roundTrips() : List.of(),
         isDetailed && meter.isWarmingUp(),
-        meter.capacity());
+        meter.capacity(),
+        meter.copies());
   }
 
   /** To the other nodes, as far as they are measured. */

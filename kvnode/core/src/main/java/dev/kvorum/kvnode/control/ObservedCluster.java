@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * @param receipts of running operations, as counted so far
  * @param leaderEligibility nodes of feature level 1 don't know it
  * @param behind the replicas that await a snapshot or are sick; from feature level 4 on
+ * @param copies that run on all nodes; from feature level 5 on
  */
 public record ObservedCluster(
     List<BlockedOperation> waiting,
@@ -34,7 +35,8 @@ public record ObservedCluster(
     Map<Long, ShardSummary> shards,
     Map<Long, OperationImpact> receipts,
     @OmittedIfDefault List<LeaderEligibility> leaderEligibility,
-    @OmittedIfDefault List<Long> behind) {
+    @OmittedIfDefault List<Long> behind,
+    @OmittedIfDefault List<CopyReport> copies) {
 
   /**
    * @param leader the node that it is on
@@ -71,6 +73,7 @@ public record ObservedCluster(
     receipts = Map.copyOf(receipts);
     leaderEligibility = List.copyOf(leaderEligibility);
     behind = List.copyOf(behind);
+    copies = List.copyOf(copies);
   }
 
   /** Whether a replica could take the place of another one in a majority now. */
@@ -88,7 +91,8 @@ public record ObservedCluster(
       ClusterObservation seen,
       List<BlockedOperation> waiting,
       List<LeaderEligibility> leaderEligibility,
-      List<Long> behind) {
+      List<Long> behind,
+      List<CopyReport> copies) {
     return new ObservedCluster(
         waiting,
         seen.nodes(),
@@ -96,7 +100,8 @@ public record ObservedCluster(
             .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue()))),
         seen.receipts(),
         leaderEligibility,
-        behind);
+        behind,
+        copies);
   }
 
   private static ShardSummary summary(ShardSeen shard) {

@@ -122,7 +122,10 @@ final class OperationCoordinator {
                 seen,
                 balancerPlan.waiting(),
                 eligibility,
-                map.allows(FeatureLevel.HEALTH) ? seen.behind(state) : List.of())));
+                map.allows(FeatureLevel.HEALTH) ? seen.behind(state) : List.of(),
+                clusterPoller.reports().values().stream()
+                    .flatMap(report -> report.copies().stream())
+                    .toList())));
     clusterPoller.setFastPolling(
         balancerPlan.next().isPresent() || !seen.transferring().isEmpty() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));

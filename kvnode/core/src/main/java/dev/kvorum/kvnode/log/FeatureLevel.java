@@ -119,7 +119,7 @@ public final class FeatureLevel {
 
   /**
    * Snapshots that begin with an estimated size and outlast their sender's leadership, and replicas
-   * that tell the others how far they have caught up.
+   * that tell the others how far they have caught up. Nodes report the progress of their copies.
    */
   public static final int SNAPSHOT_STREAMS = 5;
 

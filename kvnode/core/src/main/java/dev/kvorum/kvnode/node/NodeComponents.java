@@ -132,7 +132,7 @@ public final class NodeComponents {
   private final ControlLoop control;
   private final NameRegistration naming;
   private final PinnedViews pinnedViews;
-  private final BackupControl backups;
+  private final BackupCoordinator backups;
   private final ComparisonView comparisonView;
   private final ComparisonCoordinator comparisons;
   private final LogBudget logBudget;
@@ -166,7 +166,7 @@ public final class NodeComponents {
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
     pressure = new NodePressure(platform.heap(), log::hasRoom, map, platform.clock());
     versions = new VersionClock(platform.disk(), platform.clock());
-    meter = new NodeMeter(platform, log, map);
+    meter = new NodeMeter(self.node(), platform, log, map);
     reporter =
         new NodeReporter(
             local, this::dependentReplicas, () -> draining, this::hasTtls, versions::millis, meter);
@@ -265,7 +265,9 @@ public final class NodeComponents {
             router,
             new LeaderlessReader(context, leaderless, platform.heap()),
             leaderless,
-            platform.requestThreads());
+            platform.requestThreads(),
+            platform.requestPace());
+    meter.watch(new NodeCopies(local, pinnedViews, backups));
     var sender = new ComparisonSender(context, deadlines, compared);
     comparisons =
         new ComparisonCoordinator(

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.control.CopyMeter;
+import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -11,7 +13,9 @@ import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RetryStats;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -27,14 +31,21 @@ final class NodeMeter implements NodeReporter.Meter {
   private final RetryStats retryStats = new RetryStats();
   private final LongAdder movedBytes = new LongAdder();
   private final RoundTrips roundTrips = new RoundTrips();
+  private final CopyMeter copyMeter;
+  private volatile Optional<NodeCopies> copies = Optional.empty();
 
-  NodeMeter(NodePlatform platform, NodeWal log, ClusterMap map) {
+  NodeMeter(long node, NodePlatform platform, NodeWal log, ClusterMap map) {
+    copyMeter = new CopyMeter(node);
     this.platform = platform;
     this.log = log;
     this.map = map;
     heap = platform.heap();
     clock = platform.clock();
     warmup = new JitWarmup(platform::compileNanos, clock.nanos());
+  }
+
+  void watch(NodeCopies running) {
+    copies = Optional.of(running);
   }
 
   RetryStats retryStats() {
@@ -75,6 +86,13 @@ final class NodeMeter implements NodeReporter.Meter {
       case OPEN -> true;
       case COMPLETED -> false;
     };
+  }
+
+  @Override
+  public List<CopyReport> copies() {
+    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
+        ? copyMeter.report(copies.map(NodeCopies::all).orElse(List.of()), clock.nanos())
+        : List.of();
   }
 
   @Override

@@ -34,6 +34,11 @@ public interface NodePlatform {
   /** Runs tasks that take longer than a heartbeat. */
   BackgroundQueues background();
 
+  /** Lets the requests of backups and restores rest, on their own threads. */
+  default BackgroundQueues.Pace requestPace() {
+    return (_, _) -> {};
+  }
+
   /** Runs the replicas. */
   ReplicaScheduler scheduler();
 

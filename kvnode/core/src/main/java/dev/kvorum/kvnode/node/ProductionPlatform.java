@@ -118,6 +118,11 @@ final class ProductionPlatform implements NodePlatform {
   }
 
   @Override
+  public BackgroundQueues.Pace requestPace() {
+    return background.queues()::rest;
+  }
+
+  @Override
   public BackgroundQueues background() {
     return background.queues();
   }

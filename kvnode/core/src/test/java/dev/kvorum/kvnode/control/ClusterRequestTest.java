@@ -34,6 +34,7 @@ class ClusterRequestTest {
           Map.of(1L, new ShardSummary(-1, Map.of(5L, new ReplicaSummary(true, 9, true, 0)))),
           Map.of(3L, new OperationImpact(5, 1, 2, 3, 4)),
           List.of(),
+          List.of(),
           List.of());
 
   private final NodeReporter nodeReporter =

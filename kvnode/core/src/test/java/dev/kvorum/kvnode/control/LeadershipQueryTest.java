@@ -44,6 +44,13 @@ class LeadershipQueryTest {
 
   private static NodeReport report(boolean stopping, List<ShardReport> led) {
     return new NodeReport(
-        stopping, led, Map.of(), NodeReport.Traffic.NONE, List.of(), false, NodeCapacity.UNKNOWN);
+        stopping,
+        led,
+        Map.of(),
+        NodeReport.Traffic.NONE,
+        List.of(),
+        false,
+        NodeCapacity.UNKNOWN,
+        List.of());
   }
 }

@@ -111,7 +111,8 @@ class OperationCoordinatorTest {
               NodeReport.Traffic.NONE,
               List.of(),
               false,
-              NodeCapacity.UNKNOWN);
+              NodeCapacity.UNKNOWN,
+              List.of());
       handler.answered(new PeerResponse.Replied(MetaJson.encode(report)));
       return () -> {};
     }

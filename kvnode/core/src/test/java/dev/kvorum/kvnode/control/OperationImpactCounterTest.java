@@ -90,6 +90,7 @@ class OperationImpactCounterTest {
         new Traffic(requests, failed, failed, pauseMillis, bytes),
         List.of(),
         false,
-        NodeCapacity.UNKNOWN);
+        NodeCapacity.UNKNOWN,
+        List.of());
   }
 }

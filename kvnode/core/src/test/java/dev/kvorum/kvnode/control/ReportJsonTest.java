@@ -47,7 +47,8 @@ class ReportJsonTest {
           new Traffic(16, 17, 18, 19, 20),
           List.of(),
           false,
-          NodeCapacity.UNKNOWN);
+          NodeCapacity.UNKNOWN,
+          List.of());
 
   private static final ObservedCluster VIEW =
       new ObservedCluster(
@@ -63,6 +64,7 @@ class ReportJsonTest {
                       11L,
                       new ReplicaSummary(false, 12, true, 0)))),
           Map.of(13L, new OperationImpact(14, 15, 16, 17, 18)),
+          List.of(),
           List.of(),
           List.of());
 

@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.chaos.history.Recorder;
+import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -34,6 +35,7 @@ import dev.kvorum.kvnode.sim.clients.WriterClient;
 import dev.kvorum.kvnode.sim.clients.ZoneClient;
 import dev.kvorum.kvnode.sim.faults.DamageDrill;
 import dev.kvorum.kvnode.sim.faults.Nemesis;
+import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
 import dev.kvorum.kvnode.sim.faults.ZoneDrill;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
@@ -225,6 +227,8 @@ public final class Simulation {
       }
       if (has(Feature.COMPARISONS) && nemesis.hasLostNoNode()) {
         new DamageDrill(context, nodes, network, random("damage drill")).run();
+      } else if (has(Feature.LARGE_DATA) && nemesis.hasLostNoNode()) {
+        new RebuildDrill(context, nodes, nemesis, random("rebuild drill")).run();
       }
       context.totals().ran(context.now(), context.events().announced());
       return new Result(context.totals(), context.trace().digest());
@@ -259,11 +263,16 @@ public final class Simulation {
     rangeClient.ifPresent(RangeClient::stop);
     context.heldRequests().awaitEnd();
     var convergenceChecker = new ConvergenceChecker(context, nodes);
-    long deadline = context.now() + HEALING_NANOS_MAX;
+    long deadline = context.now() + (has(Feature.LARGE_DATA) ? 4 : 1) * HEALING_NANOS_MAX;
     Optional<String> missing = missing(convergenceChecker);
     while (missing.isPresent()) {
       SimFailure.check(
-          context.now() < deadline, "a healed cluster becomes whole again: " + missing.get());
+          context.now() < deadline,
+          "a healed cluster becomes whole again: " + missing.get(),
+          nodes.stream()
+              .flatMap(node -> node.clusterView().stream())
+              .map(ObservedCluster::waiting)
+              .toList());
       context.events().runUntil(context.now() + 200 * MILLI);
       missing = missing(convergenceChecker);
     }

@@ -51,6 +51,7 @@ class BackupsOverHttpTest {
                 Map.of(1L, led, 2L, led, 3L, led),
                 Map.of(),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 

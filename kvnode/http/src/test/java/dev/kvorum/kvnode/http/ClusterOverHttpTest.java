@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
@@ -18,6 +20,7 @@ import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,6 +61,7 @@ class ClusterOverHttpTest {
                 Map.of(1L, new ShardSummary(7, Map.of(5L, new ReplicaSummary(true, 9, true, 0)))),
                 Map.of(1L, new OperationImpact(FakeCluster.NOW_MILLIS, 10, 0, 4, 2048)),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 
@@ -69,6 +73,30 @@ class ClusterOverHttpTest {
     servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}");
     HttpGoldenFiles.check("cluster.json", answered(200, servers.admin("GET /admin/cluster")));
     assertEquals(404, servers.client("GET /admin/cluster").status(), "clients don't see it");
+  }
+
+  @Test
+  void aCopyHasItsFiguresAndAText() throws IOException {
+    var copy =
+        new CopyProgress(CopyProgress.Kind.INSTALLATION, 1, new ByteProgress(1 << 20, 3 << 20));
+    cluster.observed =
+        Optional.of(
+            new ObservedCluster(
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(new CopyReport(FakeCluster.FIRST, copy, 1500))));
+    String body = answered(200, servers.admin("GET /admin/cluster"));
+    assertTrue(
+        body.contains(
+            """
+            "copies":[{"kind":"installation","keyspace":"default","shards":["1"],"nodes":["7"],\
+            "bytesDone":1048576,"bytesLeft":2097152,"millisLeft":1500,"text":"node 0 installs a \
+            snapshot of shard 1 (step 2 of 2): 1.0 MiB done, 2.0 MiB to go, about 2 s left"}]"""),
+        body);
   }
 
   @Test

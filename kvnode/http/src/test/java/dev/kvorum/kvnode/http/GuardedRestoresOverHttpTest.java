@@ -162,6 +162,7 @@ class GuardedRestoresOverHttpTest {
                 Map.of(1L, shard, 2L, shard, 3L, shard),
                 Map.of(),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 

@@ -111,7 +111,9 @@ class KeyspaceRoomTest {
     Map<Long, NodeSeen> seen = new HashMap<>();
     nodes().forEach(node -> seen.put(node, new NodeSeen(true, 0, capacity.apply(node))));
     servers.cluster.observed =
-        Optional.of(new ObservedCluster(List.of(), seen, Map.of(), Map.of(), List.of(), List.of()));
+        Optional.of(
+            new ObservedCluster(
+                List.of(), seen, Map.of(), Map.of(), List.of(), List.of(), List.of()));
   }
 
   private void drop(String name) throws IOException {

@@ -191,7 +191,8 @@ final class Leader implements Role {
   /** No snapshot for the peer is under way any more: if it still needs one, probes it again. */
   void snapshotEnded(long replicaId) {
     FollowerProgress peer = peers().get(replicaId);
-    if (peer != null && peer.awaitsSnapshot()) {
+    // A peer that restores the snapshot of a former leader is behind the log, and awaits nothing.
+    if (peer != null && (peer.awaitsSnapshot() || peer.next() <= replicaState.log.base().index())) {
       restart(replicaId);
     }
   }

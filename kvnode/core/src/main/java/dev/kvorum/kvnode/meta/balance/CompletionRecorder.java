@@ -119,6 +119,7 @@ final class CompletionRecorder {
     boolean isReplaced =
         balancerContext
             .successors(node)
+            .filter(other -> other.address().equals(node.address())) // else both may be alive
             .anyMatch(other -> balancerContext.seenOf(other.id()).reachable());
     return Math.min(
         balancerContext.limits().deadAfterMillis(),

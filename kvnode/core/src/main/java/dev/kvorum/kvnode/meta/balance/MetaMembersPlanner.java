@@ -167,11 +167,14 @@ final class MetaMembersPlanner {
         .thenComparing(Placement::replica);
   }
 
-  /** A dead node counts while its vote does: it may come back. */
+  /** A dead node counts while its vote does: it may come back, unless another has its place. */
   private List<Long> nodesThatStay() {
     return balancerContext.nodes().stream()
         .filter(node -> stays(node.id()))
-        .filter(node -> !node.state().isDead() || meta.votingNodes().contains(node.id()))
+        .filter(
+            node ->
+                !node.state().isDead()
+                    || meta.votingNodes().contains(node.id()) && !balancerContext.isReplaced(node))
         .map(NodeInfo::id)
         .toList();
   }

@@ -101,15 +101,20 @@ final class MoveProgress {
   private static Optional<BalancerStep> removeOld(
       BalancerContext cluster, Move move, ShardDescriptor shard, Placement old) {
     boolean isSound = cluster.isCaughtUp(shard, old) && !shard.isSuspect(old.node());
-    Optional<Long> silent = cluster.silentVoter(shard).map(Placement::node).filter(_ -> isSound);
-    if (silent.isEmpty() || silent.get() == old.node()) {
+    Optional<Placement> silent = cluster.silentVoter(shard).filter(_ -> isSound);
+    if (silent.isEmpty() || silent.get().equals(old)) {
       return cluster.removeReplica(shard, old, move.course().because());
     }
     String kept = "%s keeps its replica".formatted(cluster.label(old.node()));
-    if (cluster.isDead(silent.get())) {
-      return abort(cluster, move, "%s is dead, so %s".formatted(cluster.label(silent.get()), kept));
+    String other = cluster.label(silent.get().node());
+    if (cluster.isDead(silent.get().node())) {
+      return abort(cluster, move, "%s is dead, so %s".formatted(other, kept));
     }
-    cluster.addBlocked("%s while %s is silent".formatted(kept, cluster.label(silent.get())), shard);
+    // A running move would keep the shard from its repair.
+    if (cluster.state().isLeaderless(shard) && DamagePlanner.wantsRepair(cluster, silent.get())) {
+      return abort(cluster, move, "the replica on %s is damaged, so %s".formatted(other, kept));
+    }
+    cluster.addBlocked("%s while %s is silent".formatted(kept, other), shard);
     return Optional.empty();
   }
 
@@ -146,6 +151,9 @@ final class MoveProgress {
     boolean votes = move.votesIn(shard);
     if (balancerContext.isDead(move.to())) {
       return Optional.of(balancerContext.label(move.to()) + " is dead");
+    }
+    if (move.inPlace() && shard.place(move.replaces()).isEmpty()) {
+      return Optional.of("the replica was removed"); // by a step that was planned before the move
     }
     if (!votes && balancerContext.isDraining(move.to())) {
       return Optional.of(balancerContext.label(move.to()) + " is to be emptied");

@@ -10,14 +10,18 @@ import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finishes splits and merges on a node in the background: copies keys that were taken over, removes
@@ -36,6 +40,9 @@ final class KeyTransferWork {
    */
   private static final int REPLICAS_MAX = 2;
 
+  /** After so many slices a replica makes way for one that waits. */
+  private static final int SLICES_IN_A_ROW = 64;
+
   private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final LocalLineage lineage;
@@ -43,11 +50,15 @@ final class KeyTransferWork {
   private final LongAdder copiedBytes;
   private final DiskSpaceMonitor space;
   private final Clock clock;
-  private final Deque<LocalReplica> due = new ArrayDeque<>();
+  private final List<LocalReplica> due = new ArrayList<>();
 
   /** The replicas whose slice is read or applied. */
   private final Set<RaftReplica> underWay = ConcurrentHashMap.newKeySet();
 
+  /** When each replica that is due has last begun. */
+  private final Map<Long, Long> begunNanos = new HashMap<>();
+
+  private volatile boolean hasWaiting;
   private long nextCheckNanos;
 
   /**
@@ -76,11 +87,14 @@ final class KeyTransferWork {
       ended = findDueReplicas();
     }
     while (underWay.size() < REPLICAS_MAX && !due.isEmpty()) {
-      LocalReplica next = due.remove();
+      LocalReplica next = due.removeFirst();
       if (underWay.add(next.raftReplica().orElseThrow())) {
-        begin(next, 0);
+        begunNanos.put(next.replica(), now);
+        begin(next, new Run(0, 0));
       }
     }
+    hasWaiting =
+        due.stream().anyMatch(each -> !underWay.contains(each.raftReplica().orElseThrow()));
     return ended;
   }
 
@@ -98,6 +112,11 @@ final class KeyTransferWork {
         }
       }
     }
+    begunNanos
+        .keySet()
+        .retainAll(due.stream().map(LocalReplica::replica).collect(Collectors.toSet()));
+    due.sort(
+        Comparator.comparingLong(each -> begunNanos.getOrDefault(each.replica(), Long.MIN_VALUE)));
     return ended;
   }
 
@@ -123,20 +142,22 @@ final class KeyTransferWork {
   }
 
   /**
-   * Has the next slice read, or ends the replica's work for now.
+   * The slices that a replica has done in a row.
    *
-   * @param applyNanos how long the last slice took in the replica's turn
+   * @param applyNanos how long the last one took on the replica thread
    */
-  private void begin(LocalReplica localReplica, long applyNanos) {
+  private record Run(int slices, long applyNanos) {}
+
+  /** Has the next slice read, or ends the replica's work for now. */
+  private void begin(LocalReplica localReplica, Run run) {
     TransferringEngine engine = localReplica.engine();
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
     if (replica.isEngineFree() && engine.isUnfinished()) {
-      inBackground(
-          localReplica, applyNanos, () -> engine.next(SLICE_BYTES), slice -> copy(engine, slice));
+      inBackground(localReplica, run, () -> engine.next(SLICE_BYTES), slice -> copy(engine, slice));
     } else if (replica.isEngineFree() && mayBeSwept(localReplica)) {
       inBackground(
           localReplica,
-          applyNanos,
+          run,
           () -> engine.sweeper().next(() -> foreign(localReplica), SLICE_BYTES),
           slice -> sweep(localReplica, slice));
     } else {
@@ -179,16 +200,18 @@ final class KeyTransferWork {
    * @param apply returns whether it has applied the slice
    */
   private void inBackground(
-      LocalReplica localReplica, long applyNanos, Search search, Predicate<TransferSlice> apply) {
+      LocalReplica localReplica, Run run, Search search, Predicate<TransferSlice> apply) {
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
     background.transfer(
         () -> {
           long begun = clock.nanos();
           find(search, replica)
               .ifPresentOrElse(
-                  found -> replica.execute(() -> apply(localReplica, () -> apply.test(found))),
+                  found ->
+                      replica.execute(
+                          () -> apply(localReplica, run.slices() + 1, () -> apply.test(found))),
                   () -> underWay.remove(replica));
-          background.rest(SLICE_BYTES, applyNanos + clock.nanos() - begun);
+          background.rest(SLICE_BYTES, run.applyNanos() + clock.nanos() - begun);
         });
   }
 
@@ -205,11 +228,14 @@ final class KeyTransferWork {
   }
 
   /** In a turn of the replica. One that can't go on now makes way for others. */
-  private void apply(LocalReplica localReplica, BooleanSupplier apply) {
+  private void apply(LocalReplica localReplica, int slices, BooleanSupplier apply) {
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
     long begun = clock.nanos();
-    if (replica.isEngineFree() && localReplica.engine().hasRoom() && apply.getAsBoolean()) {
-      begin(localReplica, clock.nanos() - begun);
+    if (replica.isEngineFree()
+        && localReplica.engine().hasRoom()
+        && apply.getAsBoolean()
+        && (slices < SLICES_IN_A_ROW || !hasWaiting)) {
+      begin(localReplica, new Run(slices, clock.nanos() - begun));
     } else {
       underWay.remove(replica);
     }

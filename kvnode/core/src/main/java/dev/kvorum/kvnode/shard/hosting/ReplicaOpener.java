@@ -192,7 +192,7 @@ public final class ReplicaOpener {
         engine.restore(Collections.emptyIterator(), 0); // there may be no room for both states
       }
       var files = new SnapshotFiles(context.disk(), log.replica());
-      files.restore(file, engine, context.background()::throwIfStopping, _ -> {});
+      files.restore(file, engine, context.background()::throwIfStopping, (_, _) -> {});
     }
     if (engine.appliedIndex() < begins) {
       throw new EngineException(

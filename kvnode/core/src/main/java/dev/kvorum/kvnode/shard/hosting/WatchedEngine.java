@@ -66,6 +66,11 @@ final class WatchedEngine extends DelegatingEngine {
   }
 
   @Override
+  public long pairBytes() {
+    return measuring(super::pairBytes);
+  }
+
+  @Override
   public void close() {
     isClosed = true;
     try {

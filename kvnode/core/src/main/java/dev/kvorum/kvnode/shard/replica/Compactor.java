@@ -107,8 +107,8 @@ final class Compactor {
     long keptMax = context.limits().logBytesHard() / 2;
     if (retained < keptMax) {
       catchUpBytes = 0;
-    } else if (pinned < core.applied()) {
-      catchUpBytes = Math.max(catchUpBytes, machine.engine().sizeBytes());
+    } else if (pinned < core.applied() && catchUpBytes == 0) {
+      catchUpBytes = machine.engine().sizeBytes();
     }
     if (!isLong && !wanted || !mayBegin()) {
       return;

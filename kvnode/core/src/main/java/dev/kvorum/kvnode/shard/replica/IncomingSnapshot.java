@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
@@ -48,6 +49,7 @@ final class IncomingSnapshot {
   private final SnapshotRoom room;
   private final InboundEntries.Part inbound;
   private Optional<SnapshotReceiver> receiving = Optional.empty();
+  private volatile Optional<CopyProgress> progress = Optional.empty();
   private long begunAt;
   private long heardAt;
 
@@ -93,6 +95,15 @@ final class IncomingSnapshot {
     return installing.isPresent();
   }
 
+  /** Any thread. */
+  Optional<CopyProgress> progress() {
+    return progress;
+  }
+
+  private void report(CopyProgress.Kind kind, ByteProgress bytes) {
+    progress = Optional.of(new CopyProgress(kind, options.shard(), bytes));
+  }
+
   /** The snapshot that a sender is sending now, or that has arrived. An offer doesn't count. */
   Optional<SnapshotMark> arriving() {
     return receiving
@@ -104,8 +115,11 @@ final class IncomingSnapshot {
 
   /** Whether a chunk is of the snapshot that is being received or installed. */
   boolean isReceiving(SnapshotChunk chunk) {
-    return receiving.filter(receiver -> receiver.isOf(chunk)).isPresent()
-        || installing.filter(done -> done.receiver().isOf(chunk)).isPresent();
+    return chunk.route().to() == options.replica() // two peers may get snapshots with one id
+        && receiving
+            .or(() -> installing.map(Installing::receiver))
+            .filter(receiver -> receiver.isOf(chunk))
+            .isPresent();
   }
 
   /**
@@ -153,29 +167,35 @@ final class IncomingSnapshot {
   void restore(String name, Engine engine, Runnable restored) {
     boolean emptiesFirst = room.needsEmptyEngine() || retry.isPresent();
     retry = Optional.empty();
-    context
-        .background()
-        .copy(
-            () -> {
-              try {
-                if (emptiesFirst) {
-                  engine.restore(Collections.emptyIterator(), 0);
-                }
-                files.restore(
-                    name, engine, context.background()::throwIfStopping, context.pacedWork()::rest);
-                onReplicaThread.accept(restored);
-              } catch (EngineException e) {
-                if (e.isDamage()) {
-                  context.damage().stopped(options.replica(), e);
-                  return;
-                }
-                if (e.reason() != EngineException.Reason.CLOSED) { // a store that is opened again
-                  e.throwUnlessDiskFull();
-                }
-                warn("a snapshot can't be restored yet: " + e.getMessage());
-                onReplicaThread.accept(() -> retryLater(() -> restore(name, engine, restored)));
-              }
-            });
+    context.copy(
+        options.shard(),
+        () -> {
+          try {
+            if (emptiesFirst) {
+              engine.restore(Collections.emptyIterator(), 0);
+            }
+            PacedWork work = context.pacedWork();
+            files.restore(
+                name,
+                engine,
+                context.background()::throwIfStopping,
+                (done, stepBytes) -> {
+                  report(CopyProgress.Kind.INSTALLATION, done);
+                  work.rest(stepBytes);
+                });
+            onReplicaThread.accept(restored);
+          } catch (EngineException e) {
+            if (e.isDamage()) {
+              context.damage().stopped(options.replica(), e);
+              return;
+            }
+            if (e.reason() != EngineException.Reason.CLOSED) { // a store that is opened again
+              e.throwUnlessDiskFull();
+            }
+            warn("a snapshot can't be restored yet: " + e.getMessage());
+            onReplicaThread.accept(() -> retryLater(() -> restore(name, engine, restored)));
+          }
+        });
   }
 
   private void retryLater(Runnable restore) {
@@ -203,6 +223,7 @@ final class IncomingSnapshot {
   void ended() {
     installing.ifPresent(done -> files.release(done.receiver().position()));
     installing = Optional.empty();
+    progress = Optional.empty();
     room.end();
   }
 
@@ -230,6 +251,7 @@ final class IncomingSnapshot {
     if (!receiver.accept(chunk)) {
       reply(chunk, core, receiver.next());
     } else if (receiver.received() < chunk.total()) {
+      report(CopyProgress.Kind.SNAPSHOT, new ByteProgress(receiver.received(), chunk.total()));
       write(receiver, chunk, core);
     } else {
       install(receiver, chunk, receivedListener);
@@ -278,13 +300,15 @@ final class IncomingSnapshot {
       SnapshotReceiver received, SnapshotChunk last, ReceivedListener receivedListener) {
     receiving = Optional.empty();
     installing = Optional.of(new Installing(received, last.term(), last.route().from()));
-    BackgroundQueues background = context.background();
+    report(CopyProgress.Kind.INSTALLATION, new ByteProgress(0, last.total()));
     // First in the queue of the other chunks, whose writes it must follow.
-    background.transfer(
-        () -> {
-          received.file().write(last.bytes(), last.offset());
-          background.copy(() -> check(received.file(), last, receivedListener));
-        });
+    context
+        .background()
+        .transfer(
+            () -> {
+              received.file().write(last.bytes(), last.offset());
+              context.copy(options.shard(), () -> check(received.file(), last, receivedListener));
+            });
   }
 
   /** In the background. */
@@ -307,6 +331,7 @@ final class IncomingSnapshot {
   /** Its file closes after the writes that wait, and is deleted then. */
   private void drop(SnapshotReceiver receiver) {
     receiving = Optional.empty();
+    progress = Optional.empty();
     room.end();
     receiver.file().cancel();
     context

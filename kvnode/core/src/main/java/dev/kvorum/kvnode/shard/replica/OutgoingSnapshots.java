@@ -41,9 +41,9 @@ final class OutgoingSnapshots {
   private final Map<Long, SnapshotOffer> offers = new HashMap<>();
 
   /** The engine's live bytes when the last snapshot was begun. */
-  private long lastLiveBytes = 1;
+  private long lastPairBytes = 1;
 
-  private double snapshotBytesPerLiveByte = 1;
+  private double snapshotBytesPerPairByte = 1;
 
   OutgoingSnapshots(
       ReplicaOptions options, ReplicaContext context, Consumer<Runnable> onReplicaThread) {
@@ -57,9 +57,11 @@ final class OutgoingSnapshots {
     if (transfers.isEmpty() && retention.isEmpty()) {
       return Long.MAX_VALUE;
     }
+    RaftStatus status = core.status();
     return transfers.values().stream()
         .mapToLong(SnapshotTransfer::index)
-        .reduce(retention.neededAfter(core.status(), context.clock().nanos()), Math::min);
+        .filter(index -> index >= status.base())
+        .reduce(retention.neededAfter(status, context.clock().nanos()), Math::min);
   }
 
   /** Like {@link #pinned}, and also for the peers that catch up from the log. */
@@ -119,7 +121,8 @@ final class OutgoingSnapshots {
     if (transfer != null && transfer.index() <= notice.afterIndex()) {
       transfer.arrived();
       end(peer, core);
-    } else if (waiting.remove(peer)) {
+    } else if (transfer == null && !offers.containsKey(peer)) {
+      waiting.remove(peer);
       core.snapshotEnded(peer);
     }
   }
@@ -173,7 +176,7 @@ final class OutgoingSnapshots {
 
   private void begin(long peer, RaftCore core, Engine engine) {
     waiting.remove(peer);
-    lastLiveBytes = liveBytes(engine);
+    lastPairBytes = pairBytes(engine);
     var header = new SnapshotTransfer.Header(route(peer), core.term(), core.appliedMark());
     var transfer = new SnapshotTransfer(header, engine.view(), context, onReplicaThread);
     transfers.put(peer, transfer);
@@ -197,13 +200,21 @@ final class OutgoingSnapshots {
       retention.sent(peer, transfer.index(), context.clock().nanos());
       transfer.arrived();
       end(peer, core);
-    } else if (transfer.isGivenUp() || !status.members().contains(peer) || !maySend(core)) {
+    } else if (transfer.isGivenUp()
+        || isOvertaken(peer, transfer, status)
+        || !status.members().contains(peer)
+        || !maySend(core)) {
       end(peer, core);
     } else if (transfer.isRefused()) {
       refused(peer, transfer, core);
     } else {
       transfer.advance();
     }
+  }
+
+  /** Whether the log is compacted so far that the peer would need another snapshot at once. */
+  private static boolean isOvertaken(long peer, SnapshotTransfer transfer, RaftStatus status) {
+    return status.leads() && Math.max(transfer.index(), status.matchOf(peer)) < status.base();
   }
 
   /** A peer that has dropped a part may have restarted. One that takes nothing lacks room. */
@@ -240,7 +251,7 @@ final class OutgoingSnapshots {
   private void close(long peer) {
     SnapshotTransfer transfer = Objects.requireNonNull(transfers.remove(peer));
     if (!transfer.isMeasuring()) {
-      snapshotBytesPerLiveByte = (double) transfer.bytes() / lastLiveBytes;
+      snapshotBytesPerPairByte = (double) transfer.bytes() / lastPairBytes;
     }
     transfer.close();
     if (!isMeta()) {
@@ -285,12 +296,12 @@ final class OutgoingSnapshots {
   }
 
   private long estimatedBytes(Engine engine) {
-    return Math.round(snapshotBytesPerLiveByte * liveBytes(engine));
+    return Math.round(snapshotBytesPerPairByte * pairBytes(engine));
   }
 
   /** After mass deletions the estimate may be 0, though keys are left. */
-  private static long liveBytes(Engine engine) {
-    return Math.max(engine.liveBytes(), 1 + engine.allocatedBytes() / 16);
+  private static long pairBytes(Engine engine) {
+    return Math.max(engine.pairBytes(), 1 + engine.allocatedBytes() / 16);
   }
 
   private Message.Route route(long peer) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.raft.HardState;
@@ -10,8 +11,10 @@ import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.raft.RestoredState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,21 +72,31 @@ public final class RaftReplica {
     long now = context.clock().nanos();
     EngineSize last = engineSize;
     if (last == null || now - last.atNanos() >= SIZE_NANOS) {
-      last = new EngineSize(measuredBytes(), now);
+      last = new EngineSize(measured(Engine::sizeBytes), now);
       engineSize = last;
     }
     return last.bytes();
   }
 
-  private long measuredBytes() {
+  /** {@link Engine#pairBytes}; 0 after it was removed from this node. */
+  public long pairBytes() {
+    return measured(Engine::pairBytes);
+  }
+
+  private long measured(ToLongFunction<Engine> size) {
     try {
-      return machine.engine().sizeBytes();
+      return size.applyAsLong(machine.engine());
     } catch (EngineException e) {
       if (e.reason() == EngineException.Reason.CLOSED && hasEnded()) {
         return 0;
       }
       throw e;
     }
+  }
+
+  /** Of the snapshot that it receives or installs. */
+  public Optional<CopyProgress> snapshotProgress() {
+    return driver.snapshotProgress();
   }
 
   /** As of the last tick, change of leader, or begin or end of quiescence. */

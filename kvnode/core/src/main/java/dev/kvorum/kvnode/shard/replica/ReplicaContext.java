@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
@@ -99,6 +100,15 @@ public record ReplicaContext(
   long roundTripNanos(long replica) {
     OptionalLong node = map.nodeOf(replica);
     return node.isPresent() ? roundTrips.nanosTo(node.getAsLong()) : 0;
+  }
+
+  /** Runs a long step of a shard's snapshot. Those of meta are small, and pass the large ones. */
+  void copy(long shard, Runnable work) {
+    if (shard == ShardDescriptor.META) {
+      background.execute(work);
+    } else {
+      background.copy(work);
+    }
   }
 
   /** Called on a background thread, as the first step begins. */

@@ -104,6 +104,11 @@ final class ReplicaDriver {
   }
 
   /** Thread-safe. */
+  Optional<CopyProgress> snapshotProgress() {
+    return install.progress();
+  }
+
+  /** Thread-safe. */
   PublishedState published() {
     return published;
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
@@ -13,8 +14,8 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -132,11 +133,15 @@ public final class SnapshotFiles {
   /**
    * Replaces an engine's content by that of a snapshot.
    *
-   * @param progress gets the bytes that were read since its last call, about each mebibyte
+   * @param progress is told about each mebibyte how far the file is read, and the bytes since its
+   *     last call
    * @throws EngineException with damage if the file is missing or damaged
    */
   public void restore(
-      String name, Engine engine, CancellationCheck between, LongConsumer progress) {
+      String name,
+      Engine engine,
+      CancellationCheck between,
+      ObjLongConsumer<ByteProgress> progress) {
     try (var file = disk.open(path(name))) {
       var reader = new SnapshotReader(file, between);
       if (!nameOf(reader.mark().position()).equals(name)) {

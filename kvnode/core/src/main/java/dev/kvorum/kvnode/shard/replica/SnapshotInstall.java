@@ -68,6 +68,11 @@ final class SnapshotInstall {
     return incoming.isInstalling();
   }
 
+  /** Any thread. */
+  Optional<CopyProgress> progress() {
+    return incoming.progress();
+  }
+
   boolean isStateMissing() {
     return isStateMissing;
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /** Reads a file of {@link SnapshotWriter} once from begin to end and checks every block. */
 public final class SnapshotReader implements Iterator<KeyValue> {
@@ -24,7 +25,7 @@ public final class SnapshotReader implements Iterator<KeyValue> {
   private final SnapshotMark mark;
   private long position;
   private ByteBuffer block;
-  private LongConsumer progress = _ -> {};
+  private ObjLongConsumer<ByteProgress> progress = (_, _) -> {};
   private long reported;
 
   /**
@@ -70,7 +71,7 @@ public final class SnapshotReader implements Iterator<KeyValue> {
   }
 
   /** Reports the bytes that are read, about each mebibyte. */
-  void reportTo(LongConsumer bytesRead) {
+  void reportTo(ObjLongConsumer<ByteProgress> bytesRead) {
     progress = bytesRead;
   }
 
@@ -108,7 +109,7 @@ public final class SnapshotReader implements Iterator<KeyValue> {
   private ByteBuffer nextBlock() throws IOException {
     between.throwIfCancelled();
     if (position - reported >= PROGRESS_BYTES) {
-      progress.accept(position - reported);
+      progress.accept(new ByteProgress(position, file.size()), position - reported);
       reported = position;
     }
     ByteBuffer header = read(SnapshotWriter.BLOCK_HEADER_BYTES);

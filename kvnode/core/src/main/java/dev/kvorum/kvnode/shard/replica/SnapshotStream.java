@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 
 /**
  * Cuts the snapshot of a view into chunks, from its beginning to its end. Used in the background,
@@ -24,6 +26,8 @@ final class SnapshotStream implements AutoCloseable {
     }
   }
 
+  private static final int MEASURED_BYTES = 1 << 20;
+
   private final SnapshotMark mark;
   private final View view;
   private final int chunkBytes;
@@ -33,9 +37,10 @@ final class SnapshotStream implements AutoCloseable {
   private final Deque<ByteBuffer> written = new ArrayDeque<>();
 
   private long offset;
+  private boolean isClosed;
 
   /**
-   * @param view closed with the stream
+   * @param view closed with the stream, or after its last chunk
    */
   SnapshotStream(SnapshotMark mark, View view, int chunkBytes) {
     this.mark = mark;
@@ -44,14 +49,26 @@ final class SnapshotStream implements AutoCloseable {
     writer = new SnapshotWriter(mark, view, (block, _) -> add(block));
   }
 
-  /** Reads the whole view, and returns the size of the snapshot. */
-  long measure(Runnable betweenBlocks) {
-    var counter = new SnapshotWriter(mark, view, (_, _) -> betweenBlocks.run());
-    writeUpTo(counter, Long.MAX_VALUE);
-    return counter.position();
+  /**
+   * Reads the whole view, and returns the size of the snapshot; empty if it was ended before.
+   *
+   * @param goesOn gets the bytes of each step
+   */
+  OptionalLong measure(LongPredicate goesOn) {
+    var counter = new SnapshotWriter(mark, view, (_, _) -> {});
+    long before;
+    do {
+      before = counter.position();
+      writeUpTo(counter, before + MEASURED_BYTES);
+      if (counter.position() == before) {
+        return OptionalLong.of(before);
+      }
+    } while (goesOn.test(counter.position() - before));
+    return OptionalLong.empty();
   }
 
   /** The next chunks; fewer only at the end. */
+  @SuppressWarnings("ByteBufferBackingArray") // add allocates these buffers
   List<Chunk> next(int count) {
     // With one byte more, the last of these chunks is known to be the last of all or not.
     writeUpTo(writer, offset + (long) count * chunkBytes + 1);
@@ -63,12 +80,18 @@ final class SnapshotStream implements AutoCloseable {
       chunks.add(new Chunk(offset, bytes, written.isEmpty()));
       offset += bytes.length;
     }
+    if (written.isEmpty()) {
+      close(); // the peer may take long to check the snapshot, and the view keeps old data
+    }
     return chunks;
   }
 
   @Override
   public void close() {
-    view.close();
+    if (!isClosed) {
+      isClosed = true;
+      view.close();
+    }
   }
 
   private void add(ByteBuffer block) {

@@ -77,15 +77,20 @@ final class SnapshotTransfer {
   /** Reads the whole view for its size first. */
   void beginWithMeasure() {
     isMeasured = true;
-    context
-        .background()
-        .copy(
-            () ->
-                unlessDamaged(
-                    () -> {
-                      long bytes = stream.measure(context.background()::throwIfStopping);
-                      onReplicaThread.accept(() -> beginWithEstimate(bytes));
-                    }));
+    context.copy(header.route().shard(), () -> unlessDamaged(this::measure));
+  }
+
+  /** In the background. */
+  private void measure() {
+    PacedWork work = context.pacedWork();
+    OptionalLong bytes =
+        stream.measure(
+            stepBytes -> {
+              context.background().throwIfStopping();
+              work.rest(stepBytes);
+              return !isClosed;
+            });
+    bytes.ifPresent(size -> onReplicaThread.accept(() -> beginWithEstimate(size)));
   }
 
   void replied(Message.SnapshotReply reply) {
@@ -196,7 +201,7 @@ final class SnapshotTransfer {
     isClosed = true;
     sender.close();
     if (isMeasuring()) {
-      context.background().copy(stream::close);
+      context.copy(header.route().shard(), stream::close);
     } else {
       context.background().transfer(stream::close);
     }

@@ -29,6 +29,7 @@ import dev.kvorum.kvnode.meta.RangeCommand.Retire;
 import dev.kvorum.kvnode.meta.RangeCommand.Unfreeze;
 import dev.kvorum.kvnode.meta.StopPermitCommand.EndPermit;
 import dev.kvorum.kvnode.meta.StopPermitCommand.GrantPermit;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -363,6 +364,30 @@ class BalancerTest {
     assertEquals(B, first.toNode());
     cluster.leaders.put(first.shard(), B);
     cluster.assertNoStep();
+  }
+
+  /** Otherwise the dead node counts as the fifth, and keeps its vote for ever. */
+  @Test
+  void aReplacedNodeLeavesMetaThoughItsSuccessorHasBecomeTheFifthVoter() {
+    BalancerFixture cluster = new BalancerFixture(3, 3, 1);
+    long successor = D + 1;
+    cluster
+        .does(new NodeJoined(D, 3, 1, "h:1", ""))
+        .does(new NodeJoined(successor, 2, 1, "h:1", ""));
+    for (long node : List.of(D, successor)) {
+      cluster.does(new AddLearner(0, cluster.shard(0).epoch(), node, cluster.now)).reaches(0);
+      long learner = cluster.shard(0).replicaOn(node).orElseThrow();
+      cluster.does(new Promote(0, cluster.shard(0).epoch(), learner, cluster.now)).reaches(0);
+    }
+    cluster.silent.add(C);
+    cluster.does(new NodeDied(C, 0));
+
+    var context = new BalancerContext(cluster.state, cluster.observation(), BalancerFixture.RULES);
+    var step =
+        assertInstanceOf(BalancerStep.Commit.class, MetaMembersPlanner.next(context).orElseThrow());
+    assertEquals(
+        cluster.shard(0).replicaOn(C).orElseThrow(),
+        assertInstanceOf(Leave.class, step.command()).replica());
   }
 
   @Test

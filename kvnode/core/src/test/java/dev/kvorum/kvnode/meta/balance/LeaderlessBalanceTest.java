@@ -18,6 +18,9 @@ import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeDied;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeLost;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.OperationCause;
+import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -137,6 +140,40 @@ class LeaderlessBalanceTest {
     cluster.next(new NodeDied(LOST, 0));
     assertSame(cluster.state, lost.next(cluster.state), "its replicas still vote");
     assertTrue(RequestValidation.removeLost(cluster.state, LOST).isPresent());
+  }
+
+  /** Otherwise the move waits for the silent replica, and its repair for the move. */
+  @Test
+  void aMoveEndsWithItsOldReplicaInPlaceWhenAnotherOneIsDamaged() {
+    cluster.does(
+        new MemberCommand.BeginMove(
+            carts, shard().epoch(), 100, SPARE, OperationCause.ASKED, "asked", cluster.now));
+    cluster
+        .does(new MemberCommand.AddLearner(carts, shard().epoch(), SPARE, cluster.now))
+        .reaches(carts);
+    long arrived = shard().replicaOn(SPARE).orElseThrow();
+    cluster
+        .does(new MemberCommand.Promote(carts, shard().epoch(), arrived, cluster.now))
+        .reaches(carts);
+    var damage =
+        new NodeHealth.DamagedReplica(
+            shard().replicaOn(LOST).orElseThrow(),
+            carts,
+            false,
+            NodeHealth.Repair.AUTOMATIC,
+            "a bit");
+    cluster.silent.add(LOST);
+    cluster.health.put(
+        LOST,
+        new NodeHealth(
+            0, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damage), "", List.of()));
+
+    var context = new BalancerContext(cluster.state, cluster.observation(), BalancerFixture.RULES);
+    var step =
+        assertInstanceOf(BalancerStep.Commit.class, MoveProgress.next(context).orElseThrow());
+    assertEquals(
+        "the replica on node 2 is damaged, so node 0 keeps its replica",
+        assertInstanceOf(OperationCommand.Abort.class, step.command()).why());
   }
 
   /** The node's replica of the shard is replaced, but it may have writes that nobody else has. */

@@ -102,6 +102,20 @@ class SickNodesTest {
     assertEquals(List.of(), cluster.state.operations());
   }
 
+  @Test
+  void aReplacementEndsWhenItsReplicaIsRemoved() {
+    ShardDescriptor before = cluster.shard(SHARD);
+    long replica = before.replicaOn(102).orElseThrow();
+    leadersAtRest();
+    cluster.does(
+        new MemberCommand.BeginReplace(SHARD, before.epoch(), replica, "asked", cluster.now));
+    cluster
+        .does(new MemberCommand.Leave(SHARD, before.epoch(), replica, cluster.now))
+        .reaches(SHARD);
+
+    assertEquals("the replica was removed", cluster.next(OperationCommand.Abort.class).why());
+  }
+
   private static BalancerFixture atNewestLevel(int nodes, int replicationFactor) {
     var cluster = new BalancerFixture(nodes, replicationFactor, 1);
     return cluster.does(

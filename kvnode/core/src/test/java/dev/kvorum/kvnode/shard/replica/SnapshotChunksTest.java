@@ -43,7 +43,7 @@ class SnapshotChunksTest {
       byte[] file = disk.bytes("file");
       for (int chunkBytes : new int[] {1_000, 100_000, file.length - 1, file.length, 2 << 20}) {
         try (var stream = new SnapshotStream(mark, engine.view(), chunkBytes)) {
-          assertEquals(file.length, stream.measure(() -> {}));
+          assertEquals(file.length, stream.measure(_ -> true).orElseThrow());
           assertArrayEquals(file, joined(stream));
         }
       }

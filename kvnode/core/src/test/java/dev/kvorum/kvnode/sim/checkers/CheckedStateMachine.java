@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.MetaCommand;
@@ -48,7 +49,16 @@ public record CheckedStateMachine(
         next);
     entries.forEach(this::checkLevel);
     Map<Long, WriteResult> ends = new HashMap<>();
-    machine.apply(entries, new Listening(ends, applied));
+    try {
+      machine.apply(entries, new Listening(ends, applied));
+    } catch (EngineException e) {
+      // A step of the shard reads its engine again after its write, and may meet damage then.
+      Entry first = entries.getFirst();
+      if (first.kind() == EntryKind.SHARD && machine.engine().appliedIndex() == first.index()) {
+        context.history().appliedWithoutOutcome(shard, replica, first);
+      }
+      throw e;
+    }
     context.history().reached(shard, replica, entries, machine);
     node.shardTimeChecker().applied(replica, machine.stampMillis());
     for (Entry entry : entries) {

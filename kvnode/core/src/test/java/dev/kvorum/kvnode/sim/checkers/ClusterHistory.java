@@ -111,6 +111,12 @@ public final class ClusterHistory {
     }
   }
 
+  /** A step of a shard is in a replica's engine, but its outcome was lost. */
+  void appliedWithoutOutcome(long shard, long replica, Entry step) {
+    groupOf(shard, replica).appliedWithoutOutcome(replica, step);
+    keys().stepApplied(shard, step.index());
+  }
+
   /** A replica's state machine has applied these entries. */
   void reached(long shard, long replica, List<Entry> entries, StateMachine machine) {
     if (isLeaderless(replica)) {

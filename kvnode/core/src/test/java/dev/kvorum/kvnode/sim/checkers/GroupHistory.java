@@ -13,9 +13,11 @@ import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -93,6 +95,7 @@ public final class GroupHistory {
   private final RunTotals runTotals;
   private final KeyHistory keys;
   private final List<Committed> log = new ArrayList<>();
+  private final Set<Long> withoutOutcome = new HashSet<>();
   private final TreeMap<Long, Long> leaderOfTerm = new TreeMap<>();
   private final Map<Long, Granted> leases = new HashMap<>();
 
@@ -166,6 +169,13 @@ public final class GroupHistory {
     return !leaderOfTerm.isEmpty() && leaderOfTerm.lastEntry().getValue() == replica;
   }
 
+  void appliedWithoutOutcome(long replica, Entry step) {
+    if (step.index() > log.size()) {
+      applied(replica, step, null, false);
+      withoutOutcome.add(step.index());
+    }
+  }
+
   void applied(long replica, Entry entry, WriteResult end, boolean asked) {
     var seen =
         new Committed(
@@ -176,6 +186,10 @@ public final class GroupHistory {
             asked);
     if (entry.index() <= log.size()) {
       Committed first = log.get((int) entry.index() - 1);
+      if (withoutOutcome.remove(entry.index())) {
+        first = new Committed(first.term(), first.kind(), first.data(), seen.end(), asked);
+        log.set((int) entry.index() - 1, first);
+      }
       SimFailure.check(
           first.agrees(seen),
           "replicas apply the same to the same end",

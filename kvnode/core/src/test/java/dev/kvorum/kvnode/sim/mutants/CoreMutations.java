@@ -27,6 +27,14 @@ final class CoreMutations {
         });
   }
 
+  static Mutation leasesWithoutQuorum() {
+    return Mutation.skips(
+        "raft.Leader",
+        "leaseUntil",
+        "raft.LeadershipRounds.confirmedSince",
+        BrokenCalls::leaderNow);
+  }
+
   static Mutation answersForAnotherReplica() {
     return Mutation.skips(
         "raft.RaftCore",

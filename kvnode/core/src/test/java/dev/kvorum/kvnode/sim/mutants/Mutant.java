@@ -32,12 +32,7 @@ public enum Mutant {
   COUNTS_THE_LEASE_FROM_REPLIES(CoreMutations.countsTheLeaseFromReplies()),
 
   /** A leader has a lease even if no follower answers (safety rule 5). */
-  LEASES_WITHOUT_CHECK_QUORUM(
-      Mutation.skips(
-          "raft.Leader",
-          "leaseUntil",
-          "raft.LeadershipRounds.confirmedSince",
-          BrokenCalls::leaderNow)),
+  LEASES_WITHOUT_CHECK_QUORUM(CoreMutations.leasesWithoutQuorum()),
 
   /** A replica accepts messages for another replica id (safety rule 2). */
   ANSWERS_FOR_ANOTHER_REPLICA(CoreMutations.answersForAnotherReplica()),
@@ -494,6 +489,10 @@ public enum Mutant {
   DELETES_THE_LAST_COPY(RepairMutations.deletesAtOnce()),
   /** A node with a damaged log gives up its data though a shard needs it (safety rule D3). */
   GIVES_UP_WITHOUT_A_MAJORITY(RepairMutations.givesUpUnasked()),
+  /** A node that has lost its disk gets a replica in the place of a sound one (safety rule 15). */
+  BALANCES_BEFORE_REPAIR(Scenario.Kind.RESHAPED, RepairMutations.balancesFirst()),
+  /** A snapshot ends with its sender's leadership (safety rule 14). */
+  SENDS_ONLY_AS_LEADER(RepairMutations.sendsOnlyAsLeader()),
   /** A home keeps no record of an attempt that it aborts (safety rule T1). */
   RESOLVES_WITHOUT_A_RECORD(
       Scenario.Kind.TRANSACTED, TransactionMutations.resolvesWithoutARecord()),

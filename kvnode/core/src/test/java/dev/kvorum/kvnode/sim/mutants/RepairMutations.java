@@ -5,6 +5,7 @@ import java.lang.classfile.Opcode;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The changes by which mutants break the repair of damaged data. */
@@ -41,6 +42,26 @@ final class RepairMutations {
               Mutation.field(code.aload(0), REBUILT, "rebuilt", engine);
               code.areturn();
             }));
+  }
+
+  static Mutation[] balancesFirst() {
+    ClassDesc optional = ClassDesc.of(Optional.class.getName());
+    return new Mutation[] {
+      Mutation.returns("meta.balance.SpreadPlanner", "awaitsRepair", false),
+      new Mutation(
+          "meta.balance.BalancerContext",
+          "silentVoter",
+          new Mutation.Change.Body(
+              code -> code.invokestatic(optional, "empty", MethodTypeDesc.of(optional)).areturn()))
+    };
+  }
+
+  static Mutation sendsOnlyAsLeader() {
+    return Mutation.skips(
+        "shard.replica.OutgoingSnapshots",
+        "maySend",
+        "meta.ClusterMap.allows",
+        CodeBuilder::iconst_0);
   }
 
   static Mutation givesUpUnasked() {

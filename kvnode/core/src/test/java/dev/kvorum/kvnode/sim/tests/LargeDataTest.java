@@ -100,6 +100,28 @@ class LargeDataTest {
     }
   }
 
+  /** Otherwise the new leader never learns of the snapshot, and sends one of its own afterwards. */
+  @Test
+  void rule14_aNewReplicaNeedsOneSnapshotThoughItsLeaderChangesDuringTheInstallation() {
+    try (var cluster = filled(1)) {
+      SimNode to = cluster.add();
+      pretendSize(to);
+      cluster.join(to);
+      cluster.until("it is in", () -> to.state() == SimNode.State.UP);
+      List<SimNode> followers =
+          cluster.others(cluster.leader()).stream().filter(node -> node != to).toList();
+      cluster.beginMove(cluster.shard(), followers.getFirst(), to);
+      cluster.until("it has all of a snapshot", () -> isInstalling(cluster, to));
+      long chunks = chunks(cluster);
+
+      cluster.transferLeadership(followers.getLast());
+      cluster.until("it votes", () -> cluster.shards().getFirst().votingNodes().contains(to.id()));
+
+      long sent = chunks(cluster) - chunks;
+      assertTrue(sent < CHUNKS / 2, sent + " chunks");
+    }
+  }
+
   /** Otherwise the log is compacted past each snapshot before that is installed. */
   @Test
   void rule14_aShardUnderSteadyWritesCatchesUp() {
@@ -110,7 +132,8 @@ class LargeDataTest {
 
       int writes = writeUntil(cluster, 90, () -> hasCaughtUp(cluster, behind));
 
-      assertTrue(writes * VALUE.length() > LIMITS.logBytesHard() * 3 / 4, writes + " writes");
+      assertTrue(
+          (long) writes * VALUE.length() > LIMITS.logBytesHard() * 3 / 4, writes + " writes");
       assertEquals(installs + 1, installs(cluster));
     }
   }

@@ -22,7 +22,7 @@ record SimBackground(SimNode node, SplittableRandom random) {
         new SimThread(node, () -> node.shortly() + faults().backgroundNanos() / 16, afterwards);
     return new BackgroundQueues(
         new SimThread(node, this::taskNanos, afterwards),
-        new SimThread(node, () -> taskNanos() + nanosFor(receivedBytes()), afterwards),
+        new SimThread(node, () -> taskNanos() + snapshotNanos(), afterwards),
         transfers,
         (bytes, _) -> transfers.rest(nanosFor(Math.min(bytes, STEP_BYTES_MAX))));
   }
@@ -30,6 +30,11 @@ record SimBackground(SimNode node, SplittableRandom random) {
   private long taskNanos() {
     boolean isSlow = random.nextInt(10) == 0 && !faults().hasPromptBackground();
     return random.nextLong(isSlow ? 500 * MILLI : 10 * MILLI) + faults().backgroundNanos();
+  }
+
+  private long snapshotNanos() {
+    long bytes = receivedBytes();
+    return bytes == 0 ? 0 : nanosFor(bytes) + faults().snapshotNanos();
   }
 
   /** What the checks and restores of snapshots have to read. */

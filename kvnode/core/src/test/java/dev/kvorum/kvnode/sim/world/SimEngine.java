@@ -70,6 +70,11 @@ final class SimEngine extends DelegatingEngine {
 
   @Override
   public long liveBytes() {
+    return pairBytes();
+  }
+
+  @Override
+  public long pairBytes() {
     long bytes = 0;
     try (View view = super.view();
         Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {

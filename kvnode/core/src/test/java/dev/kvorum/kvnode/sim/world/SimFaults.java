@@ -13,6 +13,7 @@ public final class SimFaults {
   private long logNanos;
   private long backgroundNanos;
   private long nanosPerByte;
+  private long snapshotNanos;
   private boolean hasPromptBackground;
   private long operationsUntilPowerCut = NEVER;
   private Honesty honesty = Honesty.HONEST;
@@ -128,6 +129,15 @@ public final class SimFaults {
 
   long backgroundNanos() {
     return backgroundNanos;
+  }
+
+  /** Each check and each installation of a snapshot takes so much longer. */
+  public void slowSnapshots(long nanos) {
+    snapshotNanos = nanos;
+  }
+
+  long snapshotNanos() {
+    return snapshotNanos;
   }
 
   long nanosPerByte() {

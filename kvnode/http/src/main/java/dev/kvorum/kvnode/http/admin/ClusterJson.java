@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.admin;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.client.admin.OperationInfo;
+import dev.kvorum.kvnode.control.CopySummary;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.http.common.Labels;
@@ -56,10 +57,23 @@ record ClusterJson(ClusterState state, Optional<ObservedCluster> observed, NodeS
         state.shards().stream().map(this::shard).toList(),
         OperationJson.running(state, observed),
         waiting(observed.map(ObservedCluster::waiting).orElse(List.of())),
+        CopySummary.allOf(state, observed).stream().map(this::copy).toList(),
         state
             .permit()
             .map(permit -> new ClusterInfo.Permit(Labels.id(permit.node()), permit.untilMillis())),
         comparison);
+  }
+
+  private ClusterInfo.Copy copy(CopySummary copy) {
+    return new ClusterInfo.Copy(
+        Labels.word(copy.kind()),
+        copy.keyspace(),
+        copy.shards().stream().map(Labels::id).toList(),
+        copy.nodes().stream().map(Labels::id).toList(),
+        copy.bytes().doneBytes(),
+        copy.bytes().leftBytes(),
+        Optional.of(copy.millisLeft()).filter(millis -> millis > 0),
+        copy.text(state));
   }
 
   ClusterInfo.Node node(NodeInfo node) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.admin;
 
+import dev.kvorum.kvnode.control.CopySummary;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -53,9 +55,32 @@ final class OperationProgress {
     if (arriving.isEmpty()) {
       return "the new replica is not there yet";
     }
+    return snapshot(move, state, observed)
+        .orElseGet(() -> catchUp(move, arriving.get(), state, observed));
+  }
+
+  private static Optional<String> snapshot(
+      Move move, ClusterState state, Optional<ObservedCluster> observed) {
+    return CopySummary.ofShard(
+            move.shard(),
+            report -> report.node() == move.to() && report.copy().kind().isOfSnapshot(),
+            state,
+            observed)
+        .map(
+            copy ->
+                "the new replica %s: %s"
+                    .formatted(
+                        copy.kind() == Kind.SNAPSHOT
+                            ? "receives its snapshot (step 1 of 2)"
+                            : "installs its snapshot (step 2 of 2)",
+                        copy.figures()));
+  }
+
+  private static String catchUp(
+      Move move, Placement arriving, ClusterState state, Optional<ObservedCluster> observed) {
     return observed
         .map(seen -> seen.shards().get(move.shard()))
-        .map(shard -> shard.replicas().get(arriving.get().replica()))
+        .map(shard -> shard.replicas().get(arriving.replica()))
         .map(
             replica -> {
               if (!replica.heard()) {
@@ -74,6 +99,14 @@ final class OperationProgress {
         : "the replicas compare their keys";
   }
 
+  private static String copied(
+      Merge merge, ClusterState state, Optional<ObservedCluster> observed) {
+    return CopySummary.ofShard(
+            merge.receiver(), report -> report.copy().kind() == Kind.RESHARDING, state, observed)
+        .map(copy -> "; the slowest has " + copy.figures())
+        .orElse("");
+  }
+
   private static String merge(Merge merge, ClusterState state, Optional<ObservedCluster> observed) {
     long adopting =
         observed
@@ -87,7 +120,9 @@ final class OperationProgress {
       case FREEZING -> "the donor is being told to stop serving";
       case UNFREEZING, UNFROZEN -> "the donor is being told to serve again";
       case ABSORBING -> "the receiver takes over the range";
-      case ADOPTING -> "%d of %d replicas have the data".formatted(all - adopting, all);
+      case ADOPTING ->
+          "%d of %d replicas have the data%s"
+              .formatted(all - adopting, all, copied(merge, state, observed));
       case RETIRED -> "the donor is removed";
       case PLANNED, COPYING, PROMOTING, LEAVING, SPLITTING, MERGING -> "";
     };

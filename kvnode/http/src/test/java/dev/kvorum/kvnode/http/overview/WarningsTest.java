@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.Checkout;
+import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
@@ -13,6 +15,8 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import dev.kvorum.kvnode.overview.Deployment;
+import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -209,7 +213,8 @@ class WarningsTest {
     var blocked = List.of(new BlockedOperation("a node is needed", List.of(1L)));
     cluster.observed =
         Optional.of(
-            new ObservedCluster(blocked, Map.of(), Map.of(), Map.of(), List.of(), List.of()));
+            new ObservedCluster(
+                blocked, Map.of(), Map.of(), Map.of(), List.of(), List.of(), List.of()));
     assertEquals(
         List.of("WARNING KvorumOperationBlocked [1] [] A change waits: a node is needed."),
         lines());
@@ -219,8 +224,63 @@ class WarningsTest {
     cluster.observed =
         Optional.of(
             new ObservedCluster(
-                blocked, Map.of(), Map.of(1L, copying), Map.of(), List.of(), List.of()));
+                blocked, Map.of(), Map.of(1L, copying), Map.of(), List.of(), List.of(), List.of()));
     assertEquals(Warning.Severity.INFO, warnings().all().getFirst().severity());
+  }
+
+  @Test
+  void aLargeShardIsNamedWithTheCommandThatSplitsIt() {
+    grow(SizeWarnings.SHARD_BYTES_MAX);
+    assertEquals(List.of(), lines());
+    grow(40L << 30);
+    assertEquals(
+        List.of(
+            "WARNING KvorumShardLarge [1] [] Keyspace default has 1 shard of up to 40.0 GiB, whose rebuild takes long."),
+        lines());
+    assertEquals("Set spec.shards to 8.", warnings().all().getFirst().next().text());
+    deployment = new Deployment.Servers(ReportedCluster.ADMIN);
+    assertEquals("kv shards set 8 --keyspace default --admin http://10.0.0.2:9081", command());
+  }
+
+  @Test
+  void aReshardingThatStillCopiesSaysSoByItsSlowestNode() {
+    grow(40L << 30);
+    copy(report(1, Kind.RESHARDING, 3), report(2, Kind.RESHARDING, 1));
+    assertEquals(
+        List.of(
+            "INFO KvorumCopyRuns [1] [2] The resharding of keyspace default is still copying keys,"
+                + " most on node 1: 1.0 GiB done, 3.0 GiB to go, about 3 min left."),
+        lines());
+  }
+
+  @Test
+  void eachSnapshotIsNamedAndABackupAddsUpItsNodes() {
+    copy(report(3, Kind.SNAPSHOT, 1), report(1, Kind.BACKUP, 3), report(2, Kind.BACKUP, 2));
+    assertEquals(
+        List.of(
+            "INFO KvorumCopyRuns [1] [3] Node 2 receives a snapshot of shard 1 (step 1 of 2): 1.0 GiB done, 3.0 GiB to go, about 3 min left.",
+            "INFO KvorumCopyRuns [1] [1, 2] A backup reads keyspace default: 5.0 GiB done, 3.0 GiB to go, about 120 s left."),
+        lines());
+  }
+
+  private void grow(long bytes) {
+    for (int node = 1; node <= 3; node++) {
+      Map<Long, Long> lags = node == 1 ? Map.of(1L, 0L, 2L, 0L, 3L, 0L) : Map.of();
+      cluster.node(node).replicas.put(1L, new NodeOverview.Replica(1, 1, 0, 0, bytes, lags, 0, 0));
+    }
+  }
+
+  private void copy(CopyReport... reports) {
+    cluster.observed =
+        Optional.of(
+            new ObservedCluster(
+                List.of(), Map.of(), Map.of(), Map.of(), List.of(), List.of(), List.of(reports)));
+  }
+
+  /** Of 4 GiB, at one a minute. */
+  private static CopyReport report(long node, Kind kind, long gibibytes) {
+    var bytes = new ByteProgress(gibibytes << 30, 4L << 30);
+    return new CopyReport(node, new CopyProgress(kind, 1, bytes), (4 - gibibytes) * 60_000);
   }
 
   private void suspect(long... nodes) {

@@ -1,0 +1,27 @@
+package dev.kvorum.kvnode.shard.replica;
+
+import dev.kvorum.kvnode.engine.ByteProgress;
+
+/** How far a node has come with copying the data of a shard. */
+public record CopyProgress(Kind kind, long shard, ByteProgress bytes) {
+
+  /** Why data is copied. */
+  public enum Kind {
+    /** A replica receives a snapshot. */
+    SNAPSHOT,
+    /** A replica writes a received snapshot into its engine. */
+    INSTALLATION,
+    /** A replica takes over keys after a split or a merge, or removes those that it gave away. */
+    RESHARDING,
+    /** A client reads a cut. */
+    BACKUP,
+    /** A client loads rows into the keyspace of this shard. */
+    RESTORE,
+    /** A client has the sum of the loaded rows computed. */
+    RESTORE_CHECK;
+
+    public boolean isOfSnapshot() {
+      return this == SNAPSHOT || this == INSTALLATION;
+    }
+  }
+}

@@ -2,10 +2,13 @@ package dev.kvorum.kvnode.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -60,12 +63,35 @@ final class ShardsSet implements Callable<Integer> {
                 KeyspaceSettings.ofSize(Optional.of(shards), Optional.empty()))
             .json();
     if (WaitingCommand.operationIn(answer).isPresent()) {
-      return waitingCommand.follow(answer, names, client, output, commandEnvironment).number();
+      ExitCode code = waitingCommand.follow(answer, names, client, output, commandEnvironment);
+      if (code == ExitCode.OK && waitingCommand.waits()) {
+        tellOfCopies(client);
+      }
+      return code.number();
     }
     commandEnvironment
         .out()
         .println(
             output.isJson() ? answer.toString() : keyspace + " has " + shards + " shards already");
     return ExitCode.OK.number();
+  }
+
+  /** New shards serve at once, and get their keys afterwards. */
+  private void tellOfCopies(AdminClient client) {
+    try {
+      client.trySend(AdminRoutes.CLUSTER.of()).value().copies().stream()
+          .filter(copy -> copy.kind().equals("resharding") && copy.keyspace().equals(keyspace))
+          .forEach(
+              copy ->
+                  commandEnvironment
+                      .err()
+                      .printf(
+                          "%s; 'kv status' shows how it goes%n",
+                          PrintableText.escaped(copy.text())));
+    } catch (CallFailedException failed) {
+      commandEnvironment
+          .err()
+          .println("it is unknown whether keys are still being copied: " + failed.getMessage());
+    }
   }
 }

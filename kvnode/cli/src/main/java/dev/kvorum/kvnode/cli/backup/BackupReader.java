@@ -4,6 +4,9 @@ import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 
 /** Reads the rows of a backup from its target, and checks them against the sums of its manifest. */
@@ -16,19 +19,53 @@ record BackupReader(BackupFolder folder, PrintStream err) {
     void accept(List<BackupRow> rows) throws IOException;
   }
 
-  /** Reads all of the backup (safety rule B3). */
+  /** Begins the work on a part; the result ends it, and has the sum of its rows. */
+  private interface PartStep {
+    Workers.Task<RowChecksum, DamagedBackupException> start(Manifest.Part part, Workers workers);
+  }
+
+  /** Reads all of the backup (safety rule B3), several parts at a time. */
   void verify(Manifest manifest) throws IOException, DamagedBackupException {
     for (Manifest.Contents contents : manifest.keyspaces()) {
-      var progress = new RowProgress(err, contents.keyspace().name() + ": read back");
-      read(contents, rows -> progress.add(rows.size()));
+      var progress =
+          new RowProgress(err, contents.keyspace().name() + ": read back")
+              .outOf(contents.rows(), contents.bytes());
+      RowSink counter = rows -> progress.add(rows.size());
+      read(
+          contents,
+          Workers.PROCESSORS,
+          (part, workers) -> workers.start(() -> unpack(part, folder.read(part), counter)));
     }
   }
 
-  /** The sink gets only rows of parts that have their digest. The sum is checked after the last. */
+  /**
+   * The sink gets only rows of parts that have their digest, in order and on this thread. The sum
+   * is checked after the last.
+   */
   void read(Manifest.Contents contents, RowSink sink) throws IOException, DamagedBackupException {
+    read(
+        contents,
+        1,
+        (part, workers) -> {
+          Workers.Task<byte[], DamagedBackupException> stored =
+              workers.start(() -> folder.read(part));
+          return () -> unpack(part, stored.get(), sink);
+        });
+  }
+
+  private void read(Manifest.Contents contents, int threads, PartStep step)
+      throws IOException, DamagedBackupException {
     RowChecksum sum = RowChecksum.ZERO;
-    for (Manifest.Part part : contents.parts()) {
-      sum = sum.plus(read(part, sink));
+    try (var workers = new Workers("read", threads)) {
+      Deque<Workers.Task<RowChecksum, DamagedBackupException>> begun = new ArrayDeque<>();
+      Iterator<Manifest.Part> parts = contents.parts().iterator();
+      while (parts.hasNext() || !begun.isEmpty()) {
+        if (parts.hasNext() && begun.size() <= threads) {
+          begun.add(step.start(parts.next(), workers));
+        } else {
+          sum = sum.plus(begun.remove().get());
+        }
+      }
     }
     if (!sum.equals(contents.rowSum())) {
       throw folder.damaged(
@@ -37,10 +74,10 @@ record BackupReader(BackupFolder folder, PrintStream err) {
     }
   }
 
-  private RowChecksum read(Manifest.Part part, RowSink sink)
+  private RowChecksum unpack(Manifest.Part part, byte[] bytes, RowSink sink)
       throws IOException, DamagedBackupException {
     RowChecksum sum = RowChecksum.ZERO;
-    try (var unpacker = new PartFormat.Unpacker(folder.read(part))) {
+    try (var unpacker = new PartFormat.Unpacker(bytes)) {
       for (List<BackupRow> rows = unpacker.next(BATCH_BYTES);
           !rows.isEmpty();
           rows = unpacker.next(BATCH_BYTES)) {

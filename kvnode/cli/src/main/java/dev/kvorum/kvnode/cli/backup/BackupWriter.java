@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Writes the rows of a cut as parts, and the manifest last (safety rule B4). */
@@ -31,7 +30,7 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
       List<Manifest.Contents> keyspaces = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
         Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
-        keyspaces.add(write(keyspace, new MergedRows(source, keyspace), chain));
+        keyspaces.add(write(keyspace, source, chain));
       }
       var manifest =
           new Manifest(
@@ -53,30 +52,28 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
     }
   }
 
-  private Manifest.Contents write(CutKeyspace keyspace, MergedRows rows, Manifest.Chain chain)
+  private Manifest.Contents write(CutKeyspace keyspace, CutSource source, Manifest.Chain chain)
       throws IOException {
-    var progress = new RowProgress(err, keyspace.name() + ": written");
-    List<Manifest.Part> parts = new ArrayList<>();
-    long highestVersion = 0;
-    while (rows.hasNext()) {
-      var packer = new PartFormat.Packer();
-      do {
+    var progress =
+        new RowProgress(err, keyspace.name() + ": written")
+            .with(() -> source.progress(keyspace.name()));
+    try (var rows = new MergedRows(source, keyspace);
+        var writer = new PartWriter(folder, keyspace.name(), partBytes)) {
+      long highestVersion = 0;
+      while (rows.hasNext()) {
         BackupRow row = rows.next();
-        packer.add(row);
+        writer.add(row);
         highestVersion = Math.max(highestVersion, row.version());
         progress.add(1);
-      } while (rows.hasNext() && packer.bytes() < partBytes);
-      parts.add(
-          folder.write(
-              String.format(Locale.ROOT, "%s/%06d.ndjson.gz", keyspace.name(), parts.size() + 1),
-              packer.finish()));
+      }
+      CutKeyspace written =
+          keyspace.isLeaderless()
+              ? keyspace.with(List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion)))
+              : keyspace;
+      long count = rows.sum().rows();
+      return new Manifest.Contents(
+          written, count, rows.sum().hex(), writer.finish(), chain.plus(count));
     }
-    CutKeyspace written =
-        keyspace.isLeaderless()
-            ? keyspace.with(List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion)))
-            : keyspace;
-    return new Manifest.Contents(
-        written, rows.sum().rows(), rows.sum().hex(), parts, chain.plus(rows.sum().rows()));
   }
 
   private void deleteUnfinished() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminBodies.CutScope;
 import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
@@ -13,19 +14,24 @@ import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.cli.admin.AdminAnswer;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import dev.kvorum.kvnode.shard.replica.BackgroundRate;
 import dev.kvorum.kvnode.text.Base64Text;
+import dev.kvorum.kvnode.text.ProgressText;
 import dev.kvorum.kvnode.watch.WatchCursor;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -37,24 +43,26 @@ final class ClusterCut implements CutSource {
   /** By then the cut of a run that was killed has lost its lease. */
   private static final Duration IN_USE_MAX = PinnedViews.LEASE.plus(RENEWAL);
 
+  /** Shards whose sums are computed at a time. */
+  private static final int SUMS_MAX = 2;
+
   private static final Duration IN_USE_PAUSE = Duration.ofSeconds(5);
 
   private final BackupClient admin;
   private final Cut cut;
   private final boolean isOfAllKeyspaces;
-  private final Map<String, LeaderlessPager> pagers = new HashMap<>();
-  private final long bytesPerSecond;
+  private final Map<String, LeaderlessPager> pagers = new ConcurrentHashMap<>();
   private final PrintStream err;
   private final Thread renewer;
   private final StopAtSignal atSignal;
-  private long nextPageNanos = System.nanoTime();
+  private final BackgroundRate rate;
 
   private ClusterCut(BackupClient admin, CutScope scope, long bytesPerSecond, PrintStream err)
       throws CallFailedException {
     this.admin = admin;
     cut = request(admin, scope);
     isOfAllKeyspaces = scope.keyspaces().isEmpty();
-    this.bytesPerSecond = bytesPerSecond;
+    rate = new BackgroundRate(OptionalLong.of(bytesPerSecond), System.nanoTime());
     this.err = err;
     renewer = Thread.ofPlatform().daemon().name("kv-cut-lease").start(this::renewUntilInterrupted);
     atSignal = new StopAtSignal(this::release);
@@ -143,6 +151,25 @@ final class ClusterCut implements CutSource {
     return read(shard, number, "bytes", bytesMax);
   }
 
+  /** The nodes know how large the shards are. A backup goes on without their answer. */
+  @Override
+  public Optional<String> progress(String keyspace) {
+    try {
+      return AdminAnswer.read(admin.once(AdminRoutes.CLUSTER.of()), ClusterInfo.class)
+          .value()
+          .copies()
+          .stream()
+          .filter(copy -> copy.kind().equals("backup") && copy.keyspace().equals(keyspace))
+          .findFirst()
+          .map(
+              copy ->
+                  ProgressText.of(
+                      copy.bytesDone(), copy.bytesLeft(), copy.millisLeft().orElse(0L)));
+    } catch (CallFailedException | CommandFailedException failed) {
+      return Optional.of("the rest is unknown: " + failed.getMessage());
+    }
+  }
+
   /** As {@link #page}, of the keys that have changed after a cursor. */
   RowPage changes(CutShard shard, WatchCursor after, int number, int bytesMax) {
     return get(
@@ -172,19 +199,30 @@ final class ClusterCut implements CutSource {
   }
 
   /** The sum of all rows of the cut; no row leaves its node. */
-  RowChecksum sum(RowProgress progress) {
-    RowChecksum sum = RowChecksum.ZERO;
-    for (CutShard shard :
-        cut.keyspaces().stream().flatMap(keyspace -> keyspace.shards().stream()).toList()) {
-      var page = new RowPage(List.of(), RowChecksum.ZERO, true);
-      for (int number = 0; page.more(); number++) {
-        long before = page.sum().rows();
-        page = read(shard, number, "sum-only", true);
-        progress.add(page.sum().rows() - before);
+  RowChecksum sum(RowProgress progress) throws IOException {
+    try (var workers = new Workers("sums", SUMS_MAX)) {
+      List<Workers.Task<RowChecksum, RuntimeException>> sums = new ArrayList<>();
+      for (CutKeyspace keyspace : cut.keyspaces()) {
+        keyspace
+            .shards()
+            .forEach(shard -> sums.add(workers.start(() -> sum(shard, progress, workers))));
       }
-      sum = sum.plus(page.sum());
+      RowChecksum sum = RowChecksum.ZERO;
+      for (var each : sums) {
+        sum = sum.plus(each.get());
+      }
+      return sum;
     }
-    return sum;
+  }
+
+  private RowChecksum sum(CutShard shard, RowProgress progress, Workers workers) {
+    var page = new RowPage(List.of(), RowChecksum.ZERO, true);
+    for (int number = 0; page.more() && !workers.isClosed(); number++) {
+      long before = page.sum().rows();
+      page = read(shard, number, "sum-only", true);
+      progress.add(page.sum().rows() - before);
+    }
+    return page.sum();
   }
 
   private RowPage read(CutShard shard, int number, String parameter, Object value) {
@@ -232,7 +270,6 @@ final class ClusterCut implements CutSource {
    * @param owner of the rows, for messages
    */
   private <T> T get(AdminRequest<byte[]> request, String owner, Function<byte[], T> decode) {
-    LockSupport.parkNanos(nextPageNanos - System.nanoTime());
     long begun = System.nanoTime();
     byte[] page;
     try {
@@ -248,7 +285,8 @@ final class ClusterCut implements CutSource {
                   + "\nRun it again: the next cut uses the nodes that are up.")
           : BackupFailures.of(failed);
     }
-    nextPageNanos = begun + TimeUnit.SECONDS.toNanos(page.length) / bytesPerSecond;
+    long now = System.nanoTime();
+    LockSupport.parkNanos(rate.restNanos(page.length, now - begun, now));
     try {
       return decode.apply(page);
     } catch (IllegalArgumentException e) {

@@ -55,14 +55,19 @@ record KeyspaceChain(String keyspace, List<RestorePoint> links, long rows) {
     return manifest().contents(keyspace);
   }
 
+  /** Of the files of all links. */
+  long bytes() {
+    return links.stream().mapToLong(link -> link.manifest().contents(keyspace).bytes()).sum();
+  }
+
   boolean hasIncrements() {
     return links.size() > 1;
   }
 
   /** Reads all files of the chain, and counts its keys. */
   KeyspaceChain checked(PrintStream err) throws IOException, DamagedBackupException {
-    var progress = new RowProgress(err, keyspace + ": checked");
-    read(rows -> progress.add(rows.size()), err);
+    var progress = new RowProgress(err, keyspace + ": checked").outOf(rows, bytes());
+    read(some -> progress.add(some.size()), err);
     return new KeyspaceChain(keyspace, links, progress.rows());
   }
 

@@ -6,14 +6,22 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.PriorityQueue;
 
-/** The rows of all shards of a keyspace in key order. It holds one page of each shard. */
-final class MergedRows {
+/**
+ * The rows of all shards of a keyspace in key order. It holds one page of each shard, and reads a
+ * few ahead.
+ */
+final class MergedRows implements AutoCloseable {
+
+  private static final int REQUESTS_MAX = 4;
+  private static final int AHEAD_MAX = 16;
 
   private static final int PAGES_BYTES = 16 << 20;
   private static final int PAGE_BYTES_MIN = 64 << 10;
@@ -23,24 +31,31 @@ final class MergedRows {
 
   private final CutSource source;
   private final int pageBytes;
+  private final int shards;
+  private final Workers workers = new Workers("pages", REQUESTS_MAX);
+  private final Deque<ShardRows> unbegun = new ArrayDeque<>();
   private final PriorityQueue<ShardRows> unfinished =
       new PriorityQueue<>(
           Comparator.comparing(shard -> shard.rows.getFirst().key(), Arrays::compareUnsigned));
+  private int pagesAhead;
   private RowChecksum sum = RowChecksum.ZERO;
 
   MergedRows(CutSource source, CutKeyspace keyspace) {
     this.source = source;
-    pageBytes =
-        Math.clamp(
-            PAGES_BYTES / Math.max(1, keyspace.shards().size()), PAGE_BYTES_MIN, PAGE_BYTES_MAX);
-    keyspace.shards().forEach(shard -> new ShardRows(shard).goOn());
+    shards = keyspace.shards().size();
+    pageBytes = Math.clamp(PAGES_BYTES / Math.max(1, shards), PAGE_BYTES_MIN, PAGE_BYTES_MAX);
+    keyspace.shards().forEach(shard -> unbegun.add(new ShardRows(shard)));
   }
 
-  boolean hasNext() {
+  boolean hasNext() throws IOException {
+    while (!unbegun.isEmpty()) {
+      unbegun.remove().goOn();
+    }
     return !unfinished.isEmpty();
   }
 
-  BackupRow next() {
+  /** After {@link #hasNext}. */
+  BackupRow next() throws IOException {
     ShardRows first = unfinished.remove();
     BackupRow row = first.rows.removeFirst();
     first.goOn();
@@ -52,28 +67,52 @@ final class MergedRows {
     return sum;
   }
 
+  @Override
+  public void close() {
+    workers.close();
+  }
+
   private final class ShardRows {
 
     private final CutShard shard;
     private final Deque<BackupRow> rows = new ArrayDeque<>();
+    private Optional<Workers.Task<RowPage, RuntimeException>> ahead = Optional.empty();
     private int nextPage;
+    private int pageRows;
     private boolean more = true;
 
     ShardRows(CutShard shard) {
       this.shard = shard;
+      readAhead();
     }
 
-    void goOn() {
+    void goOn() throws IOException {
       while (rows.isEmpty() && more) {
-        RowPage page = source.page(shard, nextPage++, pageBytes);
+        readAhead();
+        RowPage page = ahead.orElseThrow().get();
+        ahead = Optional.empty();
+        pagesAhead--;
         rows.addAll(page.rows());
+        pageRows = rows.size();
         more = page.more();
         if (!more) {
           sum = sum.plus(page.sum());
         }
       }
+      // Among many shards, those go first whose page is about to end.
+      if (pagesAhead < AHEAD_MAX && rows.size() * shards <= pageRows * AHEAD_MAX / 2) {
+        readAhead();
+      }
       if (!rows.isEmpty()) {
         unfinished.add(this);
+      }
+    }
+
+    private void readAhead() {
+      if (more && ahead.isEmpty()) {
+        int number = nextPage++;
+        ahead = Optional.of(workers.start(() -> source.page(shard, number, pageBytes)));
+        pagesAhead++;
       }
     }
   }

@@ -69,37 +69,25 @@ final class PartFormat {
     }
   }
 
-  /** Packs rows into one part in memory. */
-  static final class Packer {
-
-    private final ByteArrayOutputStream packed = new ByteArrayOutputStream(BUFFER_BYTES);
-    private final GZIPOutputStream gzip = new FastGzip(packed);
-    private final LineWriter lines = new LineWriter(gzip);
-
-    Packer() throws IOException {}
-
-    void add(BackupRow row) throws IOException {
-      lines.write(row);
+  /** Packs some rows as one member of a gzip file. A part is a sequence of such members. */
+  static byte[] pack(List<BackupRow> rows) throws IOException {
+    var packed = new ByteArrayOutputStream(BUFFER_BYTES);
+    try (var gzip = new FastGzip(packed);
+        var lines = new LineWriter(gzip)) {
+      for (BackupRow row : rows) {
+        lines.write(row);
+      }
     }
-
-    int bytes() {
-      return packed.size();
-    }
-
-    byte[] finish() throws IOException {
-      lines.close();
-      gzip.close();
-      return packed.toByteArray();
-    }
+    return packed.toByteArray();
   }
 
   /**
    * Packs at the fastest level: packing is the slowest step of a backup. The search for repeats
-   * takes most of that time, so it ends if the beginning of the part has hardly any.
+   * takes most of that time, so it ends if the beginning of the member has hardly any.
    */
   private static final class FastGzip extends GZIPOutputStream {
 
-    private static final int SAMPLE_BYTES = 512 << 10;
+    private static final int SAMPLE_BYTES = 64 << 10;
 
     /** Base64 of random bytes shrinks to 75 %, by shorter codes alone. */
     private static final int PERCENT_WITHOUT_REPEATS = 70;
@@ -107,7 +95,7 @@ final class PartFormat {
     private boolean isSampled;
 
     FastGzip(OutputStream out) throws IOException {
-      super(out, BUFFER_BYTES);
+      super(out, BUFFER_BYTES, true);
       def.setLevel(Deflater.BEST_SPEED);
     }
 
@@ -115,6 +103,7 @@ final class PartFormat {
     public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
       if (!isSampled && def.getBytesRead() >= SAMPLE_BYTES) {
         isSampled = true;
+        flush(); // or much of the output is still in the deflater
         if (100 * def.getBytesWritten() > PERCENT_WITHOUT_REPEATS * def.getBytesRead()) {
           def.setStrategy(Deflater.HUFFMAN_ONLY);
         }

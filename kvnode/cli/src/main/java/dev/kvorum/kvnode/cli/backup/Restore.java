@@ -129,14 +129,18 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   }
 
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
-    var progress = new RowProgress(err, "loaded");
+    var progress =
+        new RowProgress(err, "loaded")
+            .outOf(plan.rows(), plan.needed().stream().mapToLong(KeyspaceChain::bytes).sum());
     try (var sender = new RowSender(admin, id)) {
       for (KeyspaceChain source : plan.needed()) {
         Predicate<BackupRow> isTaken = plan.rowsOf(source);
         source.read(
             rows -> {
               List<BackupRow> taken = rows.stream().filter(isTaken).toList();
-              taken.forEach(sender::add);
+              for (BackupRow row : taken) {
+                sender.add(row);
+              }
               progress.add(taken.size());
               recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
             },
@@ -146,7 +150,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
     }
   }
 
-  private void checkSum(String id, RowChecksum loaded) {
+  private void checkSum(String id, RowChecksum loaded) throws IOException {
     err.println("comparing the sum of its shards with that of the backup");
     RowChecksum found = sum(id);
     if (!found.equals(loaded)) {
@@ -157,7 +161,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   }
 
   /** A node that restarts loses its views. That must not cost the rows that are loaded. */
-  private RowChecksum sum(String id) {
+  private RowChecksum sum(String id) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
         return cut.sum(new RowProgress(err, "compared"));

@@ -1,16 +1,22 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.text.ProgressText;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/** Tells every few seconds how many rows a long step has done. */
+/** Tells every few seconds how far a long step is. Thread-safe. */
 final class RowProgress {
 
   private static final long EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final PrintStream err;
   private final String step;
-  private long toldNanos = System.nanoTime();
+  private final long begunNanos = System.nanoTime();
+  private Supplier<Optional<String>> figures = Optional::empty;
+  private long toldNanos = begunNanos;
   private long rows;
 
   /**
@@ -21,16 +27,40 @@ final class RowProgress {
     this.step = step;
   }
 
-  void add(long more) {
+  /** Also tells what these say. */
+  synchronized RowProgress with(Supplier<Optional<String>> told) {
+    figures = told;
+    return this;
+  }
+
+  /** Also tells the bytes and the time left, by the part of some rows that is done. */
+  RowProgress outOf(long allRows, long allBytes) {
+    return with(
+        () -> {
+          double part = Math.min(1, (double) rows() / allRows);
+          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+          return Optional.of(
+                  ProgressText.of(
+                      (long) (part * allBytes),
+                      (long) ((1 - part) * allBytes),
+                      (long) (millis * (1 - part) / part)))
+              .filter(_ -> part > 0);
+        });
+  }
+
+  synchronized void add(long more) {
     rows += more;
-    long now = System.nanoTime();
-    if (now - toldNanos >= EVERY_NANOS) {
-      toldNanos = now;
-      err.println(step + " " + BackupSummary.rows(rows));
+    if (System.nanoTime() - toldNanos >= EVERY_NANOS) {
+      err.println(
+          step
+              + " "
+              + BackupSummary.rows(rows)
+              + figures.get().map(text -> ": " + text).orElse(""));
+      toldNanos = System.nanoTime(); // the figures may have taken long
     }
   }
 
-  long rows() {
+  synchronized long rows() {
     return rows;
   }
 }

@@ -3,16 +3,12 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** Sends rows to a keyspace that is being restored, in a few large requests at a time. */
 final class RowSender implements AutoCloseable {
@@ -21,10 +17,8 @@ final class RowSender implements AutoCloseable {
 
   private final BackupClient admin;
   private final String keyspaceId;
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          REQUESTS_MAX, Thread.ofPlatform().daemon().name("kv-restore-", 0).factory());
-  private final Deque<CompletableFuture<RowChecksum>> underWay = new ArrayDeque<>();
+  private final Workers workers = new Workers("restore", REQUESTS_MAX);
+  private final Deque<Workers.Task<RowChecksum, RuntimeException>> underWay = new ArrayDeque<>();
   private List<BackupRow> gathered = new ArrayList<>();
   private int gatheredBytes;
   private RowChecksum sent = RowChecksum.ZERO;
@@ -34,7 +28,7 @@ final class RowSender implements AutoCloseable {
     this.keyspaceId = keyspaceId;
   }
 
-  void add(BackupRow row) {
+  void add(BackupRow row) throws IOException {
     if (gatheredBytes + row.bytes() > RowPage.BYTES_MAX) {
       send();
     }
@@ -47,7 +41,7 @@ final class RowSender implements AutoCloseable {
   }
 
   /** Waits until all rows are committed, and returns their sum. */
-  RowChecksum finish() {
+  RowChecksum finish() throws IOException {
     send();
     while (!underWay.isEmpty()) {
       awaitOldest();
@@ -55,7 +49,7 @@ final class RowSender implements AutoCloseable {
     return sent;
   }
 
-  private void send() {
+  private void send() throws IOException {
     if (gathered.isEmpty()) {
       return;
     }
@@ -65,7 +59,7 @@ final class RowSender implements AutoCloseable {
     List<BackupRow> rows = gathered;
     gathered = new ArrayList<>();
     gatheredBytes = 0;
-    underWay.add(CompletableFuture.supplyAsync(() -> load(rows), threads));
+    underWay.add(workers.start(() -> load(rows)));
   }
 
   private RowChecksum load(List<BackupRow> rows) {
@@ -73,16 +67,12 @@ final class RowSender implements AutoCloseable {
     return RowChecksum.of(rows);
   }
 
-  private void awaitOldest() {
-    try {
-      sent = sent.plus(underWay.remove().join());
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof CommandFailedException failure ? failure : e;
-    }
+  private void awaitOldest() throws IOException {
+    sent = sent.plus(underWay.remove().get());
   }
 
   @Override
   public void close() {
-    threads.shutdown();
+    workers.close();
   }
 }

@@ -69,12 +69,15 @@ public final class SnapshotRows {
     try (var admin = new BackupClient(adminPorts, commandEnvironment);
         var cut =
             ClusterCut.make(admin, List.of(keyspace), BYTES_PER_SECOND, commandEnvironment.err())) {
-      return reader.read(new SnapshotRows(cut, keyspace, range));
+      var snapshot = new SnapshotRows(cut, keyspace, range);
+      try (var _ = snapshot.rows) {
+        return reader.read(snapshot);
+      }
     }
   }
 
   /** Returns nothing at the end of the range. */
-  public Optional<Row> next() {
+  public Optional<Row> next() throws IOException {
     while (rows.hasNext()) {
       BackupRow row = rows.next();
       if (range.contains(row.key())) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import dev.kvorum.kvnode.text.ProgressText;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -9,9 +10,12 @@ import java.util.function.Function;
 
 /** Waits for the end of a change in the cluster, and prints its progress. */
 public final class ProgressPoller {
+  private static final long FIGURES_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final PrintStream err;
   private final Duration interval;
   private String printed = "";
+  private long printedNanos;
   private long sinceNanos = System.nanoTime();
 
   public ProgressPoller(PrintStream err, Duration interval) {
@@ -37,14 +41,23 @@ public final class ProgressPoller {
     LockSupport.parkNanos(interval.toNanos());
   }
 
-  /** Prints the lines unless they were the last ones, and returns whether it did. */
+  /**
+   * Prints the lines unless they were the last ones, and returns whether they are new. The figures
+   * of a copy change all the time, and are printed only every few seconds.
+   */
   public boolean print(String lines) {
     boolean isNew = !lines.equals(printed);
-    if (isNew) {
+    boolean isSameCopy = withoutFigures(lines).equals(withoutFigures(printed));
+    if (isNew && (!isSameCopy || System.nanoTime() - printedNanos >= FIGURES_NANOS)) {
       err.print(lines);
       printed = lines;
+      printedNanos = System.nanoTime();
     }
     return isNew;
+  }
+
+  private static String withoutFigures(String lines) {
+    return ProgressText.PATTERN.matcher(lines).replaceAll("");
   }
 
   /** Counts from the start, or from {@link #restartClock}. */

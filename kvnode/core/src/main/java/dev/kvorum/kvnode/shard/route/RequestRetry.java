@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -81,9 +82,19 @@ public final class RequestRetry<T> {
   }
 
   public static RequestRetry<ShardDescriptor> ofKey(Shared shared, String keyspace, int hash) {
+    return ofKeyWhile(shared, keyspace, hash, () -> true);
+  }
+
+  /**
+   * @param maySend asked after each lookup; if not, the request has no target
+   */
+  static RequestRetry<ShardDescriptor> ofKeyWhile(
+      Shared shared, String keyspace, int hash, BooleanSupplier maySend) {
     ShardOwners owners = shared.owners();
     return new RequestRetry<>(
-        shared, () -> owners.owner(keyspace, hash), shard -> owners.successor(shard, hash));
+        shared,
+        () -> owners.owner(keyspace, hash).filter(_ -> maySend.getAsBoolean()),
+        shard -> owners.successor(shard, hash));
   }
 
   /** By the id of a keyspace, whose name may change hands meanwhile (safety rule T12). */

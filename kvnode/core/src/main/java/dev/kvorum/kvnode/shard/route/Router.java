@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
 /** Finds the shard of a key and a replica that can serve it, and retries within the deadline. */
@@ -94,9 +96,18 @@ public final class Router implements KeyValueStore {
     if (command.hasPut() && map.isFull(keyspace)) {
       return new Outcome.QuotaExceeded();
     }
+    Optional<ClusterState> first = map.state();
+    // A keyspace that has taken the name meanwhile would not know the write as a repeat.
+    BooleanSupplier maySend =
+        () -> !request.mayBeApplied() || idOf(keyspace, first).equals(idOf(keyspace, map.state()));
     Outcome.OfWrite outcome =
-        RequestRetry.ofKey(shared, keyspace, command.hash()).run(request, deadlineNanos);
+        RequestRetry.ofKeyWhile(shared, keyspace, command.hash(), maySend)
+            .run(request, deadlineNanos);
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
+  }
+
+  private static Optional<Long> idOf(String keyspace, Optional<ClusterState> state) {
+    return state.flatMap(known -> known.keyspace(keyspace)).map(Keyspace::id);
   }
 
   @Override

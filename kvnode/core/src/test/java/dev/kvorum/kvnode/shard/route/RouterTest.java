@@ -7,11 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -96,6 +101,40 @@ class RouterTest {
                 : new PeerResponse.Lost("the lane broke");
     assertEquals(new Outcome.Created(1), writeOnce(10_000));
     assertEquals(List.of(100L, 101L), peers.asked);
+  }
+
+  @Test
+  void aLostWriteIsNotRepeatedInAnotherKeyspaceOfTheSameName() {
+    ClusterState empty = map.state().orElseThrow();
+    map.update(withKeyspace(empty, "carts"));
+    peers.script =
+        (_, _) -> {
+          map.update(withKeyspace(withKeyspace(empty, "other"), "carts"));
+          return peers.asked.size() == 1
+              ? new PeerResponse.Lost("the lane broke")
+              : new PeerResponse.Replied(CREATED);
+        };
+    assertEquals(
+        new Outcome.Unknown(), router.write("carts", named("once", put("k", "v")), in(10_000)));
+    assertEquals(1, peers.asked.size());
+  }
+
+  private static ClusterState withKeyspace(ClusterState before, String name) {
+    var nodes = new KeyspaceCommand.ShardNodes(List.of(100L, 101L, 102L));
+    ClusterState planned =
+        new KeyspaceCommand.Create(
+                name,
+                EngineKind.MEMORY,
+                List.of(nodes),
+                0,
+                0,
+                0,
+                1,
+                KeyspaceMode.RAFT,
+                HistoryKeeps.KEYS)
+            .next(before);
+    ShardDescriptor shard = planned.allShardsOf(name).findFirst().orElseThrow();
+    return new StepCompleted(shard.id(), shard.epoch(), 1).next(planned);
   }
 
   @Test

@@ -123,6 +123,9 @@ public final class FeatureLevel {
    */
   public static final int SNAPSHOT_STREAMS = 5;
 
+  /** A damaged replica of a leaderless shard is replaced on a node that is being drained. */
+  public static final int REPAIRS_DURING_DRAINS = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

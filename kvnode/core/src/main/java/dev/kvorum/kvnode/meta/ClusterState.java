@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.access.AccessState;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
@@ -242,6 +243,20 @@ public record ClusterState(
 
   boolean takesReplicas(long node) {
     return node(node).filter(known -> known.state().isUsable()).isPresent();
+  }
+
+  /** Whether a damaged replica can be replaced on its node. A drain may have nowhere to move it. */
+  public boolean allowsRepairOn(long node) {
+    return takesReplicas(node)
+        || level() >= FeatureLevel.REPAIRS_DURING_DRAINS
+            && node(node).filter(known -> !known.state().isDead()).isPresent();
+  }
+
+  /** Whether a move replaces a damaged replica of a leaderless shard, and its node allows that. */
+  public boolean isRepairOnItsNode(Move move) {
+    return move.isReplacement()
+        && shard(move.shard()).filter(this::isLeaderless).isPresent()
+        && allowsRepairOn(move.to());
   }
 
   boolean isIn(String keyspace, long shard) {

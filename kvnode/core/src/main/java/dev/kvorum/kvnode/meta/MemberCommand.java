@@ -161,7 +161,13 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
       implements MemberCommand {
     @Override
     public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
-      if (found.placeOn(node).isPresent() || !before.takesReplicas(node)) {
+      boolean isRepair =
+          before
+              .moveOf(shard)
+              .filter(move -> move.to() == node)
+              .filter(before::isRepairOnItsNode)
+              .isPresent();
+      if (found.placeOn(node).isPresent() || !(before.takesReplicas(node) || isRepair)) {
         return Optional.empty();
       }
       var place = new Placement(before.next().replica(), node, IntendedRole.LEARNER);

@@ -224,6 +224,11 @@ final class BalancerContext implements NodeRoom.Reports {
     return isUsable(node) && seenOf(node).reachable();
   }
 
+  /** Whether a replica can be replaced on the node now. */
+  boolean takesRepair(long node) {
+    return state.allowsRepairOn(node) && seenOf(node).reachable();
+  }
+
   /** Whether one more move into the node may begin. */
   boolean hasRoomToReceive(long node) {
     return receiving.getOrDefault(node, 0) < balancerLimits.receivingMax();

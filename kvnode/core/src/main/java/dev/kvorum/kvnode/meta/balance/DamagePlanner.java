@@ -64,7 +64,7 @@ final class DamagePlanner {
 
   private static Optional<BalancerStep> replace(BalancerContext cluster, ShardDescriptor shard) {
     return shard.voters().stream()
-        .filter(voter -> cluster.takesReplica(voter.node()) && wantsRepair(cluster, voter))
+        .filter(voter -> cluster.takesRepair(voter.node()) && wantsRepair(cluster, voter))
         .findFirst()
         .filter(_ -> cluster.hasCaughtUpMajority(shard))
         .flatMap(

@@ -123,7 +123,7 @@ final class MoveProgress {
     if (old.standing() == IntendedRole.LEAVING) {
       return Optional.empty(); // a leaderless one, which is let go first
     }
-    if (!balancerContext.takesReplica(old.node())) {
+    if (!balancerContext.takesRepair(old.node())) {
       balancerContext.addBlocked(
           "%s has to answer before its replica is replaced"
               .formatted(balancerContext.label(old.node())),
@@ -155,7 +155,9 @@ final class MoveProgress {
     if (move.inPlace() && shard.place(move.replaces()).isEmpty()) {
       return Optional.of("the replica was removed"); // by a step that was planned before the move
     }
-    if (!votes && balancerContext.isDraining(move.to())) {
+    if (!votes
+        && balancerContext.isDraining(move.to())
+        && !balancerContext.state().isRepairOnItsNode(move)) {
       return Optional.of(balancerContext.label(move.to()) + " is to be emptied");
     }
     boolean copies = move.isReplacement() ? !votes : !move.isPastCommit();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -15,6 +16,7 @@ import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.MemberCommand.Release;
 import dev.kvorum.kvnode.meta.MemberCommand.SettleDeletions;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeDied;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeLost;
@@ -22,6 +24,7 @@ import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
@@ -155,18 +158,8 @@ class LeaderlessBalanceTest {
     cluster
         .does(new MemberCommand.Promote(carts, shard().epoch(), arrived, cluster.now))
         .reaches(carts);
-    var damage =
-        new NodeHealth.DamagedReplica(
-            shard().replicaOn(LOST).orElseThrow(),
-            carts,
-            false,
-            NodeHealth.Repair.AUTOMATIC,
-            "a bit");
+    damageReplica();
     cluster.silent.add(LOST);
-    cluster.health.put(
-        LOST,
-        new NodeHealth(
-            0, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damage), "", List.of()));
 
     var context = new BalancerContext(cluster.state, cluster.observation(), BalancerFixture.RULES);
     var step =
@@ -174,6 +167,33 @@ class LeaderlessBalanceTest {
     assertEquals(
         "the replica on node 2 is damaged, so node 0 keeps its replica",
         assertInstanceOf(OperationCommand.Abort.class, step.command()).why());
+  }
+
+  @Test
+  void aDamagedReplicaIsReplacedWhileTheDrainOfItsNodeHasNowhereToGo() {
+    cluster.does(new RaiseLevel(FeatureLevel.NEWEST, List.of(100L, SPARE, LOST, 103L)));
+    cluster.does(new NodeCommand.NodeDrained(SPARE)).does(new NodeCommand.NodeDrained(LOST));
+    long damaged = damageReplica();
+
+    assertEquals(Optional.empty(), next());
+    assertEquals(IntendedRole.LEAVING, shard().place(damaged).orElseThrow().standing());
+    report(true, 0, List.of(100L, 103L, LOST));
+    var _ = next(Release.class);
+    assertEquals(Optional.empty(), next());
+
+    assertEquals(List.of(100L, LOST, 103L), shard().votingNodes().stream().sorted().toList());
+    assertEquals(Optional.empty(), shard().place(damaged));
+  }
+
+  private long damageReplica() {
+    long replica = shard().replicaOn(LOST).orElseThrow();
+    var damage =
+        new NodeHealth.DamagedReplica(replica, carts, false, NodeHealth.Repair.AUTOMATIC, "a bit");
+    cluster.health.put(
+        LOST,
+        new NodeHealth(
+            0, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damage), "", List.of()));
+    return replica;
   }
 
   /** The node's replica of the shard is replaced, but it may have writes that nobody else has. */

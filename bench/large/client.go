@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -34,46 +35,67 @@ func (s store) value(key int) []byte {
 	return value
 }
 
-// call returns "" for success, and otherwise the kind of failure. Like a load balancer, it passes over nodes that are down or not ready.
-func (s store) call(method string, key int) string {
-	value := s.value(key)
+func name(key int) string { return fmt.Sprintf("k%02d/%09d", key%100, key) }
+
+// put, get and putAll return "" for success, and otherwise the kind of failure.
+func (s store) put(key int) string {
+	_, failure := s.call(http.MethodPut, "/"+name(key), s.value(key))
+	return failure
+}
+
+func (s store) get(key int) string {
+	value, failure := s.call(http.MethodGet, "/"+name(key), nil)
+	if failure == "" && !bytes.Equal(value, s.value(key)) {
+		return "wrong value"
+	}
+	return failure
+}
+
+// putAll writes the keys from first to before end in one batch.
+func (s store) putAll(first, end int) string {
+	var lines []byte
+	for key := first; key < end; key++ {
+		lines = fmt.Appendf(lines, "{\"key\":%q,\"value64\":%q}\n", name(key), base64.RawURLEncoding.EncodeToString(s.value(key)))
+	}
+	results, failure := s.call(http.MethodPost, "", lines)
+	if failure == "" && !bytes.HasSuffix(results, []byte("\"failed\":0}\n")) {
+		return "a line has failed"
+	}
+	return failure
+}
+
+// call passes over nodes that are down or not ready, like a load balancer.
+func (s store) call(method, path string, body []byte) (answer []byte, failure string) {
 	first := rand.IntN(len(s.nodes))
 	for i := range s.nodes {
-		var body io.Reader
-		if method == http.MethodPut {
-			body = bytes.NewReader(value)
-		}
-		url := fmt.Sprintf("%s/kv/default/k%02d/%09d", s.nodes[(first+i)%len(s.nodes)], key%100, key)
-		request, err := http.NewRequest(method, url, body)
+		request, err := http.NewRequest(method, s.nodes[(first+i)%len(s.nodes)]+"/kv/default"+path, bytes.NewReader(body))
 		if err != nil {
-			return err.Error()
+			return nil, err.Error()
 		}
 		response, err := s.client.Do(request)
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			continue
 		}
 		if err != nil {
-			return "no answer"
+			return nil, "no answer"
 		}
-		if failure := judge(method, response, value); failure != "503 not-ready" {
-			return failure
+		if answer, failure = read(response); failure != "503 not-ready" {
+			return answer, failure
 		}
 	}
-	return "refused"
+	return nil, "refused"
 }
 
-func judge(method string, response *http.Response, value []byte) string {
+func read(response *http.Response) (answer []byte, failure string) {
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	switch {
 	case err != nil:
-		return "no answer"
+		return nil, "no answer"
 	case response.StatusCode > http.StatusCreated:
 		_, problem, _ := strings.Cut(string(body), "problem:")
 		problem, _, _ = strings.Cut(problem, `"`)
-		return fmt.Sprint(response.StatusCode, " ", problem)
-	case method == http.MethodGet && !bytes.Equal(body, value):
-		return "wrong value"
+		return nil, fmt.Sprint(response.StatusCode, " ", problem)
 	}
-	return ""
+	return body, ""
 }

@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"log"
 	"math/rand/v2"
-	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -40,26 +39,32 @@ func number(argument int) int {
 	return n
 }
 
+// fill writes small values in batches, as an import does: millions of single puts would take hours.
 func fill(keyspace store) {
+	connections, batch, write := 64, 1, func(key, _ int) string { return keyspace.put(key) }
+	if keyspace.size <= 1024 {
+		connections, batch, write = 4, 1000, keyspace.putAll
+	}
 	var next atomic.Int64
+	take := func() int { return int(next.Add(int64(batch))) - batch }
 	var writers sync.WaitGroup
-	for range 64 {
+	for range connections {
 		writers.Add(1)
 		go func() {
 			defer writers.Done()
-			for key := int(next.Add(1)) - 1; key < keyspace.keys; key = int(next.Add(1)) - 1 {
-				put(keyspace, key)
+			for first := take(); first < keyspace.keys; first = take() {
+				repeat(func() string { return write(first, min(first+batch, keyspace.keys)) })
 			}
 		}()
 	}
 	writers.Wait()
 }
 
-func put(keyspace store, key int) {
+func repeat(write func() string) {
 	deadline := time.Now().Add(time.Minute)
-	for failure := keyspace.call(http.MethodPut, key); failure != ""; failure = keyspace.call(http.MethodPut, key) {
+	for failure := write(); failure != ""; failure = write() {
 		if time.Now().After(deadline) {
-			log.Fatalf("a put has failed for a minute: %s", failure)
+			log.Fatalf("a write has failed for a minute: %s", failure)
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
@@ -96,11 +101,11 @@ func steady(keyspace store, rate int) {
 	go func() {
 		underWay := make(chan struct{}, 1000)
 		for range time.Tick(time.Second / time.Duration(rate)) {
-			for _, method := range []string{http.MethodPut, http.MethodGet} {
+			for _, request := range []func(int) string{keyspace.put, keyspace.get} {
 				underWay <- struct{}{}
 				go func() {
 					begun := time.Now()
-					failure := keyspace.call(method, rand.IntN(keyspace.keys))
+					failure := request(rand.IntN(keyspace.keys))
 					met.add(time.Since(begun), failure)
 					<-underWay
 				}()

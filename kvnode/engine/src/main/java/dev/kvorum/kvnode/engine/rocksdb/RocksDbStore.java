@@ -141,6 +141,7 @@ public final class RocksDbStore implements EngineStore {
       return;
     }
     var _ = sharedDatabase.dropDiscarded();
+    sharedDatabase.adaptDeletions();
     long roomBytes = sharedDatabase.freeBytes() - FamilyCompaction.SPARE_BYTES;
     List<ColumnFamily> used;
     synchronized (this) {

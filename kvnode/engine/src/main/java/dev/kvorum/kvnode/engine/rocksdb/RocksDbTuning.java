@@ -73,9 +73,12 @@ final class RocksDbTuning implements AutoCloseable {
    * Files are deleted at this rate, in steps. Freeing gigabytes at once holds up every sync on the
    * file system, also those of the node's log.
    */
-  private static final long DELETED_BYTES_PER_SECOND = 512 * MIB;
+  private static final long DELETED_BYTES_PER_SECOND = 96 * MIB;
 
-  private static final long DELETED_BYTES_PER_STEP = 32 * MIB;
+  /** The rate while the space of the files is needed soon. */
+  private static final long URGENTLY_DELETED_BYTES_PER_SECOND = 512 * MIB;
+
+  private static final long DELETED_BYTES_PER_STEP = 8 * MIB;
 
   private final RocksDbOptions options;
   private final Options listOptions = new Options();
@@ -102,6 +105,13 @@ final class RocksDbTuning implements AutoCloseable {
 
   RocksDbOptions options() {
     return options;
+  }
+
+  /** Deletes faster while the files that wait for it are more than a quarter of the free space. */
+  void adaptDeletions(long usedFileBytes, long freeBytes) {
+    boolean isUrgent = files.getTotalSize() - usedFileBytes > freeBytes / 4;
+    files.setDeleteRateBytesPerSecond(
+        isUrgent ? URGENTLY_DELETED_BYTES_PER_SECOND : DELETED_BYTES_PER_SECOND);
   }
 
   /** Options to list the column families before the database is open. */

@@ -163,6 +163,10 @@ final class SharedDatabase {
     return path.toFile().getUsableSpace();
   }
 
+  void adaptDeletions() {
+    rocksDbTuning.adaptDeletions(stats().diskBytes(), freeBytes());
+  }
+
   FlushOptions flushes() {
     return flushes;
   }

@@ -13,7 +13,11 @@ import java.util.List;
 /** Sends rows to a keyspace that is being restored, in a few large requests at a time. */
 final class RowSender implements AutoCloseable {
 
-  private static final int REQUESTS_MAX = 4;
+  /**
+   * A node holds several copies of each. With more, they survive its young collections, and cause
+   * full ones.
+   */
+  private static final int REQUESTS_MAX = 2;
 
   private final BackupClient admin;
   private final String keyspaceId;

@@ -17,6 +17,11 @@ public final class Base64Text {
     return ENCODER.encodeToString(bytes);
   }
 
+  /** The same in ASCII. */
+  public static byte[] asciiOf(byte[] bytes) {
+    return ENCODER.encode(bytes);
+  }
+
   /** Throws {@link IllegalArgumentException} where the text is not base64url. */
   public static byte[] bytes(String text) {
     return DECODER.decode(text);

@@ -61,7 +61,9 @@ public final class JsonLines {
     } else {
       CharBuffer text = CharBuffer.allocate(bytes.length);
       if (utf8.reset().decode(ByteBuffer.wrap(bytes), text, true).isError()) {
-        json.writeStringField(name + "64", Base64Text.of(bytes));
+        byte[] encoded = Base64Text.asciiOf(bytes);
+        json.writeFieldName(name + "64");
+        json.writeRawUTF8String(encoded, 0, encoded.length); // needs no escapes
       } else {
         json.writeFieldName(name);
         json.writeString(text.array(), 0, text.position());

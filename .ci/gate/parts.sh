@@ -21,7 +21,7 @@ describe_parts() {
   spring-boot       the Spring Boot example of docs/develop/clients.md, from its jar
   examples          tests that run examples of the docs, and the archive
   processes         short tests with real nodes, and the data of all releases
-  long-processes *  long tests with real nodes, on RocksDB and the share's other engine
+  long-processes *  long tests with real nodes, on RocksDB and the share's other engine; share 2 also has bench/run large with 1 GB
   browser           the console in Chromium, which root gets installed by apt
   live *            the operator against a real API server: that of .ci/kubernetes, or else k3s in Docker
   on-kubernetes     the README's "On Kubernetes", and "Try more" of docs/start/kubernetes.md
@@ -41,7 +41,8 @@ inputs() {
   case $1 in
     verify) echo . ;;
     simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
-    unit | examples | long-processes) echo "$node" ;;
+    unit | examples) echo "$node" ;;
+    long-processes) echo "$node" bench/run bench/large bench/scripts/large bench/scripts/cluster.sh ;;
     engine) echo kvnode/engine ;;
     operator) echo "$operator" helm .ci/promtool ;;
     java-17) echo client kvnode/http/src/main/java kvnode/http/src/test/resources ;;
@@ -276,6 +277,7 @@ part_long_processes() {
   process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10
   # shellcheck disable=SC2086 # a word for each test
   expect_tests ${tests//,/ }
+  if is_in 2 "$@"; then KEYS=125000 bench/run large; fi
 }
 
 part_browser() {

@@ -106,8 +106,8 @@ class BackupLiveTest {
       assertTrue(backups.events("BackupWarning").getFirst().endsWith("lacks the keyspaces carts"));
 
       backups.start("bad");
-      backups.end("bad", 3, "{\"error\":\"404 NoSuchBucket\",\"advice\":\"create it\"}");
-      String failure = "Job bad has failed: 404 NoSuchBucket; create it";
+      backups.end("bad", 3, "{\"error\":\"404 NoSuchBucket\",\"advice\":\"Create it.\"}");
+      String failure = "Job bad has failed: 404 NoSuchBucket. Create it.";
       backups.until("the failure is known", () -> failure.equals(backups.status().lastFailure()));
       assertEquals(failure, backups.await("BackupFailed"));
       assertTrue(backups.events("BackupFailed").contains("Warning: " + failure));

@@ -59,12 +59,18 @@ public record CheckedStateMachine(
       }
       throw e;
     }
-    context.history().reached(shard, replica, entries, machine);
+    try {
+      context.history().reached(shard, replica, entries, machine);
+    } catch (EngineException e) {
+      // The checker has met damage, and no other replica has the log of a leaderless one.
+      entries.forEach(entry -> record(entry, ends, applied));
+      throw e;
+    }
     node.shardTimeChecker().applied(replica, machine.stampMillis());
     for (Entry entry : entries) {
       WriteResult end = ends.get(entry.index());
       node.durabilityChecker().applied(replica, entry.index());
-      context.history().applied(shard, replica, entry, end, applied.wantsOutcome(entry));
+      record(entry, ends, applied);
       context
           .trace()
           .note(
@@ -78,6 +84,12 @@ public record CheckedStateMachine(
         applied.applied(entry, end);
       }
     }
+  }
+
+  private void record(Entry entry, Map<Long, WriteResult> ends, Applied applied) {
+    context
+        .history()
+        .applied(shard, replica, entry, ends.get(entry.index()), applied.wantsOutcome(entry));
   }
 
   /**

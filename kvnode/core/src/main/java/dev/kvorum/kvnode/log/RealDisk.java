@@ -92,13 +92,14 @@ public final class RealDisk implements Disk {
       file.close();
       throw e;
     }
-    steps.execute(() -> shrink(file, steps));
+    steps.execute(() -> shrink(file, Objects.requireNonNull(target.getParent()), steps));
   }
 
-  private static void shrink(FileChannel file, Executor steps) {
+  private static void shrink(FileChannel file, Path directory, Executor steps) {
     try {
+      forcePath(directory); // otherwise a crash may bring the name back, with a short file
       if (LargeFiles.shrink(file)) {
-        steps.execute(() -> shrink(file, steps));
+        steps.execute(() -> shrink(file, directory, steps));
         return;
       }
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -165,6 +166,11 @@ final class Segments {
       live += segment.liveBytes();
     }
     return used > 2 * live + 2L * options.segmentBytes();
+  }
+
+  /** Any thread. */
+  void freeSpaceWith(Executor steps) {
+    spareSegments.freeSpaceWith(steps);
   }
 
   boolean prepare() throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Segment files that are allocated ahead, so that a batch never waits for allocation, the disk
@@ -29,6 +30,7 @@ final class SpareSegments {
   private Optional<Growing> growing = Optional.empty();
   private long lastNumber;
   private Allocation allocation = Allocation.POSSIBLE;
+  private volatile Executor deletionSteps = Runnable::run;
 
   /** A spare whose space is not completely allocated yet. */
   private record Growing(String path, DiskFile file) {}
@@ -43,6 +45,11 @@ final class SpareSegments {
     this.disk = disk;
     this.options = options;
     this.space = space;
+  }
+
+  /** Any thread. */
+  void freeSpaceWith(Executor steps) {
+    deletionSteps = steps;
   }
 
   /** Reuses a complete spare of an earlier run, or deletes an incomplete one. */
@@ -69,8 +76,8 @@ final class SpareSegments {
    * Returns a file of at least {@code bytes}: a spare if there is one, otherwise allocates a file.
    */
   String take(long bytes) throws IOException {
-    while (growing.isPresent()) {
-      grow(growing.get());
+    if (growing.isPresent()) {
+      grow(growing.get(), options.segmentBytes());
     }
     allocation = Allocation.POSSIBLE;
     if (bytes <= options.segmentBytes() && !ready.isEmpty()) {
@@ -94,8 +101,10 @@ final class SpareSegments {
       String path = nextPath();
       disk.rename(segment.path(), path);
       ready.add(path);
+    } else if (space.space() == DiskSpace.OK) {
+      disk.deleteInSteps(segment.path(), deletionSteps);
     } else {
-      disk.delete(segment.path());
+      disk.delete(segment.path()); // writes wait for its space
     }
     disk.forceDirectory(Wal.DIRECTORY);
     allocation = Allocation.POSSIBLE;
@@ -104,7 +113,7 @@ final class SpareSegments {
   /** Does one step of allocating a spare; returns whether there is more to do. */
   boolean prepare() throws IOException {
     if (growing.isPresent()) {
-      grow(growing.get());
+      grow(growing.get(), STEP_BYTES);
     } else if (wanted()) {
       if (affordsSegment()) {
         String path = nextPath();
@@ -140,11 +149,14 @@ final class SpareSegments {
    * Allocates more of a spare. On failure it deletes the spare, which loses nothing: the file is
    * allocated when it is needed.
    */
-  private void grow(Growing spare) throws IOException {
+  private void grow(Growing spare, int bytes) throws IOException {
     try {
-      long size = Math.min(options.segmentBytes(), spare.file().size() + STEP_BYTES);
+      long size = Math.min(options.segmentBytes(), spare.file().size() + bytes);
       spare.file().resize(size);
       if (size < options.segmentBytes()) {
+        if (!options.sync().relaxed()) {
+          spare.file().force(); // one force of a whole segment would hold up the appends for long
+        }
         return;
       }
       spare.file().force();

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +145,14 @@ public final class Wal implements Closeable {
   public void probe(Runnable done) {
     probe.set(done);
     writerWakeup.wake();
+  }
+
+  /**
+   * Leaves it to {@code steps} to free the space of surplus segments, instead of the writer. A log
+   * that was kept for a snapshot's receiver gives up gigabytes at once.
+   */
+  public void freeSpaceWith(Executor steps) {
+    segments.freeSpaceWith(steps);
   }
 
   /** Replicas that were deleted for good. Their ids are never used again on this node. */

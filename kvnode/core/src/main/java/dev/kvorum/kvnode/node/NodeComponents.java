@@ -483,6 +483,7 @@ public final class NodeComponents {
    */
   private void openReplicas(ClusterState state) {
     ReplicaContext shared = replicaContext();
+    log.wal().freeSpaceWith(shared::freeSpace);
     map.update(state);
     var opened =
         new LocalReplicas(

@@ -11,13 +11,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WalTurnoverTest {
 
@@ -50,6 +57,43 @@ class WalTurnoverTest {
     assertFalse(disk.list("wal").stream().anyMatch(names::contains));
     assertEquals(3, disk.list("wal").size(), "the active one and two spares");
     assertTrue(disk.usedBytes() <= 3L * SMALL.segmentBytes());
+  }
+
+  @Test
+  void theWriterLeavesTheSpaceOfALargeSegmentToOthers(@TempDir Path folder) throws IOException {
+    int bytes = Math.toIntExact(LargeFiles.STEP_BYTES) + (1 << 20);
+    wal =
+        Wal.open(
+            new RealDisk(folder), WalOptions.DEFAULTS.withSegmentBytes(bytes).withSpareSegments(0));
+    Queue<Runnable> steps = new ArrayDeque<>();
+    wal.freeSpaceWith(steps::add);
+    wal.append(begin(BUSY, NOTHING));
+    while (!Files.exists(folder.resolve(Segment.pathOf(3)))) {
+      wal.append(entries(BUSY, commands(++last, 1, 1, 1 << 20), NOTHING));
+      drain(wal);
+    }
+    Path surplus = folder.resolve(Segment.pathOf(2));
+    try (Wal _ = wal;
+        FileChannel observer = FileChannel.open(surplus)) {
+      compact();
+      drain(wal);
+      assertFalse(Files.exists(surplus));
+      assertEquals(bytes, observer.size());
+
+      while (!steps.isEmpty()) {
+        steps.remove().run();
+      }
+      assertEquals(1 << 20, observer.size());
+    }
+  }
+
+  @Test
+  void aSpareIsForcedAfterEachMebibyte() throws IOException {
+    var empty = new SimDisk(2);
+    wal = Wal.open(empty, SMALL.withSegmentBytes(8 << 20));
+    long before = empty.forces();
+    drain(wal);
+    assertEquals(8, empty.forces() - before);
   }
 
   @Test

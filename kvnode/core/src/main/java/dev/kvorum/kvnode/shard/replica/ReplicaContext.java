@@ -117,7 +117,7 @@ public record ReplicaContext(
   }
 
   /** Runs a step that frees the space of a deleted file. */
-  void freeSpace(Runnable step) {
+  public void freeSpace(Runnable step) {
     background.transfer(
         () -> {
           PacedWork work = pacedWork();

@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
@@ -48,11 +47,13 @@ final class LevelDbTable implements Table {
   private final DB database;
   private final LevelDbInternals internals;
   private final MemtableBudget memtables;
+  private final DirectorySize size;
   private final ReferenceCount users = new ReferenceCount(this::closeNow);
   private long memtableBytes;
   private volatile boolean isClosed;
 
-  LevelDbTable(Path path, DB database, MemtableBudget memtables) {
+  LevelDbTable(Path path, DB database, MemtableBudget memtables, DirectorySize size) {
+    this.size = size;
     this.path = path;
     this.database = database;
     this.memtables = memtables;
@@ -164,6 +165,7 @@ final class LevelDbTable implements Table {
         Matcher name = TABLE.matcher(file.getFileName().toString());
         if (name.matches() && !needed.contains(Long.parseLong(name.group(1)))) {
           Files.delete(file);
+          size.changed(name.group());
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -178,15 +180,7 @@ final class LevelDbTable implements Table {
 
   @Override
   public long sizeBytes() {
-    try (Stream<Path> files = Files.list(path)) {
-      long sum = 0;
-      for (Path file : files.toList()) {
-        sum += sizeOf(file);
-      }
-      return sum;
-    } catch (IOException e) {
-      throw FileErrors.of("measuring " + this, e);
-    }
+    return size.bytes();
   }
 
   @Override
@@ -253,15 +247,6 @@ final class LevelDbTable implements Table {
       return Optional.ofNullable(database.get(stored, NEWEST));
     } catch (RuntimeException e) {
       throw LevelDbErrors.of("reading from " + this, e);
-    }
-  }
-
-  /** The size of a file; 0 if a compaction has just deleted it. */
-  private static long sizeOf(Path file) throws IOException {
-    try {
-      return Files.size(file);
-    } catch (NoSuchFileException e) {
-      return 0;
     }
   }
 

@@ -102,14 +102,14 @@ public final class LevelDbTables implements TableLibrary {
   }
 
   LevelDbTable table(Path directory, List<byte[]> splitKeys, BooleanSupplier mayDelete) {
-    var files = new DatabaseFiles(mayDelete);
+    var files = new DatabaseFiles(mayDelete, new DirectorySize(directory));
     DbImpl database;
     try {
       database = new DbImpl(options(), directory.toString(), new SyncedFiles(files));
     } catch (IOException | RuntimeException e) {
       throw failure(directory, e);
     }
-    var table = new LevelDbTable(directory, database, memtables);
+    var table = new LevelDbTable(directory, database, memtables, files.size);
     try {
       LevelDbInternals internals = table.internals();
       internals.replaceCaches(blocks);
@@ -148,9 +148,11 @@ public final class LevelDbTables implements TableLibrary {
     private final CompactionGate compactions = new CompactionGate();
 
     private final BooleanSupplier mayDelete;
+    private final DirectorySize size;
     private volatile Optional<LevelDbInternals> opened = Optional.empty();
 
-    DatabaseFiles(BooleanSupplier mayDelete) {
+    DatabaseFiles(BooleanSupplier mayDelete, DirectorySize size) {
+      this.size = size;
       this.mayDelete = mayDelete;
     }
 
@@ -161,6 +163,11 @@ public final class LevelDbTables implements TableLibrary {
     @Override
     public boolean mayDelete() {
       return opened.isPresent() && mayDelete.getAsBoolean();
+    }
+
+    @Override
+    public void changed(File name) {
+      size.changed(name.getName());
     }
 
     @Override

@@ -18,26 +18,31 @@ final class SyncedFile implements WritableFile {
 
   private final Path path;
   private final FileChannel channel;
+  private final Runnable afterForce;
   private boolean named;
 
-  private SyncedFile(Path path, FileChannel channel) {
+  private SyncedFile(Path path, FileChannel channel, Runnable afterForce) {
+    this.afterForce = afterForce;
     this.path = path;
     this.channel = channel;
   }
 
-  static SyncedFile create(Path path) throws IOException {
+  static SyncedFile create(Path path, Runnable afterForce) throws IOException {
     return new SyncedFile(
         path,
         FileChannel.open(
             path,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE));
+            StandardOpenOption.WRITE),
+        afterForce);
   }
 
-  static SyncedFile append(Path path) throws IOException {
+  static SyncedFile append(Path path, Runnable afterForce) throws IOException {
     return new SyncedFile(
-        path, FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+        path,
+        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+        afterForce);
   }
 
   @Override
@@ -56,6 +61,7 @@ final class SyncedFile implements WritableFile {
   public void force() throws IOException {
     try {
       channel.force(false);
+      afterForce.run();
       if (!named) {
         SyncedFiles.forceDirectoryOf(path);
         named = true;

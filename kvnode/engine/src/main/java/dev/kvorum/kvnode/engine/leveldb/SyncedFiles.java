@@ -25,9 +25,13 @@ final class SyncedFiles implements Env {
 
   /** What the owner of a database adds to its files. */
   interface Hooks {
+    /** The library repeats a refused deletion after its next compaction. */
     default boolean mayDelete() {
       return true;
     }
+
+    /** A file was forced, closed, renamed or deleted. */
+    default void changed(File name) {}
 
     default WritableFile written(File name, WritableFile file) {
       return file;
@@ -58,12 +62,12 @@ final class SyncedFiles implements Env {
 
   @Override
   public File toFile(String name) {
-    return new SyncedPath(reads.toFile(name), hooks::mayDelete);
+    return new SyncedPath(reads.toFile(name), hooks);
   }
 
   @Override
   public File createTempDir(String prefix) {
-    return new SyncedPath(reads.createTempDir(prefix), hooks::mayDelete);
+    return new SyncedPath(reads.createTempDir(prefix), hooks);
   }
 
   @Override
@@ -78,12 +82,13 @@ final class SyncedFiles implements Env {
 
   @Override
   public WritableFile newWritableFile(File file) throws IOException {
-    return hooks.written(file, SyncedFile.create(Path.of(file.getPath())));
+    return hooks.written(
+        file, SyncedFile.create(Path.of(file.getPath()), () -> hooks.changed(file)));
   }
 
   @Override
   public WritableFile newAppendableFile(File file) throws IOException {
-    return SyncedFile.append(Path.of(file.getPath()));
+    return SyncedFile.append(Path.of(file.getPath()), () -> hooks.changed(file));
   }
 
   @Override

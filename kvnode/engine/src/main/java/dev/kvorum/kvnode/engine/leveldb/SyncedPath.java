@@ -4,15 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.iq80.leveldb.env.File;
 
-/**
- * A path for the library whose rename is durable when it returns.
- *
- * @param mayDelete if not, the library tries again after its next compaction
- */
-record SyncedPath(File plain, BooleanSupplier mayDelete) implements File {
+/** A path for the library whose rename is durable when it returns. */
+record SyncedPath(File plain, SyncedFiles.Hooks hooks) implements File {
 
   static File plain(File file) {
     return ((SyncedPath) file).plain();
@@ -20,7 +15,7 @@ record SyncedPath(File plain, BooleanSupplier mayDelete) implements File {
 
   @Override
   public File child(String name) {
-    return new SyncedPath(plain.child(name), mayDelete);
+    return new SyncedPath(plain.child(name), hooks);
   }
 
   @Override
@@ -35,7 +30,7 @@ record SyncedPath(File plain, BooleanSupplier mayDelete) implements File {
 
   @Override
   public File getParentFile() {
-    return new SyncedPath(plain.getParentFile(), mayDelete);
+    return new SyncedPath(plain.getParentFile(), hooks);
   }
 
   @Override
@@ -70,17 +65,21 @@ record SyncedPath(File plain, BooleanSupplier mayDelete) implements File {
 
   @Override
   public boolean delete() {
-    return mayDelete.getAsBoolean() && plain.delete();
+    boolean deleted = hooks.mayDelete() && plain.delete();
+    hooks.changed(this);
+    return deleted;
   }
 
   @Override
   public List<File> listFiles() {
-    return plain.listFiles().stream().<File>map(file -> new SyncedPath(file, mayDelete)).toList();
+    return plain.listFiles().stream().<File>map(file -> new SyncedPath(file, hooks)).toList();
   }
 
   @Override
   public boolean renameTo(File other) {
     boolean renamed = plain.renameTo(plain(other));
+    hooks.changed(this);
+    hooks.changed(other);
     try {
       SyncedFiles.forceDirectoryOf(Path.of(other.getPath()));
     } catch (IOException e) {

@@ -18,7 +18,7 @@ class LevelDbFailuresTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aWriteToAFullDiskIsARefusalOfTheFileSystem() throws IOException {
-    SyncedFile file = SyncedFile.create(Path.of("/dev/full"));
+    SyncedFile file = SyncedFile.create(Path.of("/dev/full"), () -> {});
     FileSystemException refusal =
         assertThrows(FileSystemException.class, () -> file.append(new Slice(new byte[8])));
     assertEquals("/dev/full", refusal.getFile());

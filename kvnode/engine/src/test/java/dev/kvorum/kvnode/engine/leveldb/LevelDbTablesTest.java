@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.leveldb;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
@@ -13,13 +14,18 @@ import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
+import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.iq80.leveldb.env.WritableFile;
 import org.iq80.leveldb.util.Slice;
 import org.junit.jupiter.api.Test;
@@ -51,6 +57,35 @@ class LevelDbTablesTest {
           heapBytes.get() > SHARE_BYTES && heapBytes.get() <= 3 * SHARE_BYTES, "is " + heapBytes);
     }
     assertEquals(SHARE_BYTES, heapBytes.get(), "only the block cache is left");
+  }
+
+  @Test
+  void theSizeFollowsTheFilesWithoutListingThem() throws IOException {
+    Path files = directory.resolve(new ReplicaName(1, 0).toString());
+    for (int start = 0; start < 3; start++) {
+      try (EngineStore store = open()) {
+        Engine engine = store.open(1);
+        for (int round = 1; round <= 5; round++) {
+          engine.apply(batch(5 * start + round));
+          engine.compact(() -> false);
+          assertEquals(
+              Stream.of(files.toFile().listFiles()).mapToLong(File::length).sum(),
+              engine.sizeBytes());
+        }
+        long size = engine.sizeBytes();
+        Files.write(files.resolve("foreign" + start), new byte[100]);
+        assertEquals(size, engine.sizeBytes());
+      }
+    }
+  }
+
+  @Test
+  void theSizeOfADeletedDirectoryIsDamage() throws IOException {
+    try (EngineStore store = open()) {
+      Engine engine = store.open(1);
+      Directories.delete(directory.resolve(new ReplicaName(1, 0).toString()));
+      assertTrue(assertThrows(EngineException.class, engine::sizeBytes).isDamage());
+    }
   }
 
   /** The disk is full at random bytes of logs, tables and manifests, also during the recovery. */

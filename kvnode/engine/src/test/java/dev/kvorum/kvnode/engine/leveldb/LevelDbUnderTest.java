@@ -23,6 +23,10 @@ public final class LevelDbUnderTest {
   }
 
   static LevelDbTable table(Path directory, DB database) {
-    return new LevelDbTable(directory, database, new MemtableBudget(MemoryShare.of(4 << 20)));
+    return new LevelDbTable(
+        directory,
+        database,
+        new MemtableBudget(MemoryShare.of(4 << 20)),
+        new DirectorySize(directory));
   }
 }

@@ -2,7 +2,9 @@ package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
+import java.util.List;
 import java.util.Optional;
 
 /** The stage in which the own engine lies over the source: reads merge both. */
@@ -85,17 +87,15 @@ record OverlayStage(
         rest -> {
           try (View mine = own.view();
               View theirs = source.engine().view()) {
-            return ScannedRange.of(
-                theirs,
-                rest,
-                bytesMax,
-                pair -> source.isTransferred().test(pair) && isUndecided(pair.key(), mine));
+            ScannedRange read = ScannedRange.of(theirs, rest, bytesMax, source.isTransferred());
+            return new ScannedRange(undecided(read.found(), mine), read.next(), read.readBytes());
           }
         });
   }
 
-  private boolean isUndecided(byte[] key, View mine) {
-    return mine.get(key).isEmpty() && mine.get(tombstone(key)).isEmpty();
+  private List<KeyValue> undecided(List<KeyValue> pairs, View mine) {
+    List<KeyValue> unwritten = AbsentKeys.among(pairs, key -> key, mine);
+    return AbsentKeys.among(unwritten, this::tombstone, mine);
   }
 
   private byte[] tombstone(byte[] key) {

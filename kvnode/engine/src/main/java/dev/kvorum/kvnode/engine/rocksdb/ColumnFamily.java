@@ -177,6 +177,9 @@ final class ColumnFamily {
     appliedIndex = batch.appliedIndex();
     garbage.add(sample);
     growth.written(batch.changes().size(), sample.addedBytes());
+    if (batch.isCold()) {
+      growth.writtenCold(sample.addedBytes());
+    }
   }
 
   /** Does nothing if the family was dropped: a restore has replaced it by a durable one. */

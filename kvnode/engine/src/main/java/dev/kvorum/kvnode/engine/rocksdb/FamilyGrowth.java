@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
@@ -7,7 +8,8 @@ import org.rocksdb.RocksDBException;
 /**
  * Lets a large family of large values flush and compact less often. With small memtables and few
  * sorted runs, each byte of a gigabyte is rewritten six times. Those settings are right for small
- * values, whose searches in memtables and runs cost more than their bytes.
+ * values, whose searches in memtables and runs cost more than their bytes, except while a split, a
+ * merge or a restore copies pairs into the family.
  */
 final class FamilyGrowth {
 
@@ -25,6 +27,12 @@ final class FamilyGrowth {
   /** The settings stay until the size has changed by this part, so that they don't flap. */
   private static final int STEP_DIVISOR = 8;
 
+  /** A batch that only removes expired keys adds less. */
+  private static final int COPY_BYTES_MIN = 1 << 10;
+
+  /** After so many calls of {@link #adaptTo} without copied pairs, the copy has ended. */
+  static final int COPY_ROUNDS = 30;
+
   private record Settings(long memtableBytes, int runs) {}
 
   private final SharedDatabase database;
@@ -32,6 +40,7 @@ final class FamilyGrowth {
   private long sampledChanges;
   private long sampledBytes;
   private volatile boolean hasLargeValues;
+  private final AtomicInteger copyRoundsLeft = new AtomicInteger();
   private Settings settings;
   private long settingsForBytes;
 
@@ -52,9 +61,17 @@ final class FamilyGrowth {
     }
   }
 
+  /** Called after a cold batch. */
+  void writtenCold(long bytes) {
+    if (bytes >= COPY_BYTES_MIN) {
+      copyRoundsLeft.set(COPY_ROUNDS);
+    }
+  }
+
   /** Called now and then, by one thread at a time. */
   void adaptTo(long liveBytes) throws RocksDBException {
-    long bytes = hasLargeValues ? liveBytes : 0;
+    boolean isCopying = copyRoundsLeft.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+    long bytes = hasLargeValues || isCopying ? liveBytes : 0;
     if (Math.abs(bytes - settingsForBytes) <= settingsForBytes / STEP_DIVISOR) {
       return;
     }

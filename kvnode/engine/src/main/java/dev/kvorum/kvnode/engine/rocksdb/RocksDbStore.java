@@ -141,8 +141,9 @@ public final class RocksDbStore implements EngineStore {
       return;
     }
     var _ = sharedDatabase.dropDiscarded();
-    sharedDatabase.adaptDeletions();
-    long roomBytes = sharedDatabase.freeBytes() - FamilyCompaction.SPARE_BYTES;
+    long freeBytes = sharedDatabase.freeBytes();
+    sharedDatabase.adaptDeletions(freeBytes);
+    long roomBytes = freeBytes - FamilyCompaction.SPARE_BYTES;
     List<ColumnFamily> used;
     synchronized (this) {
       used =

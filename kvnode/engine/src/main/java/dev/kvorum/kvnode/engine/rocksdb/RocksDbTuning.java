@@ -192,6 +192,8 @@ final class RocksDbTuning implements AutoCloseable {
         // Writes back continuously: one large write-back at the end of a flush would delay the
         // WAL's fsync on the same disk.
         .setBytesPerSync(MIB)
+        // Waits for each write-back, so that the fsync finds no long queue before the disk.
+        .setStrictBytesPerSync(true)
         // Each restore and drop adds to the manifest, and a start reads all of it: up to 1 GiB with
         // the default limit.
         .setMaxManifestFileSize(4 * MIB)

@@ -38,6 +38,9 @@ final class SharedDatabase {
   /** Idle iterators are closed after so many written bytes, since they keep flushed memtables. */
   private static final long CLOSE_IDLE_AFTER_BYTES = 512 << 10;
 
+  private static final String TABLE_BYTES = "rocksdb.total-sst-files-size";
+  private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+
   private final Path path;
   private final RocksDbTuning rocksDbTuning;
   private final RocksDB db;
@@ -163,8 +166,8 @@ final class SharedDatabase {
     return path.toFile().getUsableSpace();
   }
 
-  void adaptDeletions() {
-    rocksDbTuning.adaptDeletions(stats().diskBytes(), freeBytes());
+  void adaptDeletions(long freeBytes) {
+    rocksDbTuning.adaptDeletions(sumOfFamilies(TABLE_BYTES), freeBytes);
   }
 
   FlushOptions flushes() {
@@ -247,11 +250,15 @@ final class SharedDatabase {
   }
 
   RocksDbStats stats() {
+    return new RocksDbStats(
+        rocksDbTuning.cache().getUsage(),
+        sumOfFamilies(MEMTABLE_BYTES),
+        sumOfFamilies(TABLE_BYTES));
+  }
+
+  private long sumOfFamilies(String property) {
     try {
-      return new RocksDbStats(
-          rocksDbTuning.cache().getUsage(),
-          db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"),
-          db.getAggregatedLongProperty("rocksdb.total-sst-files-size"));
+      return db.getAggregatedLongProperty(property);
     } catch (RocksDBException e) {
       throw RocksDbErrors.of("asking RocksDB in " + path + " for its sizes", e);
     }
@@ -267,13 +274,12 @@ final class SharedDatabase {
   }
 
   /** Only a write starts a flush, so there is always memory while no memtable waits for one. */
-  private boolean hasMemory() throws RocksDBException {
+  private boolean hasMemory() {
     if (unmeasuredBytes.get() < MEASURE_AFTER_BYTES) {
       return true;
     }
-    if (db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables")
-            > rocksDbTuning.memtableBytesMax()
-        && db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0) {
+    if (sumOfFamilies(MEMTABLE_BYTES) > rocksDbTuning.memtableBytesMax()
+        && sumOfFamilies("rocksdb.num-immutable-mem-table") > 0) {
       return false;
     }
     unmeasuredBytes.set(0);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,10 +30,7 @@ class FamilyGrowthTest {
   })
   void onlyLargeFamiliesOfLargeValuesGetLargerMemtablesAndMoreRuns(
       int valueBytes, int mebibytes, int memtableMebibytes, int runs) throws RocksDBException {
-    List<ColumnFamilyHandle> handles = new ArrayList<>();
-    var database =
-        SharedDatabase.open(
-            directory, RocksDbOptions.DEFAULT.withMemory(129 * MIB, 106 * MIB), Set.of(), handles);
+    var database = open();
     try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
       var growth = new FamilyGrowth(database, handle);
       growth.written((int) (16 * MIB / valueBytes), 16 * MIB);
@@ -44,6 +42,33 @@ class FamilyGrowthTest {
     } finally {
       database.release();
     }
+  }
+
+  @Test
+  void aFamilyOfSmallValuesGetsThemOnlyWhileACopyFillsIt() throws RocksDBException {
+    var database = open();
+    try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
+      var growth = new FamilyGrowth(database, handle);
+      growth.writtenCold(64 << 10);
+      for (int round = 0; round < FamilyGrowth.COPY_ROUNDS; round++) {
+        growth.adaptTo(4096 * MIB);
+        assertEquals(List.of(32 * MIB, 12), settings(database, handle));
+        growth.writtenCold(50); // keys expire
+      }
+
+      growth.adaptTo(4096 * MIB);
+      assertEquals(List.of(4 * MIB, 4), settings(database, handle));
+    } finally {
+      database.release();
+    }
+  }
+
+  private SharedDatabase open() {
+    return SharedDatabase.open(
+        directory,
+        RocksDbOptions.DEFAULT.withMemory(65 * MIB, 106 * MIB),
+        Set.of(),
+        new ArrayList<>());
   }
 
   private static List<Number> settings(SharedDatabase database, ColumnFamilyHandle handle)

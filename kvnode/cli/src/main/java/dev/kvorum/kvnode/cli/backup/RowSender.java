@@ -9,8 +9,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends rows to a keyspace that is being restored, in a few large requests at a time. */
+/** Sends rows to a keyspace that is being restored, in a few requests at a time. */
 final class RowSender implements AutoCloseable {
 
   /**
@@ -19,6 +21,13 @@ final class RowSender implements AutoCloseable {
    */
   private static final int REQUESTS_MAX = 2;
 
+  /** The writes of clients wait behind a request, in the log and between the nodes. */
+  private static final int BYTES_MIN = 256 << 10;
+
+  /** Less than near nodes load, so that their requests shrink to the minimum. */
+  private static final int BYTES_PER_MILLISECOND = 5 << 10;
+
+  private final AtomicLong quickestMillis = new AtomicLong(Integer.MAX_VALUE);
   private final BackupClient admin;
   private final String keyspaceId;
   private final Workers workers = new Workers("restore", REQUESTS_MAX);
@@ -33,11 +42,16 @@ final class RowSender implements AutoCloseable {
   }
 
   void add(BackupRow row) throws IOException {
-    if (gatheredBytes + row.bytes() > RowPage.BYTES_MAX) {
+    if (gatheredBytes + row.bytes() > requestBytes()) {
       send();
     }
     gathered.add(row);
     gatheredBytes += row.bytes();
+  }
+
+  /** Requests are large only if even the quickest one is slow, as between distant zones. */
+  private int requestBytes() {
+    return Math.clamp(quickestMillis.get() * BYTES_PER_MILLISECOND, BYTES_MIN, RowPage.BYTES_MAX);
   }
 
   long committedRows() {
@@ -67,7 +81,10 @@ final class RowSender implements AutoCloseable {
   }
 
   private RowChecksum load(List<BackupRow> rows) {
+    long begun = System.nanoTime();
     admin.repeatOrFail(AdminRoutes.LOAD_ROWS.with(RowPage.encodeRows(rows), keyspaceId));
+    quickestMillis.accumulateAndGet(
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), Math::min);
     return RowChecksum.of(rows);
   }
 

@@ -28,7 +28,7 @@ public record BackupRow(byte[] key, byte[] value, long version, long expiresAtMi
   }
 
   public static WireBuffer encode(List<BackupRow> rows, WireBuffer out) {
-    out.u32(rows.size());
+    out.reserve(Integer.BYTES + rows.stream().mapToInt(BackupRow::bytes).sum()).u32(rows.size());
     for (BackupRow row : rows) {
       out.bytes(row.key).bytes(row.value).u64(row.version).u64(row.expiresAtMillis);
     }

@@ -42,6 +42,12 @@ public final class WireBuffer {
     out = ByteBuffer.allocate(expectedBytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
+  /** Grows once for so many further bytes, instead of step by step. */
+  WireBuffer reserve(int bytes) {
+    var _ = room(bytes);
+    return this;
+  }
+
   public WireBuffer u8(int value) {
     room(1).put((byte) value);
     return this;

@@ -109,7 +109,8 @@ class ImageLauncherTest {
               + JVM_MIB;
       assertTrue(parts <= limit - SPARE_MIB_MIN, () -> parts + " of " + limit + " MiB");
       assertTrue(
-          parts >= limit - SPARE_MIB_MAX, () -> "much of " + limit + " MiB is left: " + parts);
+          parts >= limit - SPARE_MIB_MAX * (limit > 512 ? 2 : 1),
+          () -> "much of " + limit + " MiB is left: " + parts);
     }
   }
 

@@ -76,7 +76,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
     try (var _ = new StopAtSignal(() -> cancel(id))) {
       awaitPhase(id, "restoring");
       loaded = load(plan, id);
-      checkSum(id, loaded);
+      checkSum(plan, id, loaded);
     } catch (IOException | DamagedBackupException e) {
       cancel(id);
       throw e;
@@ -129,9 +129,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   }
 
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
-    var progress =
-        new RowProgress(err, "loaded")
-            .outOf(plan.rows(), plan.needed().stream().mapToLong(KeyspaceChain::bytes).sum());
+    RowProgress progress = progress("loaded", plan);
     try (var sender = new RowSender(admin, id)) {
       for (KeyspaceChain source : plan.needed()) {
         Predicate<BackupRow> isTaken = plan.rowsOf(source);
@@ -150,9 +148,14 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
     }
   }
 
-  private void checkSum(String id, RowChecksum loaded) throws IOException {
+  private RowProgress progress(String step, RestorePlan plan) {
+    return new RowProgress(err, step)
+        .outOf(plan.rows(), plan.needed().stream().mapToLong(KeyspaceChain::bytes).sum());
+  }
+
+  private void checkSum(RestorePlan plan, String id, RowChecksum loaded) throws IOException {
     err.println("comparing the sum of its shards with that of the backup");
-    RowChecksum found = sum(id);
+    RowChecksum found = sum(plan, id);
     if (!found.equals(loaded)) {
       throw BackupFailures.failed(
           "the new keyspace has %s, and the backup %s".formatted(found, loaded),
@@ -161,10 +164,10 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   }
 
   /** A node that restarts loses its views. That must not cost the rows that are loaded. */
-  private RowChecksum sum(String id) throws IOException {
+  private RowChecksum sum(RestorePlan plan, String id) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
-        return cut.sum(new RowProgress(err, "compared"));
+        return cut.sum(progress("compared", plan));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
           throw e;

@@ -157,3 +157,6 @@ rss() {
   local node
   for node in $(seq "$nodes"); do awk '/^VmRSS/ { printf "%.0f\n", $2 * 1024 / 1e6 }' "/proc/$(pid_of "$node")/status"; done
 }
+
+# anonymous_memory PID...: mebibytes, a line each.
+anonymous_memory() { local pid; for pid; do awk '/^RssAnon/ { print int($2 / 1024) }' "/proc/$pid/status"; done; }

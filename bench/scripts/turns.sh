@@ -23,16 +23,20 @@ etcd_member() {
     --listen-peer-urls "${!number}" --initial-advertise-peer-urls "${!number}" --initial-cluster "${members#,}")
 }
 
-# Three members on this machine; adds their pids to members.
+etcd_peers=(http://127.0.0.1:{$((port + 311)),$((port + 312)),$((port + 313))})
+etcd_url() { echo "http://127.0.0.1:$((port + 300 + $1))"; }
+
+# start_member N OPTION...: one of three on this machine; puts its pid into members.
+start_member() {
+  etcd_member "$1" "$(etcd_url "$1")" "$(etcd_url "$1")" "${etcd_peers[@]}"
+  "${member_command[@]}" "${@:2}" >"$dir/e$1.log" 2>&1 &
+  members[$1 - 1]=$!
+}
+
 start_etcd() {
-  local i client
-  for i in 1 2 3; do
-    client=http://127.0.0.1:$((port + 300 + i))
-    etcd_member $i "$client" "$client" http://127.0.0.1:{$((port + 311)),$((port + 312)),$((port + 313))}
-    "${member_command[@]}" >"$dir/e$i.log" 2>&1 &
-    members+=($!)
-  done
-  await 60 curl -sf -o /dev/null "http://127.0.0.1:$((port + 301))/health"
+  local i
+  for i in 1 2 3; do start_member $i; done
+  await 60 curl -sf -o /dev/null "$(etcd_url 1)/health"
 }
 
 # keyspace_address NAME [ENDPOINTS]

@@ -29,10 +29,13 @@ class InitialRestoreLiveTest {
     try (LiveOperator _ = cluster.startOperator()) {
       backups.end(
           FINDER, 2, "{\"error\":\"several clusters\",\"advice\":\"Name the id of one: a; b.\"}");
-      assertTrue(
-          cluster
-              .awaitReason("Ready", "RestoreFailed")
-              .contains("Name the id of one: a; b. Set restoreFrom.clusterId"));
+      // Before its end, the pod may have been reported for the same reason: it has no machine.
+      backups.until(
+          "the advice of the Job is passed on",
+          () ->
+              cluster
+                  .awaitReason("Ready", "RestoreFailed")
+                  .contains("Name the id of one: a; b. Set restoreFrom.clusterId"));
       cluster.await("Accepted", false);
 
       Job first = backups.all(Job.class).withName(FINDER).require();

@@ -114,6 +114,15 @@ class ImageLauncherTest {
     }
   }
 
+  /** The figures with gigabytes were measured with these. */
+  @Test
+  void theDefaultPodHasTheCachesOfTheLargeBenchmark() throws Exception {
+    limit(1024);
+    Result result = run(Map.of(), "serve");
+    assertEquals(65, result.number("cache=(\\d+)Mi"));
+    assertEquals(106, result.number("buffers=(\\d+)Mi"));
+  }
+
   @Test
   void hugePagesAreUsedOnlyIfTheyDoNotRoundTheHeapUp() throws Exception {
     limit(1024);

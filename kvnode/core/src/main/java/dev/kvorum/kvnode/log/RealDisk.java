@@ -92,14 +92,27 @@ public final class RealDisk implements Disk {
       file.close();
       throw e;
     }
-    steps.execute(() -> shrink(file, Objects.requireNonNull(target.getParent()), steps));
+    steps.execute(
+        () ->
+            shrink(
+                file,
+                steps,
+                () -> {
+                  // Otherwise a crash may bring the name back, with a short file.
+                  forcePath(Objects.requireNonNull(target.getParent()));
+                  return LargeFiles.shrink(file);
+                }));
   }
 
-  private static void shrink(FileChannel file, Path directory, Executor steps) {
+  /** Returns whether another step follows. */
+  private interface Step {
+    boolean take() throws IOException;
+  }
+
+  private static void shrink(FileChannel file, Executor steps, Step step) {
     try {
-      forcePath(directory); // otherwise a crash may bring the name back, with a short file
-      if (LargeFiles.shrink(file)) {
-        steps.execute(() -> shrink(file, directory, steps));
+      if (step.take()) {
+        steps.execute(() -> shrink(file, steps, () -> LargeFiles.shrink(file)));
         return;
       }
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +35,7 @@ final class DirectorySize {
     byName.compute(
         name,
         (_, before) -> {
-          long now = directory.resolve(name).toFile().length();
+          long now = sizeOf(name);
           bytes.addAndGet(now - (before == null ? 0 : before));
           return now == 0 ? null : now;
         });
@@ -45,6 +46,16 @@ final class DirectorySize {
     try {
       var _ = Files.size(directory);
       return bytes.get();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private long sizeOf(String name) {
+    try {
+      return Files.size(directory.resolve(name));
+    } catch (NoSuchFileException _) {
+      return 0;
     } catch (IOException e) {
       throw failure(e);
     }

@@ -272,8 +272,8 @@ final class ColumnFamily {
 
   long sizeBytes() {
     try {
-      return sharedDatabase.db().getLongProperty(handle, "rocksdb.total-sst-files-size")
-          + sharedDatabase.db().getLongProperty(handle, "rocksdb.cur-size-all-mem-tables");
+      return sharedDatabase.db().getLongProperty(handle, SharedDatabase.TABLE_BYTES)
+          + sharedDatabase.db().getLongProperty(handle, SharedDatabase.MEMTABLE_BYTES);
     } catch (RocksDBException e) {
       throw failure("measuring", e);
     }
@@ -287,8 +287,7 @@ final class ColumnFamily {
   /** The size of all entries without compression. */
   private long rawBytes() {
     try {
-      long memtables =
-          sharedDatabase.db().getLongProperty(handle, "rocksdb.cur-size-all-mem-tables");
+      long memtables = sharedDatabase.db().getLongProperty(handle, SharedDatabase.MEMTABLE_BYTES);
       return memtables
           + sharedDatabase.db().getPropertiesOfAllTables(handle).values().stream()
               .mapToLong(table -> table.getRawKeySize() + table.getRawValueSize())

@@ -38,8 +38,8 @@ final class SharedDatabase {
   /** Idle iterators are closed after so many written bytes, since they keep flushed memtables. */
   private static final long CLOSE_IDLE_AFTER_BYTES = 512 << 10;
 
-  private static final String TABLE_BYTES = "rocksdb.total-sst-files-size";
-  private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+  static final String TABLE_BYTES = "rocksdb.total-sst-files-size";
+  static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
 
   private final Path path;
   private final RocksDbTuning rocksDbTuning;

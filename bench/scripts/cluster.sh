@@ -159,4 +159,4 @@ rss() {
 }
 
 # anonymous_memory PID...: mebibytes, a line each.
-anonymous_memory() { local pid; for pid; do awk '/^RssAnon/ { print int($2 / 1024) }' "/proc/$pid/status"; done; }
+anonymous_memory() { local pid; for pid; do awk '/^RssAnon/ { print $2 / 1024 }' "/proc/$pid/status"; done; }

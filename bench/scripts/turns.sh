@@ -26,6 +26,9 @@ etcd_member() {
 etcd_peers=(http://127.0.0.1:{$((port + 311)),$((port + 312)),$((port + 313))})
 etcd_url() { echo "http://127.0.0.1:$((port + 300 + $1))"; }
 
+# etcd_address N...: these members, as kvload takes them.
+etcd_address() { local each; for each; do etcd_url "$each"; done | paste -sd, | sed 's|http://||g; s|^|etcd://|'; }
+
 # start_member N OPTION...: one of three on this machine; puts its pid into members.
 start_member() {
   etcd_member "$1" "$(etcd_url "$1")" "$(etcd_url "$1")" "${etcd_peers[@]}"

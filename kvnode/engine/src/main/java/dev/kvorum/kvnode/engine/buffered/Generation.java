@@ -20,7 +20,7 @@ final class Generation {
 
   private volatile boolean discarded;
 
-  /** The thread that has discarded a large table. No other user may be held up by its deletion. */
+  /** The thread that has discarded a large table. No other user may be held up while it closes. */
   private volatile Optional<Thread> deleter = Optional.empty();
 
   Generation(GenerationDirectory generationDirectory, Table table) {

@@ -116,17 +116,21 @@ final class GenerationDirectory {
     return !Files.exists(mark());
   }
 
-  /** Whether {@link #delete} takes several steps. */
+  /** Whether it takes long to close or to free. */
   boolean isLarge() {
     File[] files = path.toFile().listFiles();
     return files != null
         && Arrays.stream(files).mapToLong(File::length).sum() > LargeFiles.STEP_BYTES;
   }
 
-  /** Deletes the directory first and its void mark last. */
+  /** Deletes the directory first and its void mark last. A large one is freed afterwards. */
   void delete() {
     try {
-      LargeFiles.deleteDirectory(path);
+      if (isLarge()) {
+        Trash.take(path);
+      } else {
+        Directories.delete(path);
+      }
       Directories.force(storeDirectory.root());
       Files.deleteIfExists(mark());
     } catch (IOException e) {

@@ -101,6 +101,7 @@ final class StoreDirectory {
   }
 
   private void clear() throws IOException {
+    entries().forEach(Trash::resume);
     Map<Long, GenerationDirectory> newest = currentGenerations();
     for (ReplicaName name : names()) {
       GenerationDirectory generationDirectory = new GenerationDirectory(this, name);

@@ -14,9 +14,11 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.engine.leveldb.LevelDbUnderTest;
 import dev.kvorum.kvnode.engine.lmdb.LmdbTables;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -159,6 +162,41 @@ class RestoreStepsTest {
       view.close();
     }
     assertState(1, "again");
+  }
+
+  @Test
+  @Timeout(300)
+  void aLargeReplicaGivesUpItsNameAtOnceAndItsSpaceLater() throws Exception {
+    grow(directory.resolve("r7"));
+    try (EngineStore store = open()) {
+      store.open(REPLICA).close();
+      store.drop(REPLICA);
+      store.open(REPLICA).apply(new Batch(1).put(bytes("again"), bytes("1")));
+    }
+    open().close();
+    awaitEntries("LOCK", "r7");
+    assertState(1, "again");
+  }
+
+  @Test
+  @Timeout(300)
+  void aStartFreesWhatWasLeftOfALargeReplica() throws Exception {
+    grow(Files.createDirectory(directory.resolve("left.trash")));
+    open().close();
+    awaitEntries("LOCK", "r7");
+    assertState(3, "key", "old");
+  }
+
+  private static void grow(Path table) throws IOException {
+    try (var file = new RandomAccessFile(table.resolve("large").toFile(), "rw")) {
+      file.setLength(10 * LargeFiles.STEP_BYTES);
+    }
+  }
+
+  private void awaitEntries(String... names) throws IOException, InterruptedException {
+    while (!entries().equals(Set.of(names))) {
+      Thread.sleep(10);
+    }
   }
 
   @Test

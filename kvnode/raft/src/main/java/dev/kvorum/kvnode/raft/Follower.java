@@ -80,6 +80,11 @@ final class Follower implements Role {
         : new PreCandidate(replicaState);
   }
 
+  @Override
+  public void stalled(long nanos) {
+    electionDeadline += nanos;
+  }
+
   /**
    * Replicas with state go first. But this one may have the longest log, and then only it can pass
    * that on.

@@ -29,6 +29,9 @@ final class Leader implements Role {
 
   private long nextHeartbeat;
 
+  /** CheckQuorum ignores the silence before this time, for as long as this replica has stalled. */
+  private long excusedUntil = Long.MIN_VALUE;
+
   Leader(ReplicaState replicaState) {
     this.replicaState = replicaState;
     leadershipRounds = new LeadershipRounds(replicaState.now());
@@ -236,8 +239,7 @@ final class Leader implements Role {
     if (isQuiescent()) {
       return this;
     }
-    long heardSince = Math.max(leadershipRounds.confirmedSince(), quiescence.wokeAt());
-    if (replicaState.now() - heardSince > replicaState.quorumTimeoutNanos() && !isOnlyVoter()) {
+    if (replicaState.now() - silentSince() > replicaState.quorumTimeoutNanos() && !isOnlyVoter()) {
       replicaState.leadershipChanges(LeadershipReason.LOST_QUORUM);
       return new Follower(replicaState, HardState.NOBODY); // CheckQuorum (thesis §6.2)
     }
@@ -252,6 +254,15 @@ final class Leader implements Role {
       beginHeartbeatRound();
     }
     return this;
+  }
+
+  @Override
+  public void stalled(long nanos) {
+    excusedUntil = silentSince() + nanos;
+  }
+
+  private long silentSince() {
+    return Math.max(Math.max(leadershipRounds.confirmedSince(), quiescence.wokeAt()), excusedUntil);
   }
 
   private void beginHeartbeatRound() {

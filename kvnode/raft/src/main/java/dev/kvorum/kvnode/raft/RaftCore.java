@@ -58,6 +58,15 @@ public final class RaftCore {
     role = role.tick();
   }
 
+  /**
+   * The driver could not send or receive for so long since the last {@link #tick}. That time isn't
+   * the others' silence, so the election timer and CheckQuorum leave it out. Otherwise a stall of a
+   * disk that the nodes share ends every leadership. Leases and their promises run on.
+   */
+  public void stalled(long nanos) {
+    role.stalled(nanos);
+  }
+
   public void receive(Message message) {
     if (message.route().to() != replicaState.id) {
       return; // addressed to a replica that this node held earlier (safety rule 2)

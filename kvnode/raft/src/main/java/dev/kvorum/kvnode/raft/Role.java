@@ -8,6 +8,9 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   /** Checks the role's timers after the clock has advanced. */
   Role tick();
 
+  /** See {@link RaftCore#stalled}. A candidate has no leader to lose, and lets its timers run. */
+  default void stalled(long nanos) {}
+
   /** Handles a message of this replica's term, or a pre-vote of a later one. */
   Role receive(Message message);
 

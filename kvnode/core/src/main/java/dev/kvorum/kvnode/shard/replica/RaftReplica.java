@@ -358,6 +358,11 @@ public final class RaftReplica {
     }
   }
 
+  /** See {@link RaftCore#stalled}. On its replica thread. */
+  void stalled(long nanos) {
+    driver.stalled(nanos);
+  }
+
   /** A turn that damage has cut short leaves a state in memory from which none can go on. */
   private void stopFor(EngineException damage) {
     damage.throwUnlessDamage();

@@ -207,6 +207,10 @@ final class ReplicaDriver {
     }
   }
 
+  void stalled(long nanos) {
+    core.stalled(nanos);
+  }
+
   boolean wantsTicks() {
     return !inbox.isClosed()
         && (!core.isQuiescent()

@@ -37,7 +37,7 @@ final class ReplicaThread implements Runnable, Wakeup {
   private final Optional<WalWriter> unforcedLog;
   private final Queue<RaftReplica> woken = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final ReplicaTurns replicaTurns = new ReplicaTurns();
+  private final ReplicaTurns replicaTurns;
   private volatile LongConsumer onTick = _ -> {};
   private volatile boolean sleeping;
   private volatile boolean stopping;
@@ -50,6 +50,7 @@ final class ReplicaThread implements Runnable, Wakeup {
   ReplicaThread(Clock clock, Optional<WalWriter> unforcedLog) {
     this.clock = clock;
     this.unforcedLog = unforcedLog;
+    replicaTurns = new ReplicaTurns(clock);
     lastTick = clock.nanos() - TICK_AT_REST_NANOS;
   }
 
@@ -107,7 +108,7 @@ final class ReplicaThread implements Runnable, Wakeup {
 
   private void runTasks() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      task.run();
+      replicaTurns.runBetween(task);
     }
   }
 
@@ -156,7 +157,7 @@ final class ReplicaThread implements Runnable, Wakeup {
       long nextTick = lastTick + (replicaTurns.areAtRest() ? TICK_AT_REST_NANOS : TICK_NANOS);
       if (now - nextTick >= 0) {
         replicaTurns.give(replicaTurns.ofTick(now));
-        onTick.accept(now);
+        replicaTurns.runBetween(() -> onTick.accept(now));
         lastTick = now;
         if (!goesOn.getAsBoolean()) {
           return;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,6 +19,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class ReplicaTurns {
 
+  /** Work that keeps the thread from its messages for longer is a stall from there on. */
+  private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final Clock clock;
   private final List<RaftReplica> replicas = new CopyOnWriteArrayList<>();
   private final Set<RaftReplica> ticking = new LinkedHashSet<>();
 
@@ -27,6 +32,13 @@ public final class ReplicaTurns {
   private final List<RaftReplica> turned = new ArrayList<>();
   private final Set<RaftReplica> turnedSinceTick = new HashSet<>();
   private int visited;
+
+  /** The replicas know of the present work's stall up to this time. */
+  private long stallsFromNanos;
+
+  public ReplicaTurns(Clock clock) {
+    this.clock = clock;
+  }
 
   /** Thread-safe. */
   public void add(RaftReplica replica) {
@@ -50,8 +62,16 @@ public final class ReplicaTurns {
   }
 
   public void give(Collection<RaftReplica> these) {
-    these.forEach(RaftReplica::doWork);
+    beginWork();
+    these.forEach(this::decide);
     finish(these);
+  }
+
+  /** Runs other work of the thread, which may stall the replicas as a turn does. */
+  void runBetween(Runnable work) {
+    beginWork();
+    work.run();
+    reportStall();
   }
 
   /**
@@ -61,13 +81,14 @@ public final class ReplicaTurns {
    * miss heartbeats.
    */
   int giveWoken(Queue<RaftReplica> woken) {
+    beginWork();
     // At least one: a replica may have been woken before it was removed as the last.
     for (int most = Math.max(1, replicas.size()); most > 0; most--) {
       RaftReplica replica = woken.poll();
       if (replica == null) {
         break;
       }
-      replica.doWork();
+      decide(replica);
       turned.add(replica);
       turnedSinceTick.add(replica);
     }
@@ -100,9 +121,28 @@ public final class ReplicaTurns {
     return now;
   }
 
+  private void decide(RaftReplica replica) {
+    replica.doWork();
+    reportStall();
+  }
+
+  private void beginWork() {
+    stallsFromNanos = clock.nanos() + STALL_NANOS;
+  }
+
+  /** At most once in a tick's time, as it visits all replicas. */
+  private void reportStall() {
+    long nanos = clock.nanos() - stallsFromNanos;
+    if (nanos >= ReplicaThread.TICK_NANOS) {
+      stallsFromNanos += nanos;
+      replicas.forEach(replica -> replica.stalled(nanos));
+    }
+  }
+
   /** Applies, and notes which replicas need the next tick or a later one. */
   private void finish(Collection<RaftReplica> these) {
     these.forEach(RaftReplica::apply);
+    reportStall();
     for (RaftReplica replica : these) {
       if (replica.wantsTicks()) {
         ticking.add(replica);

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.RestoredState;
+import dev.kvorum.kvnode.raft.RoleName;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -34,10 +35,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaThreadTest {
 
@@ -67,7 +69,7 @@ class ReplicaThreadTest {
     RaftReplica replica = replica(1, Clock.SYSTEM, List.of(1L));
     replica.retire();
     var woken = new ArrayDeque<>(List.of(replica));
-    new ReplicaTurns().giveWoken(woken);
+    new ReplicaTurns(Clock.SYSTEM).giveWoken(woken);
     assertEquals(0, woken.size());
   }
 
@@ -178,6 +180,30 @@ class ReplicaThreadTest {
     join(turns);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFollowerDoesNotCountTheTimeThatItsThreadStalls(boolean isInTurn) {
+    var clock = new FakeClock();
+    RaftReplica slow = replica(1, clock, List.of(1L, 2L));
+    RaftReplica other = replica(3, clock, List.of(3L, 4L));
+    var turns = new ReplicaTurns(clock);
+    turns.add(slow);
+    turns.add(other);
+    Runnable stall = () -> clock.passMillis(5_000);
+    if (isInTurn) {
+      slow.execute(stall);
+    } else {
+      turns.runBetween(stall);
+    }
+    turns.give(turns.replicas());
+    turns.give(turns.replicas());
+    assertEquals(RoleName.FOLLOWER, other.status().role());
+
+    clock.passMillis(600);
+    turns.give(turns.replicas());
+    assertEquals(RoleName.PRE_CANDIDATE, other.status().role());
+  }
+
   @Test
   void aStopEndsAllThatWaits() {
     RaftReplica replica = replica(1, Clock.SYSTEM, List.of(1L, 2L));
@@ -278,7 +304,7 @@ class ReplicaThreadTest {
             TestQueues.immediate(),
             wakeup,
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder(),
+            new java.util.concurrent.atomic.LongAdder(),
             NodePressure.withoutPeers(),
             new EventLog(clock, new ClusterMap()),
             ComparisonListener.NONE);

@@ -63,7 +63,7 @@ final class SimProcess implements SimPlatform.Host {
   private final SplittableRandom random;
   final DiskMembership membership;
   private final Map<RaftReplica, RaftStatus> watched = new HashMap<>();
-  private final ReplicaTurns replicaTurns = new ReplicaTurns();
+  private final ReplicaTurns replicaTurns;
   private final Deque<RaftReplica> woken = new ArrayDeque<>();
   private final BackgroundQueues background;
   private final SimulatedAdmission admission;
@@ -89,6 +89,7 @@ final class SimProcess implements SimPlatform.Host {
     this.node = node;
     this.random = random;
     this.membership = membership;
+    replicaTurns = new ReplicaTurns(node.clock());
     background = new SimBackground(node, random).queues(this::walTurn);
     var self =
         new PeerIdentity(

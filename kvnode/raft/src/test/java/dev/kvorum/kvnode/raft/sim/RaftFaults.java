@@ -114,7 +114,7 @@ final class RaftFaults {
       newcomer(); // the machine comes back as a new replica
     }
     if (cluster.chance(pauses / 20)) {
-      node.pauseFor(cluster.between(0, cluster.chance(0.5) ? 100 * MILLI : 1_500 * MILLI));
+      pause(node, cluster.between(0, cluster.chance(0.5) ? 100 * MILLI : 1_500 * MILLI));
     }
     if (cluster.chance(slowDisks / 20)) {
       node.diskDelayMax = cluster.between(MILLI, 900 * MILLI);
@@ -126,6 +126,14 @@ final class RaftFaults {
     if (cluster.chance(partitions / 15)) {
       long peer = anyNode().id;
       node.call(core -> disconnected(node, core, peer));
+    }
+  }
+
+  private void pause(RaftNode node, long duration) {
+    switch (cluster.random.nextInt(4)) {
+      case 0 -> node.stallFor(duration);
+      case 1 -> cluster.nodes.values().forEach(each -> each.stallFor(duration));
+      default -> node.pauseFor(duration);
     }
   }
 

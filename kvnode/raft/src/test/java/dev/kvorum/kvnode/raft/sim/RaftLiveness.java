@@ -36,6 +36,11 @@ final class RaftLiveness {
     }
   }
 
+  /** As on a real node, its own stall is not the silence of the others. */
+  void stalled(long nanos) {
+    heard.replaceAll((_, last) -> new Heard(last.at() + nanos, last.life()));
+  }
+
   private void beat() {
     node.cluster.nodes.values().stream()
         .filter(other -> other != node)

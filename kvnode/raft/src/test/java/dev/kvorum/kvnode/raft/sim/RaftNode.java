@@ -111,6 +111,16 @@ final class RaftNode {
     pausedUntil = cluster.now() + duration;
   }
 
+  /** A pause that the driver notices, and tells the core of before anything else. */
+  void stallFor(long duration) {
+    if (running && cluster.now() >= pausedUntil) {
+      pauseFor(duration);
+      long nanos = (long) (duration * clockRate);
+      core.stalled(nanos);
+      pulse.stalled(nanos);
+    }
+  }
+
   void resume() {
     pausedUntil = cluster.now();
   }

@@ -4,7 +4,16 @@ import { live } from "./live.js";
 
 /** A node that has left the cluster has only its id. */
 export function nodeName(/** @type {string} */ id) {
-  return readable(nodeOf(id)?.name ?? `node ${id}`);
+  return readable(nodeOf(id)?.name ?? `node ${id}`) + (isReplaced(id) ? " (old)" : "");
+}
+
+/** A node that comes back without its disk has its former name and ordinal. */
+function isReplaced(/** @type {string} */ id) {
+  const node = nodeOf(id);
+  return (
+    node?.state === "silent" &&
+    live.overview?.nodes.some((other) => other.ordinal === node.ordinal && other.state !== "silent")
+  );
 }
 
 /** kv knows the names only of the nodes that it asks, and a copied command asks one. */

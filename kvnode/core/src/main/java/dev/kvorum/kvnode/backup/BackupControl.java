@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -43,7 +44,9 @@ public interface BackupControl {
   /**
    * Stores rows in a loading keyspace; a repeat changes nothing.
    *
+   * @param progress of the whole restore, if its client tells it
    * @return the outcome of a shard that has not taken its rows; empty if all have
    */
-  Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows);
+  Optional<Outcome.OfWrite> load(
+      Keyspace keyspace, List<BackupRow> rows, Optional<ByteProgress> progress);
 }

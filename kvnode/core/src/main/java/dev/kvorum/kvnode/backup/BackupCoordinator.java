@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -150,7 +151,8 @@ public final class BackupCoordinator implements BackupControl {
   }
 
   @Override
-  public Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows) {
+  public Optional<Outcome.OfWrite> load(
+      Keyspace keyspace, List<BackupRow> rows, Optional<ByteProgress> progress) {
     ClusterState state = node.map().state().orElseThrow();
     if (state.keyspace(keyspace.name()).filter(found -> found.id() == keyspace.id()).isEmpty()
         || state.isFounding(keyspace.name())) {
@@ -180,7 +182,7 @@ public final class BackupCoordinator implements BackupControl {
             .filter(outcome -> !(outcome instanceof Outcome.Replaced))
             .findFirst();
     if (failure.isEmpty() && !rows.isEmpty()) {
-      restoreLoads.loaded(keyspace, tiles.at(0).id(), rows.size(), bytes, node.clock().nanos());
+      restoreLoads.loaded(keyspace, tiles.at(0).id(), bytes, progress, node.clock().nanos());
     }
     pace.rest(bytes, node.clock().nanos() - begun);
     return failure;

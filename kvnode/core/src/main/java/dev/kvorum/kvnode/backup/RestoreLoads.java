@@ -8,54 +8,43 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Counts the rows that restores load through this node. Thread-safe. */
+/** Knows how far the restores are that load rows through this node. Thread-safe. */
 final class RestoreLoads {
 
   /** After so long without rows, a restore has ended, was killed, or uses another node. */
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private record Loaded(long shard, long rows, long bytes, long atNanos) {
-    Loaded plus(Loaded later) {
-      return new Loaded(shard, rows + later.rows, bytes + later.bytes, later.atNanos);
-    }
-  }
+  private record Loaded(long shard, ByteProgress bytes, long atNanos) {}
 
   private final Map<Long, Loaded> byKeyspace = new HashMap<>();
 
   /**
    * @param shard any of the keyspace
+   * @param told without it, only the bytes that are done are known
    */
-  synchronized void loaded(Keyspace keyspace, long shard, int rows, long bytes, long now) {
-    byKeyspace.merge(keyspace.id(), new Loaded(shard, rows, bytes, now), Loaded::plus);
+  synchronized void loaded(
+      Keyspace keyspace, long shard, long bytes, Optional<ByteProgress> told, long now) {
+    Loaded before =
+        byKeyspace.getOrDefault(keyspace.id(), new Loaded(shard, ByteProgress.NONE, now));
+    // Requests overtake each other.
+    ByteProgress after =
+        told.map(
+                its ->
+                    new ByteProgress(
+                        Math.max(its.doneBytes(), before.bytes().doneBytes()), its.totalBytes()))
+            .orElseGet(() -> before.bytes().after(bytes));
+    byKeyspace.put(keyspace.id(), new Loaded(shard, after, now));
   }
 
   synchronized List<CopyProgress> copies(ClusterState state, long now) {
     byKeyspace
         .keySet()
         .removeIf(id -> state.keyspaces().stream().noneMatch(each -> each.id() == id));
-    return byKeyspace.entrySet().stream()
-        .filter(each -> now - each.getValue().atNanos() < IDLE_NANOS)
-        .map(
-            each ->
-                new CopyProgress(
-                    CopyProgress.Kind.RESTORE,
-                    each.getValue().shard(),
-                    bytes(each.getKey(), each.getValue(), state)))
+    return byKeyspace.values().stream()
+        .filter(each -> now - each.atNanos() < IDLE_NANOS)
+        .map(each -> new CopyProgress(CopyProgress.Kind.RESTORE, each.shard(), each.bytes()))
         .toList();
-  }
-
-  /** Only the record of a restore says how many rows are to come. */
-  private static ByteProgress bytes(long keyspace, Loaded here, ClusterState state) {
-    long rowBytes = here.bytes() / here.rows();
-    return state.restores().records().stream()
-        .flatMap(record -> record.keyspaces().stream())
-        .filter(part -> part.id() == keyspace)
-        .findFirst()
-        .map(
-            part ->
-                new ByteProgress(
-                    rowBytes * Math.max(here.rows(), part.rowsLoaded()), rowBytes * part.rows()))
-        .orElse(new ByteProgress(here.bytes(), 0));
   }
 }

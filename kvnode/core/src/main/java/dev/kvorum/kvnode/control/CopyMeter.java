@@ -3,15 +3,16 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.text.TimeLeft;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Works out the time that the copies of a node still need, from their last rate. Thread-safe. */
 public final class CopyMeter {
@@ -19,38 +20,50 @@ public final class CopyMeter {
   /** Less is copied before anybody has read the report. */
   private static final long BYTES_MIN = 16 << 20;
 
-  private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration RATE_WINDOW = Duration.ofSeconds(30);
 
   private final long node;
-  private final Map<Kind, Copies> byKind = new EnumMap<>(Kind.class);
+  private final Map<Group, Copies> byGroup = new HashMap<>();
 
   public CopyMeter(long node) {
     this.node = node;
   }
 
+  /** Reports each snapshot twice: by its step, and as a part of the node's rebuild. */
   public synchronized List<CopyReport> report(List<CopyProgress> running, long now) {
+    Stream<CopyProgress> rebuilds =
+        running.stream().filter(copy -> copy.kind().isOfSnapshot()).map(CopyProgress::asRebuild);
+    Map<Group, Map<Long, ByteProgress>> groups = new LinkedHashMap<>();
+    Stream.concat(running.stream(), rebuilds)
+        .forEach(
+            copy ->
+                groups
+                    .computeIfAbsent(Group.of(copy), _ -> new TreeMap<>())
+                    .merge(copy.shard(), copy.bytes(), ByteProgress::plus));
+    byGroup.keySet().retainAll(groups.keySet());
     List<CopyReport> reports = new ArrayList<>();
-    for (Kind kind : Kind.values()) {
-      Map<Long, ByteProgress> byShard = new TreeMap<>();
-      running.stream()
-          .filter(copy -> copy.kind() == kind)
-          .forEach(copy -> byShard.merge(copy.shard(), copy.bytes(), ByteProgress::plus));
-      if (byShard.isEmpty()) {
-        byKind.remove(kind);
-      } else {
-        reports.addAll(byKind.computeIfAbsent(kind, Copies::new).report(byShard, now));
-      }
-    }
+    groups.forEach(
+        (group, byShard) ->
+            reports.addAll(
+                byGroup
+                    .computeIfAbsent(group, _ -> new Copies(group.kind()))
+                    .report(byShard, now)));
     return reports;
   }
 
-  private record Sample(long doneBytes, long atNanos) {}
+  /** Copies that have one time left: those of a kind, or a step of one shard's snapshot. */
+  private record Group(Kind kind, OptionalLong shard) {
+    static Group of(CopyProgress copy) {
+      return new Group(
+          copy.kind(),
+          copy.kind().isOfSnapshot() ? OptionalLong.of(copy.shard()) : OptionalLong.empty());
+    }
+  }
 
-  /** Those of one kind, since there was none. */
+  /** Those of one group, since there was none. */
   private final class Copies {
     private final Kind kind;
-    private final Deque<Sample> samples = new ArrayDeque<>();
+    private final TimeLeft timeLeft = new TimeLeft(RATE_WINDOW);
     private Map<Long, ByteProgress> last = Map.of();
 
     /** The bytes of the copies that have ended, by shard. */
@@ -63,7 +76,7 @@ public final class CopyMeter {
     List<CopyReport> report(Map<Long, ByteProgress> running, long now) {
       last.forEach(
           (shard, before) -> {
-            if (running.getOrDefault(shard, ByteProgress.NONE).doneBytes() < before.doneBytes()) {
+            if (hasEnded(before, running.getOrDefault(shard, ByteProgress.NONE))) {
               ended.merge(shard, new ByteProgress(before.doneBytes(), 0), ByteProgress::plus);
             }
           });
@@ -71,9 +84,9 @@ public final class CopyMeter {
       Map<Long, ByteProgress> all = new TreeMap<>(ended);
       running.forEach((shard, bytes) -> all.merge(shard, bytes, ByteProgress::plus));
       ByteProgress sum = all.values().stream().reduce(ByteProgress.NONE, ByteProgress::plus);
-      long millisLeft = millisLeft(sum, now);
-      // People see the sum of a resharding's copies, which must not fall when one ends.
-      return (kind == Kind.RESHARDING ? all : running)
+      long millisLeft = timeLeft.millis(sum.doneBytes(), sum.leftBytes(), now);
+      // People see the sum of these, which must not fall when one ends.
+      return (kind == Kind.RESHARDING || kind == Kind.REBUILD ? all : running)
           .entrySet().stream()
               .filter(_ -> sum.totalBytes() >= BYTES_MIN)
               .map(each -> new CopyProgress(kind, each.getKey(), each.getValue()))
@@ -81,16 +94,11 @@ public final class CopyMeter {
               .toList();
     }
 
-    private long millisLeft(ByteProgress sum, long now) {
-      samples.removeIf(sample -> now - sample.atNanos() > WINDOW_NANOS);
-      if (samples.isEmpty() || now - samples.getLast().atNanos() >= SAMPLE_NANOS) {
-        samples.addLast(new Sample(sum.doneBytes(), now));
-      }
-      long bytes = sum.doneBytes() - samples.getFirst().doneBytes();
-      long nanos = now - samples.getFirst().atNanos();
-      return bytes <= 0 || nanos < SAMPLE_NANOS
-          ? 0
-          : (long) ((double) sum.leftBytes() / bytes * TimeUnit.NANOSECONDS.toMillis(nanos));
+    /** The figures of a snapshot fall when its true size replaces the estimate. */
+    private boolean hasEnded(ByteProgress before, ByteProgress now) {
+      return kind == Kind.REBUILD || kind.isOfSnapshot()
+          ? now.equals(ByteProgress.NONE)
+          : now.doneBytes() < before.doneBytes();
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
 import dev.kvorum.kvnode.text.ProgressText;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,12 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Some copies as people see them: one snapshot, or all that a resharding, a backup or a restore
- * copies in one keyspace. The figures of a resharding are those of the node that has most to go.
+ * Some copies as people see them: all snapshots that one node gets, or all that a resharding, a
+ * backup or a restore copies in one keyspace. The figures of a resharding are those of the node
+ * that has most to go.
  *
- * @param keyspace empty for meta
+ * @param keyspace empty for meta, and for a rebuild
  * @param millisLeft 0 if it is unknown
  */
 public record CopySummary(
@@ -34,6 +37,7 @@ public record CopySummary(
     Map<List<?>, List<CopyReport>> groups =
         observed.stream()
             .flatMap(seen -> seen.copies().stream())
+            .filter(report -> !report.copy().kind().isOfSnapshot())
             .filter(report -> state.shard(report.copy().shard()).isPresent())
             .collect(
                 Collectors.groupingBy(
@@ -41,6 +45,7 @@ public record CopySummary(
     return groups.values().stream()
         .map(reports -> of(reports, state))
         .filter(summary -> summary.bytes().totalBytes() > 0)
+        .map(summary -> summary.withAwaitedReplicas(state, observed.orElseThrow()))
         .toList();
   }
 
@@ -60,14 +65,40 @@ public record CopySummary(
 
   private static CopySummary of(List<CopyReport> all, ClusterState state) {
     Kind kind = kind(all.getFirst(), state);
-    List<CopyReport> reports = kind == Kind.RESHARDING ? ofSlowestNode(all) : all;
+    List<CopyReport> reports =
+        switch (kind) {
+          case RESHARDING -> ofSlowestNode(all);
+          case RESTORE -> // each node that it has used reports all of it
+              List.of(
+                  Collections.max(
+                      all, Comparator.comparingLong(each -> each.copy().bytes().doneBytes())));
+          case SNAPSHOT, INSTALLATION, REBUILD, BACKUP, RESTORE_CHECK -> all;
+        };
     return new CopySummary(
         kind,
-        keyspace(all.getFirst(), state),
+        kind == Kind.REBUILD ? "" : keyspace(all.getFirst(), state),
         all.stream().map(report -> report.copy().shard()).distinct().sorted().toList(),
         reports.stream().map(CopyReport::node).distinct().sorted().toList(),
         sum(reports),
         reports.stream().mapToLong(CopyReport::millisLeft).max().orElse(0));
+  }
+
+  /** A node reports only the snapshots that have begun. The others will take as long for a byte. */
+  private CopySummary withAwaitedReplicas(ClusterState state, ObservedCluster observed) {
+    if (kind != Kind.REBUILD) {
+      return this;
+    }
+    Map<Long, Long> awaited = new AwaitedReplicas(state, observed).bytesByShard(nodes.getFirst());
+    shards.forEach(awaited::remove);
+    ByteProgress all =
+        bytes.plus(new ByteProgress(0, awaited.values().stream().mapToLong(Long::longValue).sum()));
+    return new CopySummary(
+        kind,
+        keyspace,
+        Stream.concat(shards.stream(), awaited.keySet().stream()).sorted().toList(),
+        nodes,
+        all,
+        (long) ((double) millisLeft * all.leftBytes() / Math.max(1, bytes.leftBytes())));
   }
 
   /** As {@code 1.2 GiB done, 2.5 GiB to go, about 3 min left}. */
@@ -80,10 +111,14 @@ public record CopySummary(
     String node = state.node(nodes.getFirst()).map(NodeInfo::label).orElse("a node");
     String what =
         switch (kind) {
-          case SNAPSHOT ->
-              "%s receives a snapshot of shard %d (step 1 of 2)".formatted(node, shards.getFirst());
+          case SNAPSHOT -> "the new replica receives its snapshot (step 1 of 2)";
           case INSTALLATION ->
-              "%s installs a snapshot of shard %d (step 2 of 2)".formatted(node, shards.getFirst());
+              "the new replica %s its snapshot (step 2 of 2)"
+                  .formatted(bytes.doneBytes() == 0 ? "waits to install" : "installs");
+          case REBUILD ->
+              shards.size() == 1
+                  ? "%s copies shard %d from another node".formatted(node, shards.getFirst())
+                  : "%s copies %d shards from other nodes".formatted(node, shards.size());
           case RESHARDING ->
               "the resharding of keyspace %s is still copying keys, most on %s"
                   .formatted(keyspace, node);
@@ -105,7 +140,7 @@ public record CopySummary(
 
   private static List<?> group(CopyReport report, ClusterState state) {
     Kind kind = report.copy().kind();
-    return kind.isOfSnapshot() ? List.of(report) : List.of(kind, keyspace(report, state));
+    return List.of(kind, kind == Kind.REBUILD ? report.node() : keyspace(report, state));
   }
 
   private static String keyspace(CopyReport report, ClusterState state) {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The state of one node, as it reports it to the operation coordinator.
@@ -21,6 +22,7 @@ import java.util.Map;
  * @param warmingUp whether its JVM still compiles much; nodes of feature level 1 don't know it
  * @param capacity nodes below feature level 3 don't know it
  * @param copies nodes below feature level 5 don't know it
+ * @param moved {@link Traffic#bytesMoved} by shard; nodes below feature level 5 don't know it
  */
 public record NodeReport(
     boolean stopping,
@@ -30,7 +32,10 @@ public record NodeReport(
     @OmittedIfDefault List<RoundTrip> roundTrips,
     @OmittedIfDefault boolean warmingUp,
     @OmittedIfDefault NodeCapacity capacity,
-    @OmittedIfDefault List<CopyReport> copies) {
+    @OmittedIfDefault List<CopyReport> copies,
+    @OmittedIfDefault List<ShardBytes> moved) {
+
+  public record ShardBytes(long shard, long bytes) {}
 
   public record RoundTrip(long node, long micros) {}
 
@@ -93,20 +98,6 @@ public record NodeReport(
       long requests, long retried, long failed, long longestPauseMillis, long bytesMoved) {
 
     public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0);
-
-    /**
-     * The increase since an earlier report, to be added to a receipt; everything if the node has
-     * restarted since.
-     */
-    OperationImpact since(Traffic before) {
-      Traffic base = requests < before.requests || bytesMoved < before.bytesMoved ? NONE : before;
-      return new OperationImpact(
-          0,
-          requests - base.requests,
-          failed - base.failed,
-          longestPauseMillis,
-          bytesMoved - base.bytesMoved);
-    }
   }
 
   public NodeReport {
@@ -114,5 +105,34 @@ public record NodeReport(
     here = Map.copyOf(here);
     roundTrips = List.copyOf(roundTrips);
     copies = List.copyOf(copies);
+    moved = List.copyOf(moved);
+  }
+
+  /**
+   * The increase since an earlier report, to be added to a receipt; everything if the node has
+   * restarted since.
+   *
+   * @param shards those whose bytes count, if the node tells them apart
+   */
+  OperationImpact since(NodeReport earlier, Set<Long> shards) {
+    boolean isRestarted =
+        traffic.requests < earlier.traffic.requests
+            || traffic.bytesMoved < earlier.traffic.bytesMoved;
+    Traffic base = isRestarted ? Traffic.NONE : earlier.traffic;
+    long bytes = traffic.bytesMoved - base.bytesMoved;
+    long ofShards = bytesMoved(shards) - (isRestarted ? 0 : earlier.bytesMoved(shards));
+    return new OperationImpact(
+        0,
+        traffic.requests - base.requests,
+        traffic.failed - base.failed,
+        traffic.longestPauseMillis,
+        moved.isEmpty() ? bytes : Math.clamp(ofShards, 0, bytes));
+  }
+
+  private long bytesMoved(Set<Long> shards) {
+    return moved.stream()
+        .filter(each -> shards.contains(each.shard))
+        .mapToLong(ShardBytes::bytes)
+        .sum();
   }
 }

@@ -67,6 +67,11 @@ public final class NodeReporter {
       return List.of();
     }
 
+    /** None while some node may not understand them. */
+    default List<NodeReport.ShardBytes> moved() {
+      return List.of();
+    }
+
     /** Whether all nodes understand reports that say which replicas were written. */
     default boolean reportsWrites() {
       return false;
@@ -113,7 +118,8 @@ public final class NodeReporter {
         isDetailed ? roundTrips() : List.of(),
         isDetailed && meter.isWarmingUp(),
         meter.capacity(),
-        meter.copies());
+        meter.copies(),
+        meter.moved());
   }
 
   /** To the other nodes, as far as they are measured. */

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.OperationImpact;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
 final class OperationImpactCounter {
 
   /** By node. */
-  private final Map<Long, Traffic> last = new HashMap<>();
+  private final Map<Long, NodeReport> last = new HashMap<>();
 
   /** By operation. */
   private final Map<Long, OperationImpact> running = new HashMap<>();
@@ -33,7 +32,7 @@ final class OperationImpactCounter {
    */
   Map<Long, OperationImpact> count(
       Map<Long, NodeReport> reports, ClusterState state, long nowMillis) {
-    reports.forEach((node, report) -> heard(node, report.traffic()));
+    reports.forEach((node, report) -> heard(node, report, state));
     Set<Long> ids = state.operations().stream().map(Operation::id).collect(Collectors.toSet());
     last.keySet().removeIf(node -> !reports.containsKey(node) && state.node(node).isEmpty());
     running.keySet().retainAll(ids);
@@ -41,11 +40,14 @@ final class OperationImpactCounter {
     return Map.copyOf(running);
   }
 
-  private void heard(long node, Traffic now) {
-    Traffic before = last.put(node, now);
-    if (before != null && !before.equals(now)) {
-      OperationImpact more = now.since(before);
-      running.replaceAll((_, operationImpact) -> operationImpact.plus(more));
+  private void heard(long node, NodeReport now, ClusterState state) {
+    NodeReport before = last.put(node, now);
+    if (before != null && !before.traffic().equals(now.traffic())) {
+      for (Operation operation : state.operations()) {
+        running.computeIfPresent(
+            operation.id(),
+            (_, impact) -> impact.plus(now.since(before, operation.shardsIn(state))));
+      }
     }
   }
 }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A change that takes several steps, and that the next leader of meta continues. A split is none:
@@ -33,6 +35,18 @@ public sealed interface Operation {
 
   default OperationPhase phase() {
     return course().phase();
+  }
+
+  /** The ids of the shards that it works on. */
+  default Set<Long> shardsIn(ClusterState state) {
+    return switch (this) {
+      case Move move -> Set.of(move.shard());
+      case Merge merge -> Set.of(merge.receiver(), merge.donor());
+      case Reshard reshard ->
+          state.shardsOf(reshard.keyspace()).stream()
+              .map(ShardDescriptor::id)
+              .collect(Collectors.toSet());
+    };
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.CopyMeter;
 import dev.kvorum.kvnode.control.CopyReport;
+import dev.kvorum.kvnode.control.NodeReport.ShardBytes;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -12,12 +13,12 @@ import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.ReplicaLimit;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.route.RetryStats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The measurements that a node reports. Thread-safe. */
 final class NodeMeter implements NodeReporter.Meter {
@@ -29,7 +30,7 @@ final class NodeMeter implements NodeReporter.Meter {
   private final NodePlatform platform;
   private final JitWarmup warmup;
   private final RetryStats retryStats = new RetryStats();
-  private final LongAdder movedBytes = new LongAdder();
+  private final MovedBytes movedBytes = new MovedBytes();
   private final RoundTrips roundTrips = new RoundTrips();
   private final CopyMeter copyMeter;
   private volatile Optional<NodeCopies> copies = Optional.empty();
@@ -52,7 +53,7 @@ final class NodeMeter implements NodeReporter.Meter {
     return retryStats;
   }
 
-  LongAdder movedBytes() {
+  MovedBytes movedBytes() {
     return movedBytes;
   }
 
@@ -92,6 +93,16 @@ final class NodeMeter implements NodeReporter.Meter {
   public List<CopyReport> copies() {
     return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
         ? copyMeter.report(copies.map(NodeCopies::all).orElse(List.of()), clock.nanos())
+        : List.of();
+  }
+
+  @Override
+  public List<ShardBytes> moved() {
+    Map<Long, Long> byShard = movedBytes.byShard(shard -> map.shard(shard).isPresent());
+    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
+        ? byShard.entrySet().stream()
+            .map(each -> new ShardBytes(each.getKey(), each.getValue()))
+            .toList()
         : List.of();
   }
 

@@ -28,6 +28,7 @@ import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
@@ -42,7 +43,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -104,7 +104,7 @@ final class OfflineReplicas implements AutoCloseable {
             background.queues(),
             scheduler,
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(Clock.SYSTEM, map),
             ComparisonListener.NONE);

@@ -19,24 +19,49 @@ class CopyMeterTest {
   void theTimeLeftIsThatOfAllCopiesOfAKindAtTheirLastRate() {
     assertEquals(
         List.of("1: 0 B done, 1000.0 MiB to go", "2: 0 B done, 1000.0 MiB to go"),
-        at(0, copy(Kind.INSTALLATION, 1, 0, 1000), copy(Kind.INSTALLATION, 2, 0, 1000)));
+        at(0, copy(Kind.BACKUP, 1, 0, 1000), copy(Kind.BACKUP, 2, 0, 1000)));
     assertEquals(
         List.of(
             "1: 500.0 MiB done, 500.0 MiB to go, about 30 s left",
             "2: 0 B done, 1000.0 MiB to go, about 30 s left"),
-        at(10, copy(Kind.INSTALLATION, 1, 500, 1000), copy(Kind.INSTALLATION, 2, 0, 1000)));
+        at(10, copy(Kind.BACKUP, 1, 500, 1000), copy(Kind.BACKUP, 2, 0, 1000)));
     assertEquals(
         List.of("2: 25.0 MiB done, 975.0 MiB to go, about 20 min left"),
-        at(40, copy(Kind.INSTALLATION, 2, 25, 1000)));
+        at(40, copy(Kind.BACKUP, 2, 25, 1000)));
+  }
+
+  @Test
+  void aSnapshotHasItsOwnTimeAndIsAPartOfTheRebuild() {
+    at(0, copy(Kind.INSTALLATION, 1, 0, 1000), copy(Kind.INSTALLATION, 2, 0, 1000));
+    assertEquals(
+        List.of(
+            "1: 500.0 MiB done, 500.0 MiB to go, about 10 s left",
+            "2: 0 B done, 1000.0 MiB to go",
+            "1: 750.0 MiB done, 250.0 MiB to go, about 30 s left",
+            "2: 500.0 MiB done, 500.0 MiB to go, about 30 s left"),
+        at(10, copy(Kind.INSTALLATION, 1, 500, 1000), copy(Kind.INSTALLATION, 2, 0, 1000)));
+    assertEquals(
+        List.of(
+            "2: 500.0 MiB done, 500.0 MiB to go, about 20 s left",
+            "1: 750.0 MiB done",
+            "2: 750.0 MiB done, 250.0 MiB to go, about 10 s left"),
+        at(20, copy(Kind.INSTALLATION, 2, 500, 1000)));
+  }
+
+  @Test
+  void aSnapshotThatTurnsOutSmallerIsNotCountedTwice() {
+    at(0, copy(Kind.SNAPSHOT, 1, 900, 1000));
+    assertEquals(
+        "1: 400.0 MiB done, 400.0 MiB to go", at(1, copy(Kind.INSTALLATION, 1, 0, 800)).getLast());
   }
 
   @Test
   void aCopyThatStandsStillHasNoTimeLeft() {
-    at(0, copy(Kind.SNAPSHOT, 1, 0, 100));
-    at(10, copy(Kind.SNAPSHOT, 1, 50, 100));
-    at(20, copy(Kind.SNAPSHOT, 1, 50, 100));
+    at(0, copy(Kind.BACKUP, 1, 0, 100));
+    at(10, copy(Kind.BACKUP, 1, 50, 100));
+    at(20, copy(Kind.BACKUP, 1, 50, 100));
     assertEquals(
-        List.of("1: 50.0 MiB done, 50.0 MiB to go"), at(45, copy(Kind.SNAPSHOT, 1, 50, 100)));
+        List.of("1: 50.0 MiB done, 50.0 MiB to go"), at(45, copy(Kind.BACKUP, 1, 50, 100)));
   }
 
   @Test

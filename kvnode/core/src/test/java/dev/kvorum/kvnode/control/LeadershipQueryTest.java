@@ -51,6 +51,7 @@ class LeadershipQueryTest {
         List.of(),
         false,
         NodeCapacity.UNKNOWN,
+        List.of(),
         List.of());
   }
 }

@@ -32,6 +32,7 @@ import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -47,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +112,7 @@ class OperationCoordinatorTest {
               List.of(),
               false,
               NodeCapacity.UNKNOWN,
+              List.of(),
               List.of());
       handler.answered(new PeerResponse.Replied(MetaJson.encode(report)));
       return () -> {};
@@ -134,7 +135,7 @@ class OperationCoordinatorTest {
             TestQueues.immediate(),
             _ -> {},
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(clock, map),
             ComparisonListener.NONE);

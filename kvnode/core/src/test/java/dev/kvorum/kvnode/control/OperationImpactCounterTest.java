@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.control.NodeReport.ShardBytes;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
@@ -74,6 +75,15 @@ class OperationImpactCounterTest {
     assertEquals(OperationImpact.since(AT_MILLIS + 500), count(busy, report(9, 0, 0, 0)).get(1L));
   }
 
+  @Test
+  void anOperationCountsOnlyTheBytesOfItsShards() {
+    count(busy, report(1, 0, 0, 1000, new ShardBytes(1, 400), new ShardBytes(9, 600)));
+    NodeReport later = report(1, 0, 0, 1530, new ShardBytes(1, 430), new ShardBytes(9, 1100));
+    assertEquals(30, count(busy, later).get(1L).bytesMoved());
+    NodeReport restarted = report(0, 0, 0, 12, new ShardBytes(1, 5), new ShardBytes(9, 7));
+    assertEquals(35, count(busy, restarted).get(1L).bytesMoved());
+  }
+
   private Map<Long, OperationImpact> count(ClusterState state, NodeReport... reports) {
     Map<Long, NodeReport> byNode = new HashMap<>();
     for (NodeReport report : reports) {
@@ -82,7 +92,8 @@ class OperationImpactCounterTest {
     return impactCounter.count(byNode, state, atMillis);
   }
 
-  private static NodeReport report(long requests, long failed, long pauseMillis, long bytes) {
+  private static NodeReport report(
+      long requests, long failed, long pauseMillis, long bytes, ShardBytes... moved) {
     return new NodeReport(
         false,
         List.of(),
@@ -91,6 +102,7 @@ class OperationImpactCounterTest {
         List.of(),
         false,
         NodeCapacity.UNKNOWN,
-        List.of());
+        List.of(),
+        List.of(moved));
   }
 }

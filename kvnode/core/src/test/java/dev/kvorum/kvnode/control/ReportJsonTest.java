@@ -48,6 +48,7 @@ class ReportJsonTest {
           List.of(),
           false,
           NodeCapacity.UNKNOWN,
+          List.of(),
           List.of());
 
   private static final ObservedCluster VIEW =

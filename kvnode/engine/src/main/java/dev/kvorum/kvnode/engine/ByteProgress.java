@@ -13,6 +13,12 @@ public record ByteProgress(long doneBytes, long totalBytes) {
     totalBytes = Math.max(doneBytes, totalBytes);
   }
 
+  /** Of work that is counted in other units, such as rows of about one size. */
+  public static ByteProgress ofShare(long done, long all, long totalBytes) {
+    return new ByteProgress(
+        done >= all ? totalBytes : (long) ((double) done / all * totalBytes), totalBytes);
+  }
+
   public long leftBytes() {
     return totalBytes - doneBytes;
   }

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
@@ -152,6 +153,18 @@ class BackupsOverHttpTest {
         "\"id\":\"0\",\"phase\":\"active\"",
         "POST /admin/keyspaces/0/undrop?replace=true",
         "");
+  }
+
+  @Test
+  void aRestoreTellsItsProgressInAHeader() throws IOException {
+    assertAnswer(201, "", "POST /admin/restores", BEGIN.formatted("orders", false, 0));
+    String load = "POST /admin/restores/1/rows\r\nKvorum-Progress: ";
+    for (String bad : List.of("5", "5/", "-5/20", "5/20/1", "5/" + "9".repeat(19))) {
+      assertAnswer(400, "as 5/20", load + bad, rows("k", 1));
+    }
+    assertEquals(List.of(), servers.cluster.backups.loaded);
+    assertAnswer(204, "", load + "5/20", rows("k", 1));
+    assertEquals(Optional.of(new ByteProgress(5, 20)), servers.cluster.backups.progress);
   }
 
   @Test

@@ -77,8 +77,7 @@ class ClusterOverHttpTest {
 
   @Test
   void aCopyHasItsFiguresAndAText() throws IOException {
-    var copy =
-        new CopyProgress(CopyProgress.Kind.INSTALLATION, 1, new ByteProgress(1 << 20, 3 << 20));
+    var copy = new CopyProgress(CopyProgress.Kind.REBUILD, 1, new ByteProgress(1 << 20, 3 << 20));
     cluster.observed =
         Optional.of(
             new ObservedCluster(
@@ -93,9 +92,9 @@ class ClusterOverHttpTest {
     assertTrue(
         body.contains(
             """
-            "copies":[{"kind":"installation","keyspace":"default","shards":["1"],"nodes":["7"],\
-            "bytesDone":1048576,"bytesLeft":2097152,"millisLeft":1500,"text":"node 0 installs a \
-            snapshot of shard 1 (step 2 of 2): 1.0 MiB done, 2.0 MiB to go, about 2 s left"}]"""),
+            "copies":[{"kind":"rebuild","keyspace":"","shards":["1"],"nodes":["7"],\
+            "bytesDone":1048576,"bytesLeft":2097152,"millisLeft":1500,"text":"node 0 copies \
+            shard 1 from another node: 1.0 MiB done, 2.0 MiB to go, about 2 s left"}]"""),
         body);
   }
 

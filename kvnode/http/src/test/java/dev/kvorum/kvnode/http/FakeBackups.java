@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -97,6 +98,8 @@ final class FakeBackups implements BackupControl {
     return page;
   }
 
+  public volatile Optional<ByteProgress> progress = Optional.empty();
+
   @Override
   public void renew(long cut) {}
 
@@ -104,9 +107,11 @@ final class FakeBackups implements BackupControl {
   public void release(long cut) {}
 
   @Override
-  public Optional<Outcome.OfWrite> load(Keyspace keyspace, List<BackupRow> rows) {
+  public Optional<Outcome.OfWrite> load(
+      Keyspace keyspace, List<BackupRow> rows, Optional<ByteProgress> progress) {
     duringPage.run();
     loaded.addAll(rows);
+    this.progress = progress;
     return Optional.empty();
   }
 }

@@ -9,13 +9,16 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The names of nodes: as they say them, or as the overview has them, or else their ordinals.
  *
  * @param byId in the order of the cluster
+ * @param replaced the ids of silent nodes whose place another node has taken, often with their name
  */
-public record NodeNames(Map<String, String> byId) {
+public record NodeNames(Map<String, String> byId, Set<String> replaced) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -45,11 +48,23 @@ public record NodeNames(Map<String, String> byId) {
         names.computeIfPresent(success.status().nodeId(), (_, _) -> success.status().name());
       }
     }
-    return new NodeNames(names);
+    return new NodeNames(names, replaced(cluster));
+  }
+
+  private static Set<String> replaced(ClusterInfo cluster) {
+    Set<Integer> taken =
+        cluster.nodes().stream()
+            .filter(ClusterInfo.Node::reachable)
+            .map(ClusterInfo.Node::ordinal)
+            .collect(Collectors.toSet());
+    return cluster.nodes().stream()
+        .filter(node -> !node.reachable() && taken.contains(node.ordinal()))
+        .map(ClusterInfo.Node::id)
+        .collect(Collectors.toSet());
   }
 
   String of(String id) {
-    return byId.getOrDefault(id, id);
+    return byId.getOrDefault(id, id) + (replaced.contains(id) ? "(old)" : "");
   }
 
   /** The id of the node whose name, ordinal or id the user typed. */

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -11,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Sends rows to a keyspace that is being restored, in a few requests at a time. */
 final class RowSender implements AutoCloseable {
@@ -30,19 +32,24 @@ final class RowSender implements AutoCloseable {
   private final AtomicLong quickestMillis = new AtomicLong(Integer.MAX_VALUE);
   private final BackupClient admin;
   private final String keyspaceId;
+  private final LongFunction<ByteProgress> progress;
   private final Workers workers = new Workers("restore", REQUESTS_MAX);
   private final Deque<Workers.Task<RowChecksum, RuntimeException>> underWay = new ArrayDeque<>();
   private List<BackupRow> gathered = new ArrayList<>();
   private int gatheredBytes;
   private RowChecksum sent = RowChecksum.ZERO;
 
-  RowSender(BackupClient admin, String keyspaceId) {
+  /**
+   * @param progress after so many rows; the nodes show it
+   */
+  RowSender(BackupClient admin, String keyspaceId, LongFunction<ByteProgress> progress) {
+    this.progress = progress;
     this.admin = admin;
     this.keyspaceId = keyspaceId;
   }
 
   void add(BackupRow row) throws IOException {
-    if (gatheredBytes + row.bytes() > requestBytes()) {
+    if (gatheredBytes + row.bytes() > requestBytes(quickestMillis.get())) {
       send();
     }
     gathered.add(row);
@@ -50,8 +57,8 @@ final class RowSender implements AutoCloseable {
   }
 
   /** Requests are large only if even the quickest one is slow, as between distant zones. */
-  private int requestBytes() {
-    return Math.clamp(quickestMillis.get() * BYTES_PER_MILLISECOND, BYTES_MIN, RowPage.BYTES_MAX);
+  static int requestBytes(long quickestMillis) {
+    return Math.clamp(quickestMillis * BYTES_PER_MILLISECOND, BYTES_MIN, RowPage.BYTES_MAX);
   }
 
   long committedRows() {
@@ -77,12 +84,16 @@ final class RowSender implements AutoCloseable {
     List<BackupRow> rows = gathered;
     gathered = new ArrayList<>();
     gatheredBytes = 0;
-    underWay.add(workers.start(() -> load(rows)));
+    ByteProgress done = progress.apply(sent.rows());
+    underWay.add(workers.start(() -> load(rows, done)));
   }
 
-  private RowChecksum load(List<BackupRow> rows) {
+  private RowChecksum load(List<BackupRow> rows, ByteProgress done) {
     long begun = System.nanoTime();
-    admin.repeatOrFail(AdminRoutes.LOAD_ROWS.with(RowPage.encodeRows(rows), keyspaceId));
+    admin.repeatOrFail(
+        AdminRoutes.LOAD_ROWS
+            .with(RowPage.encodeRows(rows), keyspaceId)
+            .withHeader(AdminRoutes.PROGRESS_HEADER, done.doneBytes() + "/" + done.totalBytes()));
     quickestMillis.accumulateAndGet(
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), Math::min);
     return RowChecksum.of(rows);

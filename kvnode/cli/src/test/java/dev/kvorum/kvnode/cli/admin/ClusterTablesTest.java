@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterTablesTest {
@@ -20,6 +23,20 @@ class ClusterTablesTest {
     assertEquals("", remarks("[]"));
   }
 
+  @Test
+  void aSilentNodeWhosePlaceIsTakenIsCalledOld() throws IOException {
+    String json =
+        """
+        {"nodes": [
+          {"id": "1", "ordinal": 1, "reachable": false},
+          {"id": "2", "ordinal": 2, "reachable": false},
+          {"id": "3", "ordinal": 2, "reachable": true}]}
+        """;
+    ClusterInfo cluster = AdminJson.read(new ObjectMapper().readTree(json), ClusterInfo.class);
+    NodeNames names = NodeNames.of(List.of(), List.of(), cluster);
+    assertEquals(List.of("#1", "#2(old)", "#2"), Stream.of("1", "2", "3").map(names::of).toList());
+  }
+
   private static String remarks(String leaderZones) throws IOException {
     String cluster =
         """
@@ -30,6 +47,6 @@ class ClusterTablesTest {
             .formatted(leaderZones);
     return ClusterTables.leaderRemarks(
         AdminJson.read(new ObjectMapper().readTree(cluster), ClusterInfo.class),
-        new NodeNames(Map.of()));
+        new NodeNames(Map.of(), Set.of()));
   }
 }

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -47,7 +47,7 @@ final class KeyTransferWork {
 
   private final LocalLineage lineage;
   private final BackgroundQueues background;
-  private final LongAdder copiedBytes;
+  private final MovedBytes copiedBytes;
   private final DiskSpaceMonitor space;
   private final Clock clock;
   private final List<LocalReplica> due = new ArrayList<>();
@@ -67,7 +67,7 @@ final class KeyTransferWork {
   KeyTransferWork(
       LocalLineage lineage,
       BackgroundQueues background,
-      LongAdder copiedBytes,
+      MovedBytes copiedBytes,
       DiskSpaceMonitor space,
       Clock clock) {
     this.lineage = lineage;
@@ -153,7 +153,11 @@ final class KeyTransferWork {
     TransferringEngine engine = localReplica.engine();
     RaftReplica replica = localReplica.raftReplica().orElseThrow();
     if (replica.isEngineFree() && engine.isUnfinished()) {
-      inBackground(localReplica, run, () -> engine.next(SLICE_BYTES), slice -> copy(engine, slice));
+      inBackground(
+          localReplica,
+          run,
+          () -> engine.next(SLICE_BYTES),
+          slice -> copy(replica.shard(), engine, slice));
     } else if (replica.isEngineFree() && mayBeSwept(localReplica)) {
       inBackground(
           localReplica,
@@ -182,12 +186,12 @@ final class KeyTransferWork {
   }
 
   /** On a full disk only slices of deleted keys go on, so that deletions can end a transfer. */
-  private boolean copy(TransferringEngine engine, TransferSlice transferSlice) {
+  private boolean copy(long shard, TransferringEngine engine, TransferSlice transferSlice) {
     if (space.space().isFull() && engine.isTransferring() && transferSlice.bytes() > 0) {
       return false;
     }
     engine.applySlice(transferSlice);
-    copiedBytes.add(transferSlice.bytes());
+    copiedBytes.add(shard, transferSlice.bytes());
     return true;
   }
 

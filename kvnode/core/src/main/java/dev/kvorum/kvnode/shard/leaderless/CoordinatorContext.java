@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The state that all requests share which this node coordinates.
@@ -21,14 +21,14 @@ import java.util.concurrent.atomic.LongAdder;
  * @param movedBytes the node's counter, to which sweeps add the keys and values that they fetch
  */
 public record CoordinatorContext(
-    NodeContext node, ReplicaCalls calls, VersionClock versions, LongAdder movedBytes) {
+    NodeContext node, ReplicaCalls calls, VersionClock versions, MovedBytes movedBytes) {
 
   public CoordinatorContext(
       NodeContext node,
       DeadlineWatch watch,
       ReplicaService here,
       VersionClock versions,
-      LongAdder movedBytes) {
+      MovedBytes movedBytes) {
     this(node, new ReplicaCalls(node, watch, here), versions, movedBytes);
   }
 

@@ -52,7 +52,7 @@ record OwnReplica(
     for (int i = 0; i < stores.size(); i++) {
       stored &= isStored(stores.get(i), replies.get(i).join());
     }
-    context.movedBytes().add(rows.stream().mapToLong(RegisterPage.Row::bytes).sum());
+    context.movedBytes().add(shard.id(), rows.stream().mapToLong(RegisterPage.Row::bytes).sum());
     return stored;
   }
 

@@ -11,15 +11,12 @@ import dev.kvorum.kvnode.raft.Message;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 
 /**
  * The services of a node that its replicas share. Only clock, disk and peers differ between
  * production and simulation.
  *
- * @param movedBytes counts the bytes of snapshots sent to other nodes, and of keys copied from one
- *     replica here to another
  * @param pressure the room for writes, here and on other nodes
  * @param room on the disk, for snapshots from node to node
  * @param spareChunks of snapshots, which may be in flight beside one for each transfer
@@ -41,7 +38,7 @@ public record ReplicaContext(
     BackgroundQueues background,
     Wakeup wakeup,
     Limits limits,
-    LongAdder movedBytes,
+    MovedBytes movedBytes,
     NodePressure pressure,
     SnapshotDiskBudget room,
     AtomicInteger spareChunks,
@@ -64,7 +61,7 @@ public record ReplicaContext(
       BackgroundQueues background,
       Wakeup wakeup,
       Limits limits,
-      LongAdder movedBytes,
+      MovedBytes movedBytes,
       NodePressure pressure,
       EventLog events,
       ComparisonListener comparisons) {

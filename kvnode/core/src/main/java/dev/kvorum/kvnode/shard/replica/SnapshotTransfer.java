@@ -114,7 +114,7 @@ final class SnapshotTransfer {
   }
 
   private void send(Chunk chunk) {
-    context.movedBytes().add(chunk.bytes().length);
+    context.movedBytes().add(header.route().shard(), chunk.bytes().length);
     context.send(
         new Message.SnapshotChunk(
             header.route(),

@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
@@ -28,7 +29,6 @@ import dev.kvorum.kvnode.shard.replica.TestQueues;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,7 +171,7 @@ class ReplicaOpenerTest {
             TestQueues.immediate(),
             _ -> {},
             TestGroup.SMALL,
-            new LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(group.clock, group.map),
             ComparisonListener.NONE);

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,7 +168,7 @@ class RaftReplicaTest {
             TestQueues.immediate(),
             _ -> turns.release(),
             ReplicaContext.Limits.DEFAULT,
-            new LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(group.clock, group.map),
             ComparisonListener.NONE);

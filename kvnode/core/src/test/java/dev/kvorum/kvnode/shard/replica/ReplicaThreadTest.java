@@ -304,7 +304,7 @@ class ReplicaThreadTest {
             TestQueues.immediate(),
             wakeup,
             ReplicaContext.Limits.DEFAULT,
-            new java.util.concurrent.atomic.LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(clock, new ClusterMap()),
             ComparisonListener.NONE);

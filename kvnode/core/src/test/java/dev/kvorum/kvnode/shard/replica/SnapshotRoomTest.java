@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,7 +203,7 @@ class SnapshotRoomTest {
             TestQueues.immediate(),
             _ -> {},
             TestGroup.SMALL,
-            new LongAdder(),
+            new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(clock, new ClusterMap()),
             ComparisonListener.NONE);

@@ -38,7 +38,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -93,7 +92,7 @@ public final class TestGroup implements AutoCloseable {
                 background,
                 _ -> {},
                 limits,
-                new LongAdder(),
+                new MovedBytes(),
                 NodePressure.withoutPeers(),
                 new EventLog(clock, map),
                 ComparisonListener.NONE);

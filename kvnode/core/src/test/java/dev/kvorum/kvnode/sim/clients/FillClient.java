@@ -189,7 +189,7 @@ public final class FillClient {
       run++;
     } else if (loaded != loading.id()) {
       request(
-          core -> core.backups().load(loading, List.of(row)).isEmpty(),
+          core -> core.backups().load(loading, List.of(row), Optional.empty()).isEmpty(),
           () -> loaded = loading.id());
     } else if (loading.hasPlainName()) {
       propose(now -> new RestoreCommand.Open(loading.id(), now));

@@ -116,7 +116,8 @@ public final class RestoreClient {
   private void takeStep(Keyspace found) {
     switch (step) {
       case BEGIN -> throw new IllegalStateException("there is no keyspace yet");
-      case LOAD -> request(node -> node.load(found, backup).isEmpty(), Step.COMPARE);
+      case LOAD ->
+          request(node -> node.load(found, backup, Optional.empty()).isEmpty(), Step.COMPARE);
       case COMPARE -> request(node -> compare(node, found), Step.OPEN);
       case OPEN -> open(found);
       case READ -> read();

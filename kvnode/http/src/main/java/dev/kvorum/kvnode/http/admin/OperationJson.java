@@ -12,12 +12,10 @@ import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.OperationTimeline;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Running and finished operations as JSON. Times are Unix milliseconds by the clock of the node
@@ -121,15 +119,7 @@ final class OperationJson {
   /** An entry without shards concerns all of them. */
   private static boolean concerns(
       BlockedOperation blockedOperation, Operation operation, ClusterState state) {
-    Set<Long> shards =
-        switch (operation) {
-          case Move move -> Set.of(move.shard());
-          case Merge merge -> Set.of(merge.receiver(), merge.donor());
-          case Reshard reshard ->
-              state.shardsOf(reshard.keyspace()).stream()
-                  .map(ShardDescriptor::id)
-                  .collect(Collectors.toSet());
-        };
+    Set<Long> shards = operation.shardsIn(state);
     return blockedOperation.shards().isEmpty()
         || blockedOperation.shards().stream().anyMatch(shards::contains);
   }

@@ -66,14 +66,7 @@ final class OperationProgress {
             report -> report.node() == move.to() && report.copy().kind().isOfSnapshot(),
             state,
             observed)
-        .map(
-            copy ->
-                "the new replica %s: %s"
-                    .formatted(
-                        copy.kind() == Kind.SNAPSHOT
-                            ? "receives its snapshot (step 1 of 2)"
-                            : "installs its snapshot (step 2 of 2)",
-                        copy.figures()));
+        .map(copy -> copy.text(state));
   }
 
   private static String catchUp(

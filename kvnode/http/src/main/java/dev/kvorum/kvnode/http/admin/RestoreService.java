@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.control.RestoreRequests;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Labels;
@@ -22,13 +23,20 @@ import dev.kvorum.kvnode.meta.RestoreRun;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes a keyspace from the rows of a backup for {@code kv backup restore}, on any node. */
 final class RestoreService {
+
+  private static final HeaderName PROGRESS = HeaderNames.create(AdminRoutes.PROGRESS_HEADER);
+  private static final Pattern PROGRESS_FORM = Pattern.compile("(\\d{1,17})/(\\d{1,17})");
 
   /** For a page, or one row with the largest key and value. */
   private static final int ROWS_BYTES_MAX = RowPage.BYTES_MAX + (8 << 10);
@@ -127,12 +135,25 @@ final class RestoreService {
             System.nanoTime() + limits.timeouts().request().toNanos())) {
       return cluster
           .backups()
-          .load(keyspace, rows(body.value(), keyspace))
+          .load(keyspace, rows(body.value(), keyspace), progress(request))
           .<Answer<Void>>map(Answer::refused)
           .orElseGet(Answer::noContent);
     } finally {
       loads.release();
     }
+  }
+
+  private static Optional<ByteProgress> progress(ServerRequest request) {
+    return request.headers().first(PROGRESS).map(RestoreService::progress);
+  }
+
+  private static ByteProgress progress(String header) {
+    Matcher figures = PROGRESS_FORM.matcher(header);
+    if (!figures.matches()) {
+      throw JsonRequestBody.bad(
+          AdminRoutes.PROGRESS_HEADER + " takes the bytes that are done and all bytes, as 5/20.");
+    }
+    return new ByteProgress(Long.parseLong(figures.group(1)), Long.parseLong(figures.group(2)));
   }
 
   private List<BackupRow> rows(byte[] body, Keyspace keyspace) {

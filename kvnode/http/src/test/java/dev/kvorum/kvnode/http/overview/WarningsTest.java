@@ -254,11 +254,15 @@ class WarningsTest {
   }
 
   @Test
-  void eachSnapshotIsNamedAndABackupAddsUpItsNodes() {
-    copy(report(3, Kind.SNAPSHOT, 1), report(1, Kind.BACKUP, 3), report(2, Kind.BACKUP, 2));
+  void aRebuildIsNamedOnceAndABackupAddsUpItsNodes() {
+    copy(
+        report(3, Kind.SNAPSHOT, 2),
+        report(3, Kind.REBUILD, 1),
+        report(1, Kind.BACKUP, 3),
+        report(2, Kind.BACKUP, 2));
     assertEquals(
         List.of(
-            "INFO KvorumCopyRuns [1] [3] Node 2 receives a snapshot of shard 1 (step 1 of 2): 1.0 GiB done, 3.0 GiB to go, about 3 min left.",
+            "INFO KvorumCopyRuns [1] [3] Node 2 copies shard 1 from another node: 1.0 GiB done, 3.0 GiB to go, about 3 min left.",
             "INFO KvorumCopyRuns [1] [1, 2] A backup reads keyspace default: 5.0 GiB done, 3.0 GiB to go, about 120 s left."),
         lines());
   }

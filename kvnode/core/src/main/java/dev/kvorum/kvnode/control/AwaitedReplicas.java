@@ -1,0 +1,55 @@
+package dev.kvorum.kvnode.control;
+
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The replicas that a node has yet to copy: its learners, those that await a snapshot, and those of
+ * the node whose place it has taken.
+ */
+record AwaitedReplicas(ClusterState state, ObservedCluster observed) {
+
+  /** Their sizes, as those of the largest replicas elsewhere. The caller may change the map. */
+  Map<Long, Long> bytesByShard(long node) {
+    Map<Long, Long> bytes = new HashMap<>();
+    state.shards().stream()
+        .filter(shard -> !state.isLeaderless(shard) && isAwaited(shard, node))
+        .forEach(shard -> bytes.put(shard.id(), bytes(shard)));
+    return bytes;
+  }
+
+  private boolean isAwaited(ShardDescriptor shard, long node) {
+    return shard.replicas().stream()
+        .filter(place -> place.node() == node)
+        .findFirst()
+        .map(place -> lacksData(shard, place))
+        .orElseGet(
+            () -> shard.replicas().stream().anyMatch(place -> isSamePlace(place.node(), node)));
+  }
+
+  private boolean lacksData(ShardDescriptor shard, Placement place) {
+    return observed.behind().contains(place.replica())
+        || place.standing() == IntendedRole.LEARNER && !observed.isCaughtUp(shard, place);
+  }
+
+  private boolean isSamePlace(long one, long other) {
+    Optional<Integer> ordinal = state.node(one).map(NodeInfo::ordinal);
+    return ordinal.isPresent() && ordinal.equals(state.node(other).map(NodeInfo::ordinal));
+  }
+
+  private long bytes(ShardDescriptor shard) {
+    return Stream.ofNullable(observed.shards().get(shard.id()))
+        .flatMap(seen -> seen.replicas().values().stream())
+        .mapToLong(ReplicaSummary::bytes)
+        .max()
+        .orElse(0);
+  }
+}

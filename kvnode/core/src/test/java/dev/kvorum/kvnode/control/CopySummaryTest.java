@@ -1,0 +1,86 @@
+package dev.kvorum.kvnode.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
+import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
+import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
+import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** A cluster with three shards of 4 GiB. */
+class CopySummaryTest {
+
+  private ClusterState state =
+      ClusterMap.initialState(
+          new BootstrapRecord(
+              BootstrapRecord.FORMAT,
+              new UUID(1, 2),
+              List.of(new Member(0, 1, "a:1"), new Member(1, 2, "b:1"), new Member(2, 3, "c:1")),
+              3,
+              3,
+              EngineKind.MEMORY));
+
+  @Test
+  void aRebuildIncludesTheReplicasOfTheFormerNodeThatHaveNotBegun() {
+    state = new NodeJoined(4, 2, 1, "c:1", "").applyUnversioned(state);
+    assertEquals(
+        List.of(
+            "node 2 copies 4 shards from other nodes: 1.0 GiB done, 11.0 GiB to go, about 11 min left"),
+        texts(List.of(), report(4, Kind.REBUILD, 1)));
+  }
+
+  @Test
+  void aRebuildIncludesTheReplicasThatAwaitASnapshot() {
+    long waiting = state.shard(2).orElseThrow().replicaOn(3).orElseThrow();
+    assertEquals(
+        List.of(
+            "node 2 copies 2 shards from other nodes: 1.0 GiB done, 7.0 GiB to go, about 7 min left"),
+        texts(List.of(waiting), report(3, Kind.REBUILD, 1)));
+  }
+
+  @Test
+  void aRestoreThatHasChangedNodesIsCountedOnce() {
+    assertEquals(
+        List.of("a restore loads keyspace default: 3.0 GiB done, 1.0 GiB to go, about 60 s left"),
+        texts(List.of(), report(1, Kind.RESTORE, 2), report(2, Kind.RESTORE, 3)));
+  }
+
+  @Test
+  void anInstallationThatHasNotBegunWaits() {
+    var queued = observed(List.of(), report(3, Kind.INSTALLATION, 0));
+    String text = CopySummary.ofShard(1, _ -> true, state, queued).orElseThrow().text(state);
+    assertEquals("the new replica waits to install its snapshot (step 2 of 2)", text.split(":")[0]);
+  }
+
+  private List<String> texts(List<Long> behind, CopyReport... reports) {
+    return CopySummary.allOf(state, observed(behind, reports)).stream()
+        .map(summary -> summary.text(state))
+        .toList();
+  }
+
+  private static Optional<ObservedCluster> observed(List<Long> behind, CopyReport... reports) {
+    var shard = new ShardSummary(1, Map.of(0L, new ReplicaSummary(true, 0, false, 4L << 30)));
+    Map<Long, ShardSummary> shards = Map.of(1L, shard, 2L, shard, 3L, shard);
+    return Optional.of(
+        new ObservedCluster(
+            List.of(), Map.of(), shards, Map.of(), List.of(), behind, List.of(reports)));
+  }
+
+  /** Of shard 1, at a gibibyte a minute. */
+  private static CopyReport report(long node, Kind kind, long gibibytes) {
+    var bytes = new ByteProgress(gibibytes << 30, 4L << 30);
+    return new CopyReport(node, new CopyProgress(kind, 1, bytes), (4 - gibibytes) * 60_000);
+  }
+}

@@ -4,7 +4,11 @@ import { live } from "./live.js";
 
 /** A node that has left the cluster has only its id. */
 export function nodeName(/** @type {string} */ id) {
-  return readable(nodeOf(id)?.name ?? `node ${id}`) + (isReplaced(id) ? " (old)" : "");
+  return readable(nodeOf(id)?.name ?? `node ${id}`) + replacedMark(id);
+}
+
+export function replacedMark(/** @type {string} */ id) {
+  return isReplaced(id) ? " (replaced)" : "";
 }
 
 /** A node that comes back without its disk has its former name and ordinal. */
@@ -24,7 +28,9 @@ export function nodeArgument(/** @type {string} */ id) {
 /** Meta knows no names, and says "node 3" by the ordinal. In kv local that is node4. */
 export function withNames(/** @type {string} */ text) {
   return text.replace(/\bnode (\d+)\b/gi, (words, ordinal) => {
-    const node = live.overview?.nodes.find((each) => each.ordinal === Number(ordinal));
+    const node = live.overview?.nodes.find(
+      (each) => each.ordinal === Number(ordinal) && !isReplaced(each.id),
+    );
     return node ? nodeName(node.id) : words;
   });
 }

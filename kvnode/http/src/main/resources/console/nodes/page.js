@@ -1,4 +1,4 @@
-import { withNames } from "../app/names.js";
+import { replacedMark, withNames } from "../app/names.js";
 import { rowsOf } from "../grid/layout.js";
 import { html, nothing } from "../lit.js";
 import { commandLine, kvAdmin } from "../ui/command.js";
@@ -61,7 +61,11 @@ function columnsOf(/** @type {Overview} */ { nodes, warnings }) {
   const columns = [
     {
       title: "Node",
-      cell: (node) => lines(html`<strong>${clipped(node.name)}</strong>`, clipped(node.address)),
+      cell: (node) =>
+        lines(
+          html`<strong>${clipped(node.name + replacedMark(node.id))}</strong>`,
+          clipped(node.address),
+        ),
     },
     { title: "State", cell: stateCell },
     nodes.some(({ zone }) => zone) && {

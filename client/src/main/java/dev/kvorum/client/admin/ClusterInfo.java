@@ -67,8 +67,8 @@ public record ClusterInfo(
   }
 
   /**
-   * The progress of a snapshot, or of all that a resharding, a backup or a restore copies in one
-   * keyspace.
+   * The progress of a node's rebuild, or of all that a resharding, a backup or a restore copies in
+   * one keyspace.
    *
    * @param bytesLeft an estimate; 0 also if it is unknown
    * @param text all of it, for people

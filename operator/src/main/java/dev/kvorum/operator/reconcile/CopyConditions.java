@@ -15,7 +15,7 @@ record CopyConditions(ClusterInfo cluster, boolean isIdle, ConditionMetadata met
 
   Condition withProgress(Condition condition) {
     return switch (condition.getType()) {
-      case Conditions.PROGRESSING -> progressing(condition);
+      case Conditions.PROGRESSING -> adding(cluster.copyTexts("rebuild"), progressing(condition));
       case BackupReport.CONDITION -> adding(cluster.copyTexts("backup"), condition);
       default -> condition;
     };

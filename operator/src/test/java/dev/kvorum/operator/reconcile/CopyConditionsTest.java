@@ -18,6 +18,7 @@ class CopyConditionsTest {
   @CsvSource({
     "Progressing, resharding, true, True Reshaping resharding runs",
     "Progressing, resharding, false, False Before before; resharding runs",
+    "Progressing, rebuild, true, False Before before; rebuild runs",
     "Progressing, backup, true, False Before before",
     "BackedUp, backup, true, False Before before; backup runs",
     "Ready, resharding, true, False Before before"

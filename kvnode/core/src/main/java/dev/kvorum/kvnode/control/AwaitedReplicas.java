@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The replicas that a node has yet to copy: its learners, those that await a snapshot, and those of
@@ -17,11 +16,11 @@ import java.util.stream.Stream;
  */
 record AwaitedReplicas(ClusterState state, ObservedCluster observed) {
 
-  /** Their sizes, as those of the largest replicas elsewhere. The caller may change the map. */
+  /** Their sizes, as those of their leaders. The caller may change the map. */
   Map<Long, Long> bytesByShard(long node) {
     Map<Long, Long> bytes = new HashMap<>();
     state.shards().stream()
-        .filter(shard -> !state.isLeaderless(shard) && isAwaited(shard, node))
+        .filter(shard -> isAwaited(shard, node))
         .forEach(shard -> bytes.put(shard.id(), bytes(shard)));
     return bytes;
   }
@@ -46,10 +45,10 @@ record AwaitedReplicas(ClusterState state, ObservedCluster observed) {
   }
 
   private long bytes(ShardDescriptor shard) {
-    return Stream.ofNullable(observed.shards().get(shard.id()))
-        .flatMap(seen -> seen.replicas().values().stream())
-        .mapToLong(ReplicaSummary::bytes)
-        .max()
-        .orElse(0);
+    return Optional.ofNullable(observed.shards().get(shard.id()))
+        .flatMap(
+            seen -> shard.placeOn(seen.leader()).map(place -> seen.replicas().get(place.replica())))
+        .map(ReplicaSummary::bytes)
+        .orElse(0L);
   }
 }

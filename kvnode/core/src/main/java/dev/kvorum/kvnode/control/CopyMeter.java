@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ public final class CopyMeter {
   private static final long BYTES_MIN = 16 << 20;
 
   private static final Duration RATE_WINDOW = Duration.ofSeconds(30);
+  private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private final long node;
   private final Map<Group, Copies> byGroup = new HashMap<>();
@@ -40,7 +42,9 @@ public final class CopyMeter {
                 groups
                     .computeIfAbsent(Group.of(copy), _ -> new TreeMap<>())
                     .merge(copy.shard(), copy.bytes(), ByteProgress::plus));
-    byGroup.keySet().retainAll(groups.keySet());
+    byGroup
+        .entrySet()
+        .removeIf(each -> !groups.containsKey(each.getKey()) && !each.getValue().mayGoOn(now));
     List<CopyReport> reports = new ArrayList<>();
     groups.forEach(
         (group, byShard) ->
@@ -65,6 +69,7 @@ public final class CopyMeter {
     private final Kind kind;
     private final TimeLeft timeLeft = new TimeLeft(RATE_WINDOW);
     private Map<Long, ByteProgress> last = Map.of();
+    private long reportedAtNanos;
 
     /** The bytes of the copies that have ended, by shard. */
     private final Map<Long, ByteProgress> ended = new TreeMap<>();
@@ -75,11 +80,10 @@ public final class CopyMeter {
 
     List<CopyReport> report(Map<Long, ByteProgress> running, long now) {
       last.forEach(
-          (shard, before) -> {
-            if (hasEnded(before, running.getOrDefault(shard, ByteProgress.NONE))) {
-              ended.merge(shard, new ByteProgress(before.doneBytes(), 0), ByteProgress::plus);
-            }
-          });
+          (shard, before) ->
+              end(before, running.getOrDefault(shard, ByteProgress.NONE))
+                  .ifPresent(bytes -> ended.merge(shard, bytes, ByteProgress::plus)));
+      reportedAtNanos = now;
       last = running;
       Map<Long, ByteProgress> all = new TreeMap<>(ended);
       running.forEach((shard, bytes) -> all.merge(shard, bytes, ByteProgress::plus));
@@ -94,11 +98,22 @@ public final class CopyMeter {
               .toList();
     }
 
-    /** The figures of a snapshot fall when its true size replaces the estimate. */
-    private boolean hasEnded(ByteProgress before, ByteProgress now) {
-      return kind == Kind.REBUILD || kind.isOfSnapshot()
-          ? now.equals(ByteProgress.NONE)
-          : now.doneBytes() < before.doneBytes();
+    /** The next snapshot of a rebuild may begin a moment after the last one has ended. */
+    boolean mayGoOn(long now) {
+      return kind == Kind.REBUILD && now - reportedAtNanos < PAUSE_NANOS_MAX;
+    }
+
+    /**
+     * What a copy has done, if it has ended. A snapshot that was dropped half way has done nothing.
+     */
+    private Optional<ByteProgress> end(ByteProgress before, ByteProgress now) {
+      if (kind == Kind.REBUILD) {
+        boolean wasReceived = before.doneBytes() >= before.totalBytes() / 2;
+        return Optional.of(new ByteProgress(before.totalBytes(), 0))
+            .filter(_ -> wasReceived && now.equals(ByteProgress.NONE));
+      }
+      return Optional.of(new ByteProgress(before.doneBytes(), 0))
+          .filter(_ -> !kind.isOfSnapshot() && now.doneBytes() < before.doneBytes());
     }
   }
 }

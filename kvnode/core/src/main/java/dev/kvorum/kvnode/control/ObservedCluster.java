@@ -87,21 +87,9 @@ public record ObservedCluster(
             .isPresent();
   }
 
-  static ObservedCluster of(
-      ClusterObservation seen,
-      List<BlockedOperation> waiting,
-      List<LeaderEligibility> leaderEligibility,
-      List<Long> behind,
-      List<CopyReport> copies) {
-    return new ObservedCluster(
-        waiting,
-        seen.nodes(),
-        seen.shards().entrySet().stream()
-            .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue()))),
-        seen.receipts(),
-        leaderEligibility,
-        behind,
-        copies);
+  static Map<Long, ShardSummary> summaries(ClusterObservation seen) {
+    return seen.shards().entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, shard -> summary(shard.getValue())));
   }
 
   private static ShardSummary summary(ShardSeen shard) {

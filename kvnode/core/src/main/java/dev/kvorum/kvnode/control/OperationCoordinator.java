@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /**
  * Carries out the {@link Balancer}'s plan, on the node that leads meta: polls all nodes, and
@@ -46,6 +48,7 @@ final class OperationCoordinator {
   private final NodeReporter nodeReporter;
   private final ClusterPoller clusterPoller;
   private final OperationImpactCounter impactCounter = new OperationImpactCounter();
+  private final SweepMeter sweepMeter = new SweepMeter();
   private final RecentStarts recentStarts = new RecentStarts();
   private final FlappingLeaders flappingLeaders = new FlappingLeaders();
   private final StallDetector stallDetector = new StallDetector();
@@ -116,19 +119,30 @@ final class OperationCoordinator {
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
     List<LeaderEligibility> eligibility =
         state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderEligibility() : List.of();
+    Map<Long, ShardSummary> shards = ObservedCluster.summaries(seen);
     nodeReporter.setClusterView(
         Optional.of(
-            ObservedCluster.of(
-                seen,
+            new ObservedCluster(
                 balancerPlan.waiting(),
+                seen.nodes(),
+                shards,
+                seen.receipts(),
                 eligibility,
                 map.allows(FeatureLevel.HEALTH) ? seen.behind(state) : List.of(),
-                clusterPoller.reports().values().stream()
-                    .flatMap(report -> report.copies().stream())
-                    .toList())));
+                copies(state, shards, now))));
     clusterPoller.setFastPolling(
         balancerPlan.next().isPresent() || !seen.transferring().isEmpty() || isUnderWay(state));
     balancerPlan.next().ifPresent(balancerStep -> take(balancerStep, state, seen, meta, now));
+  }
+
+  private List<CopyReport> copies(ClusterState state, Map<Long, ShardSummary> shards, long now) {
+    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
+        ? Stream.concat(
+                clusterPoller.reports().values().stream()
+                    .flatMap(report -> report.copies().stream()),
+                sweepMeter.report(state, shards, now).stream())
+            .toList()
+        : List.of();
   }
 
   private static String describe(BlockedOperation each) {

@@ -92,27 +92,19 @@ public final class RealDisk implements Disk {
       file.close();
       throw e;
     }
-    steps.execute(
-        () ->
-            shrink(
-                file,
-                steps,
-                () -> {
-                  // Otherwise a crash may bring the name back, with a short file.
-                  forcePath(Objects.requireNonNull(target.getParent()));
-                  return LargeFiles.shrink(file);
-                }));
+    steps.execute(() -> shrink(file, Optional.ofNullable(target.getParent()), steps));
   }
 
-  /** Returns whether another step follows. */
-  private interface Step {
-    boolean take() throws IOException;
-  }
-
-  private static void shrink(FileChannel file, Executor steps, Step step) {
+  /**
+   * @param unforced the directory, in the first step
+   */
+  private static void shrink(FileChannel file, Optional<Path> unforced, Executor steps) {
     try {
-      if (step.take()) {
-        steps.execute(() -> shrink(file, steps, () -> LargeFiles.shrink(file)));
+      if (unforced.isPresent()) {
+        forcePath(unforced.get()); // otherwise a crash may bring the name back, with a short file
+      }
+      if (LargeFiles.shrink(file)) {
+        steps.execute(() -> shrink(file, Optional.empty(), steps));
         return;
       }
     } catch (IOException e) {

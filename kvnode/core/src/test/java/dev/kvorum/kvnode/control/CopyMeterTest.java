@@ -43,9 +43,21 @@ class CopyMeterTest {
     assertEquals(
         List.of(
             "2: 500.0 MiB done, 500.0 MiB to go, about 20 s left",
-            "1: 750.0 MiB done",
-            "2: 750.0 MiB done, 250.0 MiB to go, about 10 s left"),
+            "1: 1000.0 MiB done",
+            "2: 750.0 MiB done, 250.0 MiB to go, about 7 s left"),
         at(20, copy(Kind.INSTALLATION, 2, 500, 1000)));
+  }
+
+  @Test
+  void aRebuildKeepsWhatWasInstalledOverAPauseAndForgetsWhatWasDropped() {
+    at(0, copy(Kind.INSTALLATION, 1, 10, 100), copy(Kind.SNAPSHOT, 2, 90, 100));
+    assertEquals(List.of(), at(1));
+    List<String> later = at(2, copy(Kind.SNAPSHOT, 3, 0, 100));
+    assertEquals(
+        List.of("1: 100.0 MiB done", "3: 0 B done, 100.0 MiB to go"),
+        later.subList(1, later.size()));
+    at(20);
+    assertEquals(2, at(21, copy(Kind.SNAPSHOT, 4, 0, 100)).size(), "this is another rebuild");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,9 +71,13 @@ class CopySummaryTest {
         .toList();
   }
 
-  private static Optional<ObservedCluster> observed(List<Long> behind, CopyReport... reports) {
-    var shard = new ShardSummary(1, Map.of(0L, new ReplicaSummary(true, 0, false, 4L << 30)));
-    Map<Long, ShardSummary> shards = Map.of(1L, shard, 2L, shard, 3L, shard);
+  private Optional<ObservedCluster> observed(List<Long> behind, CopyReport... reports) {
+    Map<Long, ShardSummary> shards = new HashMap<>();
+    for (long shard = 1; shard <= 3; shard++) {
+      long leader = state.shard(shard).orElseThrow().replicaOn(1).orElseThrow();
+      shards.put(
+          shard, new ShardSummary(1, Map.of(leader, new ReplicaSummary(true, 0, false, 4L << 30))));
+    }
     return Optional.of(
         new ObservedCluster(
             List.of(), Map.of(), shards, Map.of(), List.of(), behind, List.of(reports)));

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SimDiskTest extends DiskContract {
@@ -52,6 +54,20 @@ class SimDiskTest extends DiskContract {
       seen.add(crashing.list(""));
     }
     assertEquals(4, seen.size());
+  }
+
+  @Test
+  void aLargeSnapshotKeepsItsSpaceForAWhile() throws IOException {
+    var now = new AtomicLong();
+    disk.follow(now::get);
+    disk.faults().pretendSize(10);
+    create(disk, "snapshots/a", 100);
+    disk.deleteInSteps("snapshots/a", Runnable::run);
+    now.set(999);
+    assertEquals(List.of(), disk.list("snapshots"));
+    assertEquals(100, disk.usedBytes());
+    now.set(1_000);
+    assertEquals(0, disk.usedBytes());
   }
 
   @Test

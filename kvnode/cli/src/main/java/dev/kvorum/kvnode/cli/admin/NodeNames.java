@@ -64,14 +64,14 @@ public record NodeNames(Map<String, String> byId, Set<String> replaced) {
   }
 
   String of(String id) {
-    return byId.getOrDefault(id, id) + (replaced.contains(id) ? "(old)" : "");
+    return byId.getOrDefault(id, id) + (replaced.contains(id) ? "(replaced)" : "");
   }
 
   /** The id of the node whose name, ordinal or id the user typed. */
   String id(String typed, ClusterInfo cluster) {
     List<String> named =
         byId.keySet().stream()
-            .filter(id -> typed.equals(byId.get(id)) || id.equals(typed))
+            .filter(id -> typed.equals(byId.get(id)) || typed.equals(of(id)) || id.equals(typed))
             .toList();
     if (named.size() == 1) {
       return named.getFirst();

@@ -24,7 +24,7 @@ class ClusterTablesTest {
   }
 
   @Test
-  void aSilentNodeWhosePlaceIsTakenIsCalledOld() throws IOException {
+  void aSilentNodeWhosePlaceIsTakenIsMarked() throws IOException {
     String json =
         """
         {"nodes": [
@@ -34,7 +34,9 @@ class ClusterTablesTest {
         """;
     ClusterInfo cluster = AdminJson.read(new ObjectMapper().readTree(json), ClusterInfo.class);
     NodeNames names = NodeNames.of(List.of(), List.of(), cluster);
-    assertEquals(List.of("#1", "#2(old)", "#2"), Stream.of("1", "2", "3").map(names::of).toList());
+    assertEquals(
+        List.of("#1", "#2(replaced)", "#2"), Stream.of("1", "2", "3").map(names::of).toList());
+    assertEquals("2", names.id("#2(replaced)", cluster));
   }
 
   private static String remarks(String leaderZones) throws IOException {

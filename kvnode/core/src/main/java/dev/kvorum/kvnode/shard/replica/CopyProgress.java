@@ -20,7 +20,10 @@ public record CopyProgress(Kind kind, long shard, ByteProgress bytes) {
     SNAPSHOT,
     /** A replica writes a received snapshot into its engine. */
     INSTALLATION,
-    /** Both of these steps as one, in which each is half of the work. */
+    /**
+     * Both of these steps as one, in which each is half of the work; or the first sweep of a
+     * leaderless replica.
+     */
     REBUILD,
     /** A replica takes over keys after a split or a merge, or removes those that it gave away. */
     RESHARDING,

@@ -207,8 +207,9 @@ final class ReplicaDriver {
     }
   }
 
+  /** The replica may have been opened during the stall. */
   void stalled(long nanos) {
-    core.stalled(nanos);
+    core.stalled(Math.min(nanos, context.clock().nanos() - lastTick));
   }
 
   boolean wantsTicks() {

@@ -205,6 +205,20 @@ class ReplicaThreadTest {
   }
 
   @Test
+  void aReplicaThatIsOpenedDuringAStallCampaignsInTime() {
+    var clock = new FakeClock();
+    var turns = new ReplicaTurns(clock);
+    turns.runBetween(
+        () -> {
+          clock.passMillis(5_000);
+          turns.add(replica(1, clock, List.of(1L, 2L)));
+        });
+    clock.passMillis(600);
+    turns.give(turns.replicas());
+    assertEquals(RoleName.PRE_CANDIDATE, turns.replicas().getFirst().status().role());
+  }
+
+  @Test
   void aStopEndsAllThatWaits() {
     RaftReplica replica = replica(1, Clock.SYSTEM, List.of(1L, 2L));
     replicaThread.add(replica);

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * A disk in memory that loses unforced data as a real one may. Whole writes, parts of writes and
@@ -29,6 +31,8 @@ public final class SimDisk implements Disk {
   private TreeMap<String, SimFile.Content> names = new TreeMap<>();
   private final TreeMap<String, SimFile.Content> forcedNames = new TreeMap<>();
   private final SimFaults faults = new SimFaults();
+  private final List<Freeing> freeing = new ArrayList<>();
+  private LongSupplier nowNanos = () -> 0;
   private long life;
   private long forces;
   private long powerLosses;
@@ -49,6 +53,9 @@ public final class SimDisk implements Disk {
       }
     }
   }
+
+  /** A deleted file that still has its space, unless its process has ended. */
+  private record Freeing(long bytes, long life, long endNanos) {}
 
   public SimDisk(long seed) {
     random = new SplittableRandom(seed);
@@ -96,6 +103,11 @@ public final class SimDisk implements Disk {
     wipe();
     copied.names.forEach((path, content) -> names.put(path, content.copy()));
     forcedNames.putAll(names);
+  }
+
+  /** Without the time, no deletion of a large file ends. */
+  public void follow(LongSupplier timeNanos) {
+    nowNanos = timeNanos;
   }
 
   /** The faults that are injected into this disk. */
@@ -174,6 +186,16 @@ public final class SimDisk implements Disk {
     }
   }
 
+  /** A snapshot is as large as its replica pretends to be, and keeps its space for as long. */
+  @Override
+  public void deleteInSteps(String path, Executor steps) {
+    if (faults.nanosPerByte() > 0 && path.startsWith("snapshots/") && names.containsKey(path)) {
+      long bytes = names.get(path).size();
+      freeing.add(new Freeing(bytes, life, nowNanos.getAsLong() + bytes * faults.nanosPerByte()));
+    }
+    delete(path);
+  }
+
   @Override
   public void forceDirectory(String directory) throws IOException {
     faults.beforeForce();
@@ -201,7 +223,9 @@ public final class SimDisk implements Disk {
   }
 
   public long usedBytes() {
-    return names.values().stream().distinct().mapToLong(SimFile.Content::size).sum();
+    freeing.removeIf(file -> file.life() != life || file.endNanos() <= nowNanos.getAsLong());
+    return names.values().stream().distinct().mapToLong(SimFile.Content::size).sum()
+        + freeing.stream().mapToLong(Freeing::bytes).sum();
   }
 
   void touched(SimFile.Content content) {

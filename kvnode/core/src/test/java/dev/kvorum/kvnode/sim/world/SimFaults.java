@@ -73,7 +73,7 @@ public final class SimFaults {
     backgroundNanos = nanos;
   }
 
-  /** Snapshots, splits and merges take so long for each byte that they read or write. */
+  /** Snapshots, splits, merges and deletions take so long for each of their bytes. */
   public void pretendSize(long nanos) {
     nanosPerByte = nanos;
   }

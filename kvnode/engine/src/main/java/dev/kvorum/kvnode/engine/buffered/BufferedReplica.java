@@ -285,7 +285,7 @@ final class BufferedReplica {
 
   void drop() {
     if (end()) {
-      bufferedState.generation().discard();
+      bufferedState.generation().discard(GenerationDirectory::deleteWithoutWaiting);
     }
   }
 
@@ -372,7 +372,7 @@ final class BufferedReplica {
   /** Only logs a failure: the next generation is already in place. */
   private static void forget(Generation old) {
     try {
-      old.discard();
+      old.discard(GenerationDirectory::delete); // the next restore may need the space
     } catch (EngineException e) {
       LOG.log(
           System.Logger.Level.WARNING,

@@ -92,7 +92,7 @@ public final class BufferedStore implements EngineStore {
     if (unopened.containsKey(replica)) {
       GenerationDirectory generationDirectory = unopened.remove(replica);
       generationDirectory.markVoid();
-      generationDirectory.delete();
+      generationDirectory.deleteWithoutWaiting();
     }
     if (replicas.containsKey(replica)) {
       replicas.remove(replica).drop();

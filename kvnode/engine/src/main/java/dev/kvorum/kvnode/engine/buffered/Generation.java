@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The table of a replica since its last restore. The last user that releases it closes it. */
 final class Generation {
@@ -18,9 +19,10 @@ final class Generation {
   /** The position of the last commit. */
   private volatile AppliedPosition durable;
 
-  private volatile boolean discarded;
+  /** Present once the table is discarded. */
+  private volatile Optional<Consumer<GenerationDirectory>> deletion = Optional.empty();
 
-  /** The thread that has discarded a large table. No other user may be held up while it closes. */
+  /** The thread that has discarded a large table. No other user may be held up by its deletion. */
   private volatile Optional<Thread> deleter = Optional.empty();
 
   Generation(GenerationDirectory generationDirectory, Table table) {
@@ -70,10 +72,10 @@ final class Generation {
    * Marks the table as void, so that no start opens it, and releases the caller's reference. The
    * last user deletes the files.
    */
-  void discard() {
+  void discard(Consumer<GenerationDirectory> deletion) {
     try {
       generationDirectory.markVoid();
-      discarded = true;
+      this.deletion = Optional.of(deletion);
       if (generationDirectory.isLarge()) {
         deleter = Optional.of(Thread.currentThread());
       }
@@ -98,9 +100,7 @@ final class Generation {
   private void closeNow() {
     try {
       table.close();
-      if (discarded) {
-        delete();
-      }
+      deletion.ifPresent(this::delete);
     } finally {
       generationDirectory.tableClosed();
     }
@@ -110,9 +110,9 @@ final class Generation {
    * Only logs a failure: the table is void already, and the last reader must not get an error for
    * it.
    */
-  private void delete() {
+  private void delete(Consumer<GenerationDirectory> how) {
     try {
-      generationDirectory.delete();
+      how.accept(generationDirectory);
     } catch (EngineException e) {
       LOG.log(
           System.Logger.Level.WARNING,

@@ -116,26 +116,34 @@ final class GenerationDirectory {
     return !Files.exists(mark());
   }
 
-  /** Whether it takes long to close or to free. */
+  /** Whether {@link #delete} takes several steps. */
   boolean isLarge() {
     File[] files = path.toFile().listFiles();
     return files != null
         && Arrays.stream(files).mapToLong(File::length).sum() > LargeFiles.STEP_BYTES;
   }
 
-  /** Deletes the directory first and its void mark last. A large one is freed afterwards. */
+  /** Deletes the directory first and its void mark last. */
   void delete() {
     try {
-      if (isLarge()) {
-        Trash.take(path);
-      } else {
-        Directories.delete(path);
-      }
+      LargeFiles.deleteDirectory(path);
       Directories.force(storeDirectory.root());
       Files.deleteIfExists(mark());
     } catch (IOException e) {
       throw FileErrors.of("removing " + this, e);
     }
+  }
+
+  /** Like {@link #delete}, but the space of a large one becomes free afterwards. */
+  void deleteWithoutWaiting() {
+    try {
+      if (isLarge()) {
+        Trash.take(path);
+      }
+    } catch (IOException e) {
+      throw FileErrors.of("removing " + this, e);
+    }
+    delete();
   }
 
   @Override

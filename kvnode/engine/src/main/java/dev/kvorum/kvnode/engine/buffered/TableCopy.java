@@ -104,6 +104,6 @@ final class TableCopy implements AutoCloseable {
   /** Deletes the copy unless it is finished. */
   @Override
   public void close() {
-    copy.ifPresent(Generation::discard);
+    copy.ifPresent(unused -> unused.discard(GenerationDirectory::delete));
   }
 }

@@ -20,7 +20,7 @@ final class Trash {
 
   private static final String SUFFIX = ".trash";
 
-  private static final Executor DELETIONS =
+  static final Executor DELETIONS =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("kvorum-delete").daemon().factory());
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,10 +169,15 @@ class RestoreStepsTest {
   @Timeout(300)
   void aLargeReplicaGivesUpItsNameAtOnceAndItsSpaceLater() throws Exception {
     grow(directory.resolve("r7"));
+    var mayDelete = new CompletableFuture<Void>();
+    Trash.DELETIONS.execute(mayDelete::join);
     try (EngineStore store = open()) {
       store.open(REPLICA).close();
       store.drop(REPLICA);
       store.open(REPLICA).apply(new Batch(1).put(bytes("again"), bytes("1")));
+      assertEquals(1, entries().stream().filter(name -> name.endsWith(".trash")).count());
+    } finally {
+      mayDelete.complete(null);
     }
     open().close();
     awaitEntries("LOCK", "r7");

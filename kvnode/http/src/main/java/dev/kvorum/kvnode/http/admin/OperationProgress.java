@@ -80,7 +80,7 @@ final class OperationProgress {
                 return "the new replica does not respond";
               }
               return state.shard(move.shard()).filter(state::isLeaderless).isPresent()
-                  ? sweep(replica)
+                  ? sweep(replica) + swept(move, state, observed)
                   : "the new replica lacks %d entries".formatted(replica.lag());
             })
         .orElse("the new replica has not been seen");
@@ -97,6 +97,16 @@ final class OperationProgress {
     return CopySummary.ofShard(
             merge.receiver(), report -> report.copy().kind() == Kind.RESHARDING, state, observed)
         .map(copy -> "; the slowest has " + copy.figures())
+        .orElse("");
+  }
+
+  private static String swept(Move move, ClusterState state, Optional<ObservedCluster> observed) {
+    return CopySummary.ofShard(
+            move.shard(),
+            report -> report.node() == move.to() && report.copy().kind() == Kind.REBUILD,
+            state,
+            observed)
+        .map(copy -> ": " + copy.figures())
         .orElse("");
   }
 

@@ -13,8 +13,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.MemberCommand.BeginMove;
-import dev.kvorum.kvnode.meta.OperationCause;
+import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
@@ -54,8 +53,7 @@ class SweepMeterTest {
     long shard = made.id();
     state = new StepCompleted(shard, made.epoch(), 0).applyUnversioned(state);
     long epoch = state.shard(shard).orElseThrow().epoch();
-    state =
-        new BeginMove(shard, epoch, 100, 101, OperationCause.ASKED, "", 0).applyUnversioned(state);
+    state = new AddLearner(shard, epoch, 101, 0).applyUnversioned(state);
 
     at(0, state, shard, 100);
     var copy =

@@ -64,7 +64,7 @@ public record NodeNames(Map<String, String> byId, Set<String> replaced) {
   }
 
   String of(String id) {
-    return byId.getOrDefault(id, id) + (replaced.contains(id) ? "(replaced)" : "");
+    return byId.getOrDefault(id, id) + (replaced.contains(id) ? Member.REPLACED : "");
   }
 
   /** The id of the node whose name, ordinal or id the user typed. */

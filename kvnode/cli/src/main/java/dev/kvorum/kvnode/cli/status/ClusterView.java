@@ -72,7 +72,13 @@ public record ClusterView(
     statuses.stream()
         .flatMap(status -> status.nodes().stream())
         .forEach(known -> names.putIfAbsent(known.id(), known.address()));
-    return names.getOrDefault(node, node);
+    String name = names.getOrDefault(node, node);
+    return isReplaced(node, name) ? name + Member.REPLACED : name;
+  }
+
+  private boolean isReplaced(String node, String name) {
+    return members.stream().anyMatch(member -> member.id().equals(node) && !member.answers())
+        && members.stream().anyMatch(member -> member.name().equals(name) && member.answers());
   }
 
   private static boolean claimsLeadership(StatusInfo.Shard shard) {

@@ -8,6 +8,9 @@ import java.util.OptionalLong;
 /** A node of the cluster as the overview shows it, whether or not its own admin port was asked. */
 public record Member(String id, String name, String state, String sync, OptionalLong freeBytes) {
 
+  /** Follows the name of a silent node whose place another one has taken. */
+  public static final String REPLACED = "(replaced)";
+
   public static List<Member> allOf(JsonNode overview) {
     return overview.path("nodes").valueStream().map(Member::of).toList();
   }

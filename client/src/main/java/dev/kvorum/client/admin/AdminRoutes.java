@@ -161,10 +161,6 @@ public final class AdminRoutes {
       route("POST /admin/restores/check", ALL, RestoreTargets.class, ResourceId.class, "id");
   public static final AdminRoute<RestoreTarget, KeyspaceInfo> BEGIN_RESTORE =
       route("POST /admin/restores", ALL, RestoreTarget.class, KeyspaceInfo.class, "phase");
-
-  /** A header of {@link #LOAD_ROWS}, which older nodes ignore: the bytes done and all, as 5/20. */
-  public static final String PROGRESS_HEADER = "Kvorum-Progress";
-
   public static final AdminRoute<byte[], Void> LOAD_ROWS =
       route("POST /admin/restores/{id}/rows", ALL, byte[].class, Void.class);
   public static final AdminRoute<Void, KeyspaceInfo> FINISH_RESTORE =

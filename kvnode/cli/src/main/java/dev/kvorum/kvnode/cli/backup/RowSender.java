@@ -93,7 +93,7 @@ final class RowSender implements AutoCloseable {
     admin.repeatOrFail(
         AdminRoutes.LOAD_ROWS
             .with(RowPage.encodeRows(rows), keyspaceId)
-            .withHeader(AdminRoutes.PROGRESS_HEADER, done.doneBytes() + "/" + done.totalBytes()));
+            .withHeader(RowPage.PROGRESS_HEADER, done.doneBytes() + "/" + done.totalBytes()));
     quickestMillis.accumulateAndGet(
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), Math::min);
     return RowChecksum.of(rows);

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 /** Makes a keyspace from the rows of a backup for {@code kv backup restore}, on any node. */
 final class RestoreService {
 
-  private static final HeaderName PROGRESS = HeaderNames.create(AdminRoutes.PROGRESS_HEADER);
+  private static final HeaderName PROGRESS = HeaderNames.create(RowPage.PROGRESS_HEADER);
   private static final Pattern PROGRESS_FORM = Pattern.compile("(\\d{1,17})/(\\d{1,17})");
 
   /** For a page, or one row with the largest key and value. */
@@ -151,7 +151,7 @@ final class RestoreService {
     Matcher figures = PROGRESS_FORM.matcher(header);
     if (!figures.matches()) {
       throw JsonRequestBody.bad(
-          AdminRoutes.PROGRESS_HEADER + " takes the bytes that are done and all bytes, as 5/20.");
+          RowPage.PROGRESS_HEADER + " takes the bytes that are done and all bytes, as 5/20.");
     }
     return new ByteProgress(Long.parseLong(figures.group(1)), Long.parseLong(figures.group(2)));
   }

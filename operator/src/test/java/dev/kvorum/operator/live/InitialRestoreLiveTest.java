@@ -27,6 +27,8 @@ class InitialRestoreLiveTest {
     var backups = new LiveBackups(cluster);
     cluster.create(3, STORAGE, BACKUPS, "restoreFrom: {}");
     try (LiveOperator _ = cluster.startOperator()) {
+      var finders = backups.all(Pod.class).withLabel("job-name", FINDER);
+      backups.until("a Job looks for the backup", () -> !finders.list().getItems().isEmpty());
       backups.end(
           FINDER, 2, "{\"error\":\"several clusters\",\"advice\":\"Name the id of one: a; b.\"}");
       // Before its end, the pod may have been reported for the same reason: it has no machine.
@@ -40,7 +42,6 @@ class InitialRestoreLiveTest {
 
       Job first = backups.all(Job.class).withName(FINDER).require();
       cluster.patchSpec("{\"restoreFrom\":{\"clusterId\":\"0b6f3c1e\"}}");
-      var finders = backups.all(Pod.class).withLabel("job-name", FINDER);
       backups.until(
           "another Job looks for it",
           () ->

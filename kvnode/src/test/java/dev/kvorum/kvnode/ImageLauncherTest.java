@@ -66,6 +66,7 @@ class ImageLauncherTest {
         result.text().contains("-XX:-UseSerialGC -XX:+Use" + collector),
         result.text());
     assertEquals(heap, result.number("-Xmx(\\d+)m"));
+    assertEquals(collector.isEmpty(), result.text().contains("-XX:InitialRAMPercentage=100"));
   }
 
   @ParameterizedTest

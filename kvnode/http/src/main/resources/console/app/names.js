@@ -8,16 +8,7 @@ export function nodeName(/** @type {string} */ id) {
 }
 
 export function replacedMark(/** @type {string} */ id) {
-  return isReplaced(id) ? " (replaced)" : "";
-}
-
-/** A node that comes back without its disk has its former name and ordinal. */
-function isReplaced(/** @type {string} */ id) {
-  const node = nodeOf(id);
-  return (
-    node?.state === "silent" &&
-    live.overview?.nodes.some((other) => other.ordinal === node.ordinal && other.state !== "silent")
-  );
+  return nodeOf(id)?.replaced ? " (replaced)" : "";
 }
 
 /** kv knows the names only of the nodes that it asks, and a copied command asks one. */
@@ -29,7 +20,7 @@ export function nodeArgument(/** @type {string} */ id) {
 export function withNames(/** @type {string} */ text) {
   return text.replace(/\bnode (\d+)\b/gi, (words, ordinal) => {
     const node = live.overview?.nodes.find(
-      (each) => each.ordinal === Number(ordinal) && !isReplaced(each.id),
+      (each) => each.ordinal === Number(ordinal) && !each.replaced,
     );
     return node ? nodeName(node.id) : words;
   });

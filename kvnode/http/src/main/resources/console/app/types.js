@@ -32,6 +32,7 @@
  *   state: 'ready' | 'starting' | 'warming-up' | 'unhealthy' | 'stopping' | 'silent' | 'old',
  *   detail?: string,
  *   replicas: number, leaders: number, version?: string, level?: number, shouldNotLead?: string,
+ *   replaced?: boolean,
  *   silentMillis?: number, uptimeMillis?: number, roundTripMillis?: number, sync?: string,
  *   disk?: { sizeBytes: number, freeBytes: number, writable: boolean },
  *   requestsPerSecond?: number, putP99Millis?: number, getP99Millis?: number,

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.HashMap;
@@ -31,7 +30,7 @@ record AwaitedReplicas(ClusterState state, ObservedCluster observed) {
         .findFirst()
         .map(place -> lacksData(shard, place))
         .orElseGet(
-            () -> shard.replicas().stream().anyMatch(place -> isSamePlace(place.node(), node)));
+            () -> shard.replicas().stream().anyMatch(place -> hasReplaced(node, place.node())));
   }
 
   private boolean lacksData(ShardDescriptor shard, Placement place) {
@@ -39,9 +38,10 @@ record AwaitedReplicas(ClusterState state, ObservedCluster observed) {
         || place.standing() == IntendedRole.LEARNER && !observed.isCaughtUp(shard, place);
   }
 
-  private boolean isSamePlace(long one, long other) {
-    Optional<Integer> ordinal = state.node(one).map(NodeInfo::ordinal);
-    return ordinal.isPresent() && ordinal.equals(state.node(other).map(NodeInfo::ordinal));
+  private boolean hasReplaced(long node, long former) {
+    return state.node(former).stream()
+        .flatMap(state::successors)
+        .anyMatch(next -> next.id() == node);
   }
 
   private long bytes(ShardDescriptor shard) {

@@ -45,12 +45,16 @@ public final class CopyMeter {
     byGroup
         .entrySet()
         .removeIf(each -> !groups.containsKey(each.getKey()) && !each.getValue().mayGoOn(now));
+    byGroup.keySet().forEach(paused -> groups.putIfAbsent(paused, Map.of()));
     List<CopyReport> reports = new ArrayList<>();
     groups.forEach(
         (group, byShard) ->
             reports.addAll(
                 byGroup
-                    .computeIfAbsent(group, _ -> new Copies(group.kind()))
+                    .computeIfAbsent(
+                        group,
+                        _ ->
+                            group.kind() == Kind.REBUILD ? new Rebuild() : new Copies(group.kind()))
                     .report(byShard, now)));
     return reports;
   }
@@ -65,11 +69,10 @@ public final class CopyMeter {
   }
 
   /** Those of one group, since there was none. */
-  private final class Copies {
+  private class Copies {
     private final Kind kind;
     private final TimeLeft timeLeft = new TimeLeft(RATE_WINDOW);
     private Map<Long, ByteProgress> last = Map.of();
-    private long reportedAtNanos;
 
     /** The bytes of the copies that have ended, by shard. */
     private final Map<Long, ByteProgress> ended = new TreeMap<>();
@@ -83,7 +86,6 @@ public final class CopyMeter {
           (shard, before) ->
               end(before, running.getOrDefault(shard, ByteProgress.NONE))
                   .ifPresent(bytes -> ended.merge(shard, bytes, ByteProgress::plus)));
-      reportedAtNanos = now;
       last = running;
       Map<Long, ByteProgress> all = new TreeMap<>(ended);
       running.forEach((shard, bytes) -> all.merge(shard, bytes, ByteProgress::plus));
@@ -98,22 +100,46 @@ public final class CopyMeter {
               .toList();
     }
 
-    /** The next snapshot of a rebuild may begin a moment after the last one has ended. */
+    /** Whether the group stays although none of its copies runs. */
     boolean mayGoOn(long now) {
-      return kind == Kind.REBUILD && now - reportedAtNanos < PAUSE_NANOS_MAX;
+      return false;
     }
 
-    /**
-     * What a copy has done, if it has ended. A snapshot that was dropped half way has done nothing.
-     */
-    private Optional<ByteProgress> end(ByteProgress before, ByteProgress now) {
-      if (kind == Kind.REBUILD) {
-        boolean wasReceived = before.doneBytes() >= before.totalBytes() / 2;
-        return Optional.of(new ByteProgress(before.totalBytes(), 0))
-            .filter(_ -> wasReceived && now.equals(ByteProgress.NONE));
-      }
+    /** What a copy has done, if it has ended. */
+    Optional<ByteProgress> end(ByteProgress before, ByteProgress now) {
       return Optional.of(new ByteProgress(before.doneBytes(), 0))
           .filter(_ -> !kind.isOfSnapshot() && now.doneBytes() < before.doneBytes());
+    }
+  }
+
+  /** All snapshots that the node receives. */
+  private final class Rebuild extends Copies {
+    private long ranAtNanos;
+
+    Rebuild() {
+      super(Kind.REBUILD);
+    }
+
+    @Override
+    List<CopyReport> report(Map<Long, ByteProgress> running, long now) {
+      if (!running.isEmpty()) {
+        ranAtNanos = now;
+      }
+      return super.report(running, now);
+    }
+
+    /** The next snapshot may begin a moment after the last one has ended. */
+    @Override
+    boolean mayGoOn(long now) {
+      return now - ranAtNanos < PAUSE_NANOS_MAX;
+    }
+
+    /** A snapshot that was dropped half way has done nothing. */
+    @Override
+    Optional<ByteProgress> end(ByteProgress before, ByteProgress now) {
+      boolean wasReceived = before.doneBytes() >= before.totalBytes() / 2;
+      return Optional.of(new ByteProgress(before.totalBytes(), 0))
+          .filter(_ -> wasReceived && now.equals(ByteProgress.NONE));
     }
   }
 }

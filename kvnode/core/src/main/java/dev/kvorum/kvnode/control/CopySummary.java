@@ -45,7 +45,7 @@ public record CopySummary(
     return groups.values().stream()
         .map(reports -> of(reports, state))
         .filter(summary -> summary.bytes().totalBytes() > 0)
-        .map(summary -> summary.withAwaitedReplicas(state, observed.orElseThrow()))
+        .flatMap(summary -> summary.withAwaitedReplicas(state, observed.orElseThrow()).stream())
         .toList();
   }
 
@@ -83,22 +83,29 @@ public record CopySummary(
         reports.stream().mapToLong(CopyReport::millisLeft).max().orElse(0));
   }
 
-  /** A node reports only the snapshots that have begun. The others will take as long for a byte. */
-  private CopySummary withAwaitedReplicas(ClusterState state, ObservedCluster observed) {
+  /**
+   * A node reports only the snapshots that have begun. The others will take as long for a byte.
+   * Empty for a rebuild that is complete, which its node can't tell from a pause.
+   */
+  private Optional<CopySummary> withAwaitedReplicas(ClusterState state, ObservedCluster observed) {
     if (kind != Kind.REBUILD) {
-      return this;
+      return Optional.of(this);
     }
     Map<Long, Long> awaited = new AwaitedReplicas(state, observed).bytesByShard(nodes.getFirst());
+    if (awaited.isEmpty() && bytes.leftBytes() == 0) {
+      return Optional.empty();
+    }
     shards.forEach(awaited::remove);
     ByteProgress all =
         bytes.plus(new ByteProgress(0, awaited.values().stream().mapToLong(Long::longValue).sum()));
-    return new CopySummary(
-        kind,
-        keyspace,
-        Stream.concat(shards.stream(), awaited.keySet().stream()).sorted().toList(),
-        nodes,
-        all,
-        (long) ((double) millisLeft * all.leftBytes() / Math.max(1, bytes.leftBytes())));
+    return Optional.of(
+        new CopySummary(
+            kind,
+            keyspace,
+            Stream.concat(shards.stream(), awaited.keySet().stream()).sorted().toList(),
+            nodes,
+            all,
+            (long) ((double) millisLeft * all.leftBytes() / Math.max(1, bytes.leftBytes()))));
   }
 
   /** As {@code 1.2 GiB done, 2.5 GiB to go, about 3 min left}. */

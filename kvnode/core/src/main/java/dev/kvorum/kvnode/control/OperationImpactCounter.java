@@ -32,22 +32,23 @@ final class OperationImpactCounter {
    */
   Map<Long, OperationImpact> count(
       Map<Long, NodeReport> reports, ClusterState state, long nowMillis) {
-    reports.forEach((node, report) -> heard(node, report, state));
-    Set<Long> ids = state.operations().stream().map(Operation::id).collect(Collectors.toSet());
+    Map<Long, Set<Long>> shardsByOperation =
+        state.operations().stream()
+            .collect(Collectors.toMap(Operation::id, each -> each.shardsIn(state)));
+    reports.forEach((node, report) -> heard(node, report, shardsByOperation));
+    Set<Long> ids = shardsByOperation.keySet();
     last.keySet().removeIf(node -> !reports.containsKey(node) && state.node(node).isEmpty());
     running.keySet().retainAll(ids);
     ids.forEach(id -> running.putIfAbsent(id, OperationImpact.since(nowMillis)));
     return Map.copyOf(running);
   }
 
-  private void heard(long node, NodeReport now, ClusterState state) {
+  private void heard(long node, NodeReport now, Map<Long, Set<Long>> shardsByOperation) {
     NodeReport before = last.put(node, now);
     if (before != null && !before.traffic().equals(now.traffic())) {
-      for (Operation operation : state.operations()) {
-        running.computeIfPresent(
-            operation.id(),
-            (_, impact) -> impact.plus(now.since(before, operation.shardsIn(state))));
-      }
+      shardsByOperation.forEach(
+          (id, shards) ->
+              running.computeIfPresent(id, (_, impact) -> impact.plus(now.since(before, shards))));
     }
   }
 }

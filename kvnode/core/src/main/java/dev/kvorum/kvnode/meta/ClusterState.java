@@ -106,6 +106,20 @@ public record ClusterState(
     return Optional.empty();
   }
 
+  /** The nodes that have the place of this one, and aren't dead: it came back without its disk. */
+  public Stream<NodeInfo> successors(NodeInfo node) {
+    return nodes.stream()
+        .filter(
+            other ->
+                other.ordinal() == node.ordinal()
+                    && other.id() != node.id()
+                    && !other.state().isDead());
+  }
+
+  public boolean isReplaced(NodeInfo node) {
+    return successors(node).findAny().isPresent();
+  }
+
   public Optional<Keyspace> keyspace(String name) {
     for (Keyspace keyspace : keyspaces) {
       if (keyspace.name().equals(name)) {

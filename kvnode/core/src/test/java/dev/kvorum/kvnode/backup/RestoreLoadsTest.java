@@ -3,31 +3,19 @@ package dev.kvorum.kvnode.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class RestoreLoadsTest {
 
   private final RestoreLoads loads = new RestoreLoads();
-  private final ClusterState state =
-      ClusterMap.initialState(
-          new BootstrapRecord(
-              BootstrapRecord.FORMAT,
-              new UUID(1, 2),
-              List.of(new Member(0, 1, "a:1")),
-              1,
-              1,
-              EngineKind.MEMORY));
+  private final ClusterState state = FormedCluster.of(1, 1, 1);
   private final Keyspace keyspace = state.keyspaces().getFirst();
 
   @Test

@@ -51,7 +51,7 @@ class CopyMeterTest {
   @Test
   void aRebuildKeepsWhatWasInstalledOverAPauseAndForgetsWhatWasDropped() {
     at(0, copy(Kind.INSTALLATION, 1, 10, 100), copy(Kind.SNAPSHOT, 2, 90, 100));
-    assertEquals(List.of(), at(1));
+    assertEquals(List.of("1: 100.0 MiB done"), at(1));
     List<String> later = at(2, copy(Kind.SNAPSHOT, 3, 0, 100));
     assertEquals(
         List.of("1: 100.0 MiB done", "3: 0 B done, 100.0 MiB to go"),

@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
@@ -17,21 +14,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** A cluster with three shards of 4 GiB. */
 class CopySummaryTest {
 
-  private ClusterState state =
-      ClusterMap.initialState(
-          new BootstrapRecord(
-              BootstrapRecord.FORMAT,
-              new UUID(1, 2),
-              List.of(new Member(0, 1, "a:1"), new Member(1, 2, "b:1"), new Member(2, 3, "c:1")),
-              3,
-              3,
-              EngineKind.MEMORY));
+  private ClusterState state = FormedCluster.of(3, 3, 1, 2, 3);
+
+  @Test
+  void aRebuildIsShownBetweenItsSnapshotsAndNotAfterThem() {
+    var done = new CopyProgress(Kind.REBUILD, 1, new ByteProgress(1L << 30, 0));
+    assertEquals(List.of(), texts(List.of(), new CopyReport(3, done, 0)));
+    state = new NodeJoined(4, 2, 1, "c:1", "").applyUnversioned(state);
+    assertEquals(
+        List.of("node 2 copies 4 shards from other nodes: 1.0 GiB done, 8.0 GiB to go"),
+        texts(List.of(), new CopyReport(4, done, 0)));
+  }
 
   @Test
   void aRebuildIncludesTheReplicasOfTheFormerNodeThatHaveNotBegun() {

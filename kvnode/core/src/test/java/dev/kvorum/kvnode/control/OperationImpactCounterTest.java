@@ -4,18 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.control.NodeReport.ShardBytes;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
-import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class OperationImpactCounterTest {
@@ -24,15 +20,7 @@ class OperationImpactCounterTest {
 
   private final OperationImpactCounter impactCounter = new OperationImpactCounter();
   private long atMillis = AT_MILLIS;
-  private final ClusterState calm =
-      ClusterMap.initialState(
-          new BootstrapRecord(
-              BootstrapRecord.FORMAT,
-              new UUID(1, 2),
-              List.of(new Member(0, 1, "a:1"), new Member(1, 2, "b:1")),
-              1,
-              1,
-              EngineKind.MEMORY));
+  private final ClusterState calm = FormedCluster.of(1, 1, 1, 2);
   private final ClusterState busy =
       new WantShards("default", 2, "", OperationImpact.NONE, 0).next(calm);
 

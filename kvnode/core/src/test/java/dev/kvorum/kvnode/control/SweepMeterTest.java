@@ -6,10 +6,8 @@ import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -20,8 +18,6 @@ import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SweepMeterTest {
@@ -30,12 +26,7 @@ class SweepMeterTest {
 
   @Test
   void aLeaderlessLearnerIsAsFarAsItsSizeSays() {
-    List<Member> members =
-        IntStream.range(0, 4).mapToObj(n -> new Member(n, 100 + n, "n" + n + ":1")).toList();
-    ClusterState state =
-        ClusterMap.initialState(
-            new BootstrapRecord(
-                BootstrapRecord.FORMAT, new UUID(1, 2), members, 1, 3, EngineKind.MEMORY));
+    ClusterState state = FormedCluster.of(1, 3, 100, 101, 102, 103);
     var nodes = new KeyspaceCommand.ShardNodes(List.of(100L, 102L, 103L));
     state =
         new KeyspaceCommand.Create(

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The names of nodes: as they say them, or as the overview has them, or else their ordinals.
@@ -48,19 +47,7 @@ public record NodeNames(Map<String, String> byId, Set<String> replaced) {
         names.computeIfPresent(success.status().nodeId(), (_, _) -> success.status().name());
       }
     }
-    return new NodeNames(names, replaced(cluster));
-  }
-
-  private static Set<String> replaced(ClusterInfo cluster) {
-    Set<Integer> taken =
-        cluster.nodes().stream()
-            .filter(ClusterInfo.Node::reachable)
-            .map(ClusterInfo.Node::ordinal)
-            .collect(Collectors.toSet());
-    return cluster.nodes().stream()
-        .filter(node -> !node.reachable() && taken.contains(node.ordinal()))
-        .map(ClusterInfo.Node::id)
-        .collect(Collectors.toSet());
+    return new NodeNames(names, Member.replacedIds(members));
   }
 
   String of(String id) {

@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
-import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -131,9 +130,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
 
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
     RowProgress progress = progress("loaded", plan);
-    long bytes = bytes(plan);
-    try (var sender =
-        new RowSender(admin, id, rows -> ByteProgress.ofShare(rows, plan.rows(), bytes))) {
+    try (var sender = new RowSender(admin, id, plan.progress())) {
       for (KeyspaceChain source : plan.needed()) {
         Predicate<BackupRow> isTaken = plan.rowsOf(source);
         source.read(
@@ -152,11 +149,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
   }
 
   private RowProgress progress(String step, RestorePlan plan) {
-    return new RowProgress(err, step).outOf(plan.rows(), bytes(plan));
-  }
-
-  private static long bytes(RestorePlan plan) {
-    return plan.needed().stream().mapToLong(KeyspaceChain::bytes).sum();
+    return new RowProgress(err, step).withBytes(plan.progress());
   }
 
   private void checkSum(RestorePlan plan, String id, RowChecksum loaded) throws IOException {

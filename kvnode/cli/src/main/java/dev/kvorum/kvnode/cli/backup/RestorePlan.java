@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -100,6 +102,13 @@ record RestorePlan(
   /** Too many where salvaged disks have the same shards. */
   long rows() {
     return needed().stream().mapToLong(KeyspaceChain::rows).sum();
+  }
+
+  /** The progress after so many rows. */
+  LongFunction<ByteProgress> progress() {
+    long rows = rows();
+    long bytes = needed().stream().mapToLong(KeyspaceChain::bytes).sum();
+    return done -> ByteProgress.ofShare(done, rows, bytes);
   }
 
   long atMillis() {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.text.TimeLeft;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -46,11 +47,15 @@ final class RowProgress {
 
   /** Also tells the bytes and the time left, by the part of some rows that is done. */
   RowProgress outOf(long allRows, long allBytes) {
+    return withBytes(done -> ByteProgress.ofShare(done, allRows, allBytes));
+  }
+
+  RowProgress withBytes(LongFunction<ByteProgress> afterRows) {
     var timeLeft = new TimeLeft(RATE_WINDOW);
-    var _ = timeLeft.millis(0, allBytes, clock.getAsLong());
+    var _ = timeLeft.millis(0, afterRows.apply(0).leftBytes(), clock.getAsLong());
     return with(
         () -> {
-          ByteProgress bytes = ByteProgress.ofShare(rows(), allRows, allBytes);
+          ByteProgress bytes = afterRows.apply(rows());
           long millis = timeLeft.millis(bytes.doneBytes(), bytes.leftBytes(), clock.getAsLong());
           return Optional.of(ProgressText.of(bytes.doneBytes(), bytes.leftBytes(), millis))
               .filter(_ -> rows() > 0);

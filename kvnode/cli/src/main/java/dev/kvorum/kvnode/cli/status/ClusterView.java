@@ -73,12 +73,7 @@ public record ClusterView(
         .flatMap(status -> status.nodes().stream())
         .forEach(known -> names.putIfAbsent(known.id(), known.address()));
     String name = names.getOrDefault(node, node);
-    return isReplaced(node, name) ? name + Member.REPLACED : name;
-  }
-
-  private boolean isReplaced(String node, String name) {
-    return members.stream().anyMatch(member -> member.id().equals(node) && !member.answers())
-        && members.stream().anyMatch(member -> member.name().equals(name) && member.answers());
+    return Member.replacedIds(members).contains(node) ? name + Member.REPLACED : name;
   }
 
   private static boolean claimsLeadership(StatusInfo.Shard shard) {

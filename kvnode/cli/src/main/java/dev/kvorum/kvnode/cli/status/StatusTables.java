@@ -91,7 +91,7 @@ public final class StatusTables {
 
   private static void node(TextTable textTable, Member member, ClusterView view) {
     textTable.row(
-        member.name(),
+        view.nameOf(member.id()),
         member.state(),
         "-",
         leads(member.id(), view),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.kvnode.cli.status.Member;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,13 @@ class ClusterTablesTest {
     String json =
         """
         {"nodes": [
-          {"id": "1", "ordinal": 1, "reachable": false},
-          {"id": "2", "ordinal": 2, "reachable": false},
-          {"id": "3", "ordinal": 2, "reachable": true}]}
+          {"id": "1", "name": "#1"},
+          {"id": "2", "name": "#2", "replaced": true},
+          {"id": "3", "name": "#2"}]}
         """;
     ClusterInfo cluster = AdminJson.read(new ObjectMapper().readTree(json), ClusterInfo.class);
-    NodeNames names = NodeNames.of(List.of(), List.of(), cluster);
+    NodeNames names =
+        NodeNames.of(List.of(), Member.allOf(new ObjectMapper().readTree(json)), cluster);
     assertEquals(
         List.of("#1", "#2(replaced)", "#2"), Stream.of("1", "2", "3").map(names::of).toList());
     assertEquals("2", names.id("#2(replaced)", cluster));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ReplacedNodeTest {
 
   @Test
-  void aDeadNodeIsMarkedIfAnotherOneAnswersToItsName() {
+  void aReplacedNodeIsMarked() {
     List<Member> members =
         List.of(member("1", "a", "dead"), member("2", "b", "dead"), member("3", "b", "ready"));
     ClusterView view = ClusterView.of(List.of(), members);
@@ -19,6 +19,6 @@ class ReplacedNodeTest {
   }
 
   private static Member member(String id, String name, String state) {
-    return new Member(id, name, state, "", OptionalLong.empty());
+    return new Member(id, name, state, "", OptionalLong.empty(), id.equals("2"));
   }
 }

@@ -171,21 +171,6 @@ final class BalancerContext implements NodeRoom.Reports {
     return node(node).filter(known -> !known.state().isDead()).isEmpty();
   }
 
-  /** Whether a node has come back without its disk, under another id. */
-  boolean isReplaced(NodeInfo node) {
-    return successors(node).findAny().isPresent();
-  }
-
-  /** The nodes that have the place of this one, and aren't dead. */
-  Stream<NodeInfo> successors(NodeInfo node) {
-    return nodes.values().stream()
-        .filter(
-            other ->
-                other.ordinal() == node.ordinal()
-                    && other.id() != node.id()
-                    && !other.state().isDead());
-  }
-
   boolean isDraining(long node) {
     return node(node).filter(known -> known.state().isDraining()).isPresent();
   }

@@ -101,7 +101,7 @@ final class CompletionRecorder {
     }
     if (node.state().isDead()
         && balancerContext.state().isEmpty(node.id())
-        && balancerContext.isReplaced(node)) {
+        && balancerContext.state().isReplaced(node)) {
       return balancerContext.commit(
           new NodeRemoved(node.id()), node.label() + " is empty, and another has its place");
     }
@@ -118,6 +118,7 @@ final class CompletionRecorder {
   private static long deadAfterMillis(BalancerContext balancerContext, NodeInfo node) {
     boolean isReplaced =
         balancerContext
+            .state()
             .successors(node)
             .filter(other -> other.address().equals(node.address())) // else both may be alive
             .anyMatch(other -> balancerContext.seenOf(other.id()).reachable());

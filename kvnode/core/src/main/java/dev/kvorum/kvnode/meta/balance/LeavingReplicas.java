@@ -31,7 +31,10 @@ final class LeavingReplicas {
       BalancerContext balancerContext, ShardDescriptor shard, Placement place) {
     if (balancerContext.isDead(place.node())) {
       boolean isReplaced =
-          balancerContext.node(place.node()).filter(balancerContext::isReplaced).isPresent();
+          balancerContext
+              .node(place.node())
+              .filter(balancerContext.state()::isReplaced)
+              .isPresent();
       if (!isReplaced) {
         balancerContext.addBlocked(
             "%s may have writes that nobody else has: start it, or give it up with kv nodes remove --lost"

@@ -174,7 +174,8 @@ final class MetaMembersPlanner {
         .filter(
             node ->
                 !node.state().isDead()
-                    || meta.votingNodes().contains(node.id()) && !balancerContext.isReplaced(node))
+                    || meta.votingNodes().contains(node.id())
+                        && !balancerContext.state().isReplaced(node))
         .map(NodeInfo::id)
         .toList();
   }

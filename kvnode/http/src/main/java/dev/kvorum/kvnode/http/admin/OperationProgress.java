@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Describes the progress of a running operation. */
@@ -55,18 +56,18 @@ final class OperationProgress {
     if (arriving.isEmpty()) {
       return "the new replica is not there yet";
     }
-    return snapshot(move, state, observed)
+    return copyOf(move, Kind::isOfSnapshot, state, observed)
+        .map(copy -> copy.text(state))
         .orElseGet(() -> catchUp(move, arriving.get(), state, observed));
   }
 
-  private static Optional<String> snapshot(
-      Move move, ClusterState state, Optional<ObservedCluster> observed) {
+  private static Optional<CopySummary> copyOf(
+      Move move, Predicate<Kind> kinds, ClusterState state, Optional<ObservedCluster> observed) {
     return CopySummary.ofShard(
-            move.shard(),
-            report -> report.node() == move.to() && report.copy().kind().isOfSnapshot(),
-            state,
-            observed)
-        .map(copy -> copy.text(state));
+        move.shard(),
+        report -> report.node() == move.to() && kinds.test(report.copy().kind()),
+        state,
+        observed);
   }
 
   private static String catchUp(
@@ -101,11 +102,7 @@ final class OperationProgress {
   }
 
   private static String swept(Move move, ClusterState state, Optional<ObservedCluster> observed) {
-    return CopySummary.ofShard(
-            move.shard(),
-            report -> report.node() == move.to() && report.copy().kind() == Kind.REBUILD,
-            state,
-            observed)
+    return copyOf(move, Kind.REBUILD::equals, state, observed)
         .map(copy -> ": " + copy.figures())
         .orElse("");
   }

@@ -37,6 +37,16 @@ final class OverviewNodeJson {
     node.version().ifPresent(version -> json.put("version", version));
     node.level().ifPresent(level -> json.put("level", level));
     node.silentMillis().ifPresent(millis -> json.put("silentMillis", millis));
+    if (node.isSilent()
+        && overview
+            .state()
+            .successors(info)
+            .anyMatch(
+                next ->
+                    overview.nodes().stream()
+                        .noneMatch(other -> other.id() == next.id() && other.isSilent()))) {
+      json.put("replaced", true);
+    }
     overview.observed().stream()
         .flatMap(seen -> seen.leaderEligibility().stream())
         .filter(each -> each.node() == info.id() && !each.objection().isEmpty())

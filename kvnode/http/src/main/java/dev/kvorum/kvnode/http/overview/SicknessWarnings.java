@@ -33,7 +33,8 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
       return Optional.empty();
     }
     String advice =
-        "It joins as a new node as soon as the others have all its data. Check its disk.";
+        "It joins as a new node as soon as the others have all its data. Check its disk. If it had the only replica of a shard, restore a backup. It reports that "
+            + health.logDamage();
     return Optional.of(
         warning(
             "KvorumDataDamaged",
@@ -65,8 +66,8 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
   private Step repair(OverviewNode node, DamagedReplica damaged) {
     if (isLastCopy(node, damaged)) {
       return runbook.readLog(
-          "Too few sound replicas of shard %d answer, so its files stay as they are. %s"
-              .formatted(damaged.shard(), wayOut(damaged)),
+          "Too few sound replicas of shard %d answer, so its files stay as they are. %s The damage: %s"
+              .formatted(damaged.shard(), wayOut(damaged), damaged.cause()),
           node);
     }
     return switch (damaged.repair()) {

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
@@ -41,6 +42,19 @@ class WarningsTest {
     assertEquals(List.of(), lines());
     assertEquals(
         "All 3 nodes answer, and all 2 shards have a replica to spare.", warnings().allIsWell());
+  }
+
+  @Test
+  void aSilentNodeIsReplacedOnceAnotherHasItsOrdinal() {
+    cluster.node(1).state = State.SILENT;
+    cluster.node(3).state = State.SILENT;
+    cluster.state = new NodeCommand.NodeJoined(4, 2, 1, "c:1", "").applyUnversioned(cluster.state);
+    Overview overview = cluster.overview();
+    assertEquals(
+        List.of(false, false, true),
+        overview.nodes().stream()
+            .map(node -> OverviewNodeJson.of(node, overview, List.of()).has("replaced"))
+            .toList());
   }
 
   @Test
@@ -170,7 +184,8 @@ class WarningsTest {
     List<String> steps = warnings().all().stream().map(each -> each.next().text()).toList();
 
     assertTrue(
-        steps.stream().anyMatch(step -> step.endsWith("Restore a backup.")), steps::toString);
+        steps.stream().anyMatch(step -> step.endsWith("Restore a backup. The damage: a bit")),
+        steps::toString);
     assertTrue(steps.stream().noneMatch(step -> step.contains("Start")), steps::toString);
   }
 

@@ -1,0 +1,20 @@
+package dev.kvorum.kvnode.meta;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/** The first state of a cluster on the memory engine. */
+public final class FormedCluster {
+  private FormedCluster() {}
+
+  public static ClusterState of(int shards, int replicas, long... nodeIds) {
+    var members =
+        IntStream.range(0, nodeIds.length)
+            .mapToObj(n -> new BootstrapRecord.Member(n, nodeIds[n], (char) ('a' + n) + ":1"))
+            .toList();
+    return ClusterMap.initialState(
+        new BootstrapRecord(
+            BootstrapRecord.FORMAT, new UUID(1, 2), members, shards, replicas, EngineKind.MEMORY));
+  }
+}

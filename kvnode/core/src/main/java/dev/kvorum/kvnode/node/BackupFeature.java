@@ -1,0 +1,51 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.backup.BackupCoordinator;
+import dev.kvorum.kvnode.backup.CutHandler;
+import dev.kvorum.kvnode.backup.CutRequestSender;
+import dev.kvorum.kvnode.backup.LeaderlessReader;
+import dev.kvorum.kvnode.backup.PinnedViews;
+import dev.kvorum.kvnode.backup.SnapshotScans;
+import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
+import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
+import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.util.Map;
+
+/** Makes the cuts of backups and snapshots, and loads restores. */
+record BackupFeature(
+    Map<Handler, RequestHandler> handlers,
+    PinnedViews views,
+    SnapshotScans snapshots,
+    BackupCoordinator coordinator)
+    implements NodeFeature {
+
+  static BackupFeature of(NodeServices node, LeaderlessStore leaderless) {
+    NodeContext context = node.context();
+    var views = new PinnedViews(node.clock(), node.threads());
+    var cuts = new CutHandler(node.readHost(), views, node.platform().heap());
+    var sender = new CutRequestSender(context, node.peers(), node.deadlines(), cuts);
+    var snapshots = new SnapshotScans(context, sender, node.router(), node.threads(), node.runId());
+    var coordinator =
+        new BackupCoordinator(
+            context,
+            sender,
+            node.router(),
+            new LeaderlessReader(context, leaderless, node.platform().heap()),
+            leaderless,
+            node.threads(),
+            node.platform().requestPace());
+    node.meter().watch(new NodeCopies(node.local(), views, coordinator));
+    return new BackupFeature(Map.of(Handler.CUTS, cuts), views, snapshots, coordinator);
+  }
+
+  @Override
+  public void tick(long now) {
+    views.tick(now);
+  }
+
+  @Override
+  public void close() {
+    views.close();
+  }
+}

@@ -1,0 +1,76 @@
+package dev.kvorum.kvnode.node;
+
+import dev.kvorum.kvnode.identity.DiskMembership;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+
+/** Keeps the cluster's map and its feature level on the disk. */
+final class DiskFeature implements NodeFeature {
+
+  private final NodeServices node;
+  private final DiskMembership membership;
+  private final DeferredWrites deferredWrites;
+  private volatile boolean allowsCleanups;
+
+  DiskFeature(NodeServices node, DiskMembership membership) {
+    this.node = node;
+    this.membership = membership;
+    deferredWrites =
+        new DeferredWrites(node.log().wal(), node.platform().background(), node.clock().nanos());
+  }
+
+  @Override
+  public void tick(long now) {
+    deferredWrites.tick(now);
+  }
+
+  void saveMapsFromNowOn() {
+    node.map().addListener(_ -> node.platform().background().execute(this::saveMap));
+    node.platform().background().execute(this::saveMap); // the map may have changed meanwhile
+  }
+
+  /** The cluster has raised its feature level while this node was away. */
+  void followLevel(ClusterState state) {
+    if (state.level() > membership.level()) {
+      prepareLevel(state.level(), () -> {}, () -> {});
+    }
+    wakeReplicasAtNewLevel();
+  }
+
+  /** The disk comes first: an older version must not open it once new formats may arrive. */
+  void prepareLevel(int level, Runnable then, Runnable ifNoRoom) {
+    DeferredWrites.Write write =
+        () -> {
+          membership.raiseLevel(level);
+          enforceLevel(membership.level()); // a late request must not lower it
+          then.run();
+        };
+    node.platform()
+        .background()
+        .execute(
+            () -> {
+              if (!deferredWrites.write("feature level " + level, write)) {
+                ifNoRoom.run();
+              }
+            });
+  }
+
+  void enforceLevel(int level) {
+    node.peers().requireLevel(level);
+    node.map().setEnforcedLevel(level);
+    wakeReplicasAtNewLevel();
+  }
+
+  /** A quiescent shard may have something to clean up now. */
+  private void wakeReplicasAtNewLevel() {
+    if (!allowsCleanups && node.map().allows(FeatureLevel.CLEANUPS)) {
+      allowsCleanups = true;
+      node.local().replicas().forEach(replica -> replica.execute(() -> {}));
+    }
+  }
+
+  private void saveMap() {
+    deferredWrites.write(
+        "the cluster's map", () -> membership.saveClusterState(node.map().state().orElseThrow()));
+  }
+}

@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  * by a snapshot, and not closed (safety rule 20). Thread-safe, except the methods of {@link
  * ShardLineage}; replicas are opened by one task at a time.
  */
-final class LocalLineage implements ShardLineage {
+final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
 
   private final long self;
   private final Wal wal;
@@ -369,7 +369,8 @@ final class LocalLineage implements ShardLineage {
    * Whether another replica here still takes over keys from this one, or may do so again after a
    * crash.
    */
-  boolean isNeeded(long replica) {
+  @Override
+  public boolean isNeeded(long replica) {
     return needed().contains(replica);
   }
 
@@ -398,13 +399,14 @@ final class LocalLineage implements ShardLineage {
         || localReplica.engine().sourceReplica().isPresent();
   }
 
-  /** A replica here that takes over keys from this one. */
-  Optional<LocalReplica> dependentOf(long replica) {
+  @Override
+  public Optional<Long> keyspaceOfDependent(long replica) {
     return byReplica.values().stream()
         .filter(
             other ->
                 Objects.equals(parents.get(other.replica()), replica)
                     || other.engine().sourceReplica().equals(Optional.of(replica)))
+        .map(LocalReplica::keyspace)
         .findFirst();
   }
 
@@ -415,7 +417,8 @@ final class LocalLineage implements ShardLineage {
     }
   }
 
-  Collection<Long> pendingChildIds() {
+  @Override
+  public Collection<Long> pendingChildIds() {
     return pendingChildren.keySet();
   }
 

@@ -312,7 +312,7 @@ public enum Mutant {
 
   /** A replica that joins a group begins it anew (safety rule A3). */
   FOUNDS_A_LATE_REPLICA(
-      Scenario.Kind.RESHAPED, Mutation.returns("shard.hosting.LocalReplicas", "isFounding", true)),
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.hosting.ReplicaStarter", "isFounding", true)),
 
   /** The versions of a new keyspace begin at 0 (safety rule A5). */
   BEGINS_VERSIONS_AT_ZERO(

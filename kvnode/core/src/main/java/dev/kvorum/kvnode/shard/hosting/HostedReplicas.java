@@ -1,0 +1,49 @@
+package dev.kvorum.kvnode.shard.hosting;
+
+import dev.kvorum.kvnode.raft.Invariant;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Absent;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.TreeMap;
+
+/** The records of this node's replicas. Used in the background. */
+final class HostedReplicas {
+
+  private final NavigableMap<Long, HostedReplica> byId = new TreeMap<>();
+
+  /** A live view, in the order of their ids. */
+  SequencedCollection<HostedReplica> all() {
+    return byId.sequencedValues();
+  }
+
+  Optional<HostedReplica> find(long id) {
+    return Optional.ofNullable(byId.get(id));
+  }
+
+  HostedReplica get(long id) {
+    return Objects.requireNonNull(byId.get(id));
+  }
+
+  ReplicaPhase phase(long id) {
+    return find(id).map(HostedReplica::phase).orElseGet(Absent::new);
+  }
+
+  void addIfAbsent(long id, long shard, ReplicaPhase phase) {
+    byId.putIfAbsent(id, new HostedReplica(id, shard, phase, new RepairState.Sound(0)));
+  }
+
+  void enter(long id, ReplicaPhase next) {
+    HostedReplica before = get(id);
+    Invariant.check(
+        next.mayFollow(before.phase()),
+        "replica %d can become %s after %s".formatted(id, next, before.phase()));
+    byId.put(id, new HostedReplica(id, before.shard(), next, before.repair()));
+  }
+
+  void enter(long id, RepairState next) {
+    HostedReplica before = get(id);
+    byId.put(id, new HostedReplica(id, before.shard(), before.phase(), next));
+  }
+}

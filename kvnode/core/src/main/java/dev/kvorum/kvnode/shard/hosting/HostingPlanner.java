@@ -1,0 +1,151 @@
+package dev.kvorum.kvnode.shard.hosting;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.hosting.RepairState.Damaged;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Deleted;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Prepared;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Recovered;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Running;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides what a node does next so that its replicas match one map. Pure.
+ *
+ * <p>Meta assigns replica ids in ascending order and places each in the same step. So a map that
+ * has assigned an id and doesn't contain the replica is newer than its removal; a map that hasn't
+ * assigned it is older than the replica.
+ */
+final class HostingPlanner {
+
+  /** What splits and merges have left between the replicas of the node. */
+  interface Dependencies {
+    boolean isNeeded(long replica);
+
+    /** Empty until a replica that depends on this one has been prepared. */
+    Optional<Long> keyspaceOfDependent(long replica);
+
+    Collection<Long> pendingChildIds();
+  }
+
+  enum Action {
+    DELETE_FILES,
+    OPEN_ENGINE,
+    START,
+    FORGET_CHILD,
+    /** The map has dropped the replica, but another one here needs it. */
+    KEEP,
+    REMOVE,
+    DELETE
+  }
+
+  record Step(Action action, long replica) {}
+
+  private final ClusterState map;
+  private final HostedReplicas replicas;
+  private final Dependencies dependencies;
+
+  /** The shards of the replicas that the map has on this node. */
+  private final Map<Long, ShardDescriptor> placed = new LinkedHashMap<>();
+
+  HostingPlanner(long self, ClusterState map, HostedReplicas replicas, Dependencies dependencies) {
+    this.map = map;
+    this.replicas = replicas;
+    this.dependencies = dependencies;
+    for (ShardDescriptor shard : map.shards()) {
+      shard.replicas().stream()
+          .filter(place -> place.node() == self)
+          .forEach(place -> placed.put(place.replica(), shard));
+    }
+  }
+
+  /**
+   * @param tried the steps of this review; a later one repeats those that had no effect
+   */
+  Optional<Step> next(Set<Step> tried) {
+    var steps = new ArrayList<Step>();
+    replicas.all().stream()
+        .filter(each -> each.phase() instanceof Deleted deleted && deleted.hasLeftFiles())
+        .forEach(each -> steps.add(new Step(Action.DELETE_FILES, each.id())));
+    // No data replica is started or removed before all engines are open. Only its engine knows that
+    // a
+    // replica still copies keys from another one, which would otherwise delete them.
+    Optional<Long> closed =
+        placed.keySet().stream().filter(id -> replicas.phase(id) instanceof Recovered).findFirst();
+    closed
+        .filter(id -> !tried.contains(new Step(Action.START, id))) // damage has just closed it
+        .ifPresent(id -> steps.add(new Step(Action.OPEN_ENGINE, id)));
+    placed.forEach(
+        (id, shard) -> {
+          if (replicas.phase(id).awaitsStart() && (closed.isEmpty() || shard.isMeta())) {
+            steps.add(new Step(Action.START, id));
+          }
+        });
+    return Stream.concat(steps.stream(), closed.isEmpty() ? forDropped(tried) : Stream.empty())
+        .filter(step -> !tried.contains(step))
+        .findFirst();
+  }
+
+  /** Whether each replica has its state, so that no file that was set aside is a last copy. */
+  boolean hasAllStates() {
+    return replicas.all().stream()
+        .allMatch(
+            each ->
+                !each.phase().startsFromLog() && each.damage().map(Damaged::hasState).orElse(true));
+  }
+
+  /** For a shard that was merged away, only while a replica here depends on this one. */
+  Optional<ShardDescriptor> shardOf(long replica) {
+    if (placed.containsKey(replica)) {
+      return Optional.of(placed.get(replica));
+    }
+    long shard = replicas.get(replica).shard();
+    Optional<Keyspace> former = dependencies.keyspaceOfDependent(replica).flatMap(map::keyspace);
+    return map.shard(shard)
+        .or(() -> former.map(found -> ShardDescriptor.retired(shard, found.name())));
+  }
+
+  private Stream<Step> forDropped(Set<Step> tried) {
+    Stream<Step> children =
+        dependencies.pendingChildIds().stream()
+            .filter(this::isDropped)
+            .map(id -> new Step(Action.FORGET_CHILD, id));
+    Stream<Step> running =
+        dropped(Running.class::isInstance).map(id -> unlessNeeded(Action.REMOVE, id, tried));
+    Stream<Step> unstarted =
+        dropped(phase -> phase instanceof Recovered || phase instanceof Prepared)
+            .map(id -> unlessNeeded(Action.DELETE, id, tried));
+    // Otherwise, if a parent is moved away while this node is down, its child never starts again.
+    Stream<Step> needed =
+        dropped(ReplicaPhase::startsFromLog)
+            .filter(id -> shardOf(id).isPresent())
+            .map(id -> new Step(Action.START, id));
+    return Stream.of(children, running, unstarted, needed).reduce(Stream.empty(), Stream::concat);
+  }
+
+  private Stream<Long> dropped(Predicate<ReplicaPhase> phases) {
+    return replicas.all().stream()
+        .filter(each -> phases.test(each.phase()))
+        .map(HostedReplica::id)
+        .filter(this::isDropped);
+  }
+
+  private Step unlessNeeded(Action action, long replica, Set<Step> tried) {
+    var keep = new Step(Action.KEEP, replica);
+    return tried.contains(keep) || dependencies.isNeeded(replica)
+        ? keep
+        : new Step(action, replica);
+  }
+
+  private boolean isDropped(long replica) {
+    return replica < map.next().replica() && !placed.containsKey(replica);
+  }
+}

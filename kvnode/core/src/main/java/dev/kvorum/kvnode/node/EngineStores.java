@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.shard.hosting.StorageRepair;
 import java.io.IOException;
@@ -71,6 +72,8 @@ public final class EngineStores implements AutoCloseable {
           EngineException.Reason.CLOSED, folderOf(kind) + " is still being read");
     }
     failed.remove(kind);
+    mayHaveSetAside = true; // a store or an engine that opens may keep files
+
     try {
       return open.computeIfAbsent(kind, this::open);
     } catch (EngineException e) {
@@ -173,8 +176,11 @@ public final class EngineStores implements AutoCloseable {
       for (EngineKind kind : EngineKind.values()) {
         try {
           LargeFiles.deleteDirectory(asideOf(kind));
+          KeptFiles.deleteAll(folderOf(kind));
         } catch (IOException e) {
-          LOG.log(System.Logger.Level.WARNING, asideOf(kind) + " can't be deleted: " + e);
+          LOG.log(
+              System.Logger.Level.WARNING,
+              "old files of " + folderOf(kind) + " can't be deleted: " + e);
         }
       }
     }

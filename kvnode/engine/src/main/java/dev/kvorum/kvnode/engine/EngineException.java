@@ -27,9 +27,13 @@ public final class EngineException extends RuntimeException {
     }
   }
 
-  /** The texts of EIO and ENOENT: neither the JDK nor the libraries pass on an error code. */
+  /**
+   * The texts of EIO, ENOENT, and EUCLEAN and EBADMSG, by which ext4 and XFS report their own
+   * damage: neither the JDK nor the libraries pass on an error code.
+   */
   private static final Pattern LOST_DATA =
-      Pattern.compile("Input/output error|No such file or directory|NoSuchFileException");
+      Pattern.compile(
+          "Input/output error|No such file or directory|NoSuchFileException|Structure needs cleaning|Bad message");
 
   private final Reason reason;
 

@@ -1,9 +1,12 @@
 package dev.kvorum.kvnode.engine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +16,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -46,6 +51,43 @@ class EngineDamageTest {
   @EnumSource(names = {"ROCKSDB", "LEVELDB"})
   void manyDamagesAreToldOrHarmless(EngineUnderTest kind) throws IOException {
     damage(kind, Integer.getInteger("engine.damages", 250));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Input/output error, true",
+    "Structure needs cleaning, true",
+    "Bad message, true",
+    "Permission denied, false"
+  })
+  void damageThatTheFileSystemReportsIsDamage(String text, boolean isDamage) {
+    assertEquals(isDamage, FileErrors.of("reading", new IOException(text)).isDamage());
+  }
+
+  @Test
+  void rocksDbKeepsTheTablesThatAShortManifestLacks() throws IOException {
+    Path intact = Files.createDirectory(scratch.resolve("intact"));
+    try (EngineStore store = EngineUnderTest.ROCKSDB.open(intact);
+        Engine engine = store.open(REPLICA)) {
+      engine.apply(new ScriptedBatches(KEYS).next());
+      engine.flush();
+    }
+    Path manifest = intact.resolve(Files.readString(intact.resolve("CURRENT")).strip());
+    byte[] whole = Files.readAllBytes(manifest);
+    int kept = 0;
+    for (int length = whole.length; length > 0; length -= 23) {
+      Path copy = copy(intact, scratch.resolve("cut" + length));
+      Files.write(copy.resolve(manifest.getFileName()), Arrays.copyOf(whole, length));
+      var _ = isTold(EngineUnderTest.ROCKSDB, copy, "cut to " + length);
+      assertEquals(1, tables(copy), "cut to " + length);
+      KeptFiles.deleteAll(copy);
+      kept += tables(copy) == 0 ? 1 : 0;
+    }
+    assertTrue(kept > 0, "some short manifests look whole");
+  }
+
+  private static long tables(Path directory) throws IOException {
+    return files(directory).stream().filter(file -> file.toString().contains(".sst")).count();
   }
 
   private void damage(EngineUnderTest kind, int damages) throws IOException {

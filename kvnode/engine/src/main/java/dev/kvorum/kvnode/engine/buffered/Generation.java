@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.Batch.Change;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
+import dev.kvorum.kvnode.engine.disk.Trash;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -91,7 +92,7 @@ final class Generation {
 
   private void close() {
     if (deleter.filter(thread -> !thread.equals(Thread.currentThread())).isPresent()) {
-      Thread.ofPlatform().name("kvorum-delete").daemon().start(this::closeNow);
+      Trash.DELETIONS.execute(this::closeNow);
     } else {
       closeNow();
     }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import dev.kvorum.kvnode.engine.disk.Trash;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -38,7 +38,7 @@ public final class LargeFiles {
     return true;
   }
 
-  /** Deletes a directory with its content, if it exists. */
+  /** Deletes a directory with its content, or a single file, if it exists. */
   public static void deleteDirectory(Path directory) throws IOException {
     long freedBytes = 0;
     for (Path file : filesOf(directory)) {
@@ -59,7 +59,7 @@ public final class LargeFiles {
 
   private static List<Path> filesOf(Path directory) throws IOException {
     if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      return List.of();
+      return Files.isRegularFile(directory) ? List.of(directory) : List.of();
     }
     try (Stream<Path> found = Files.walk(directory)) {
       return found.filter(Files::isRegularFile).toList();

@@ -76,8 +76,11 @@ public final class RecordLog {
     if (!Files.exists(current)) {
       return Optional.empty();
     }
-    Path manifest =
-        directory.resolve(Files.readString(current, StandardCharsets.ISO_8859_1).strip());
+    String name = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
+    if (!name.matches("MANIFEST-\\d+")) {
+      throw new IllegalStateException("CURRENT names no manifest");
+    }
+    Path manifest = directory.resolve(name);
     if (!Files.isRegularFile(manifest)) {
       throw new IllegalStateException("CURRENT names " + manifest.getFileName() + ": no such file");
     }
@@ -122,6 +125,16 @@ public final class RecordLog {
     }
     refuseIf(open && end == End.WHOLE, at);
     return records;
+  }
+
+  /** Whether the file ends with a complete record, and has no damage. */
+  public boolean isWhole() {
+    try {
+      var _ = records(End.WHOLE, 0);
+      return true;
+    } catch (IllegalStateException e) {
+      return false;
+    }
   }
 
   /**

@@ -95,6 +95,9 @@ public final class LevelDbTables implements TableLibrary {
     try {
       LogVerifier.check(directory);
       split = SplitKeys.in(directory);
+      if (mayDelete.getAsBoolean()) { // otherwise an instance in this process has torn the log
+        LogVerifier.keepTornLogs(directory);
+      }
     } catch (IOException | RuntimeException e) {
       throw failure(directory, e);
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.leveldb;
 
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.RecordLog;
 import dev.kvorum.kvnode.engine.disk.RecordLog.End;
 import java.io.IOException;
@@ -38,10 +39,10 @@ final class LogVerifier {
    * @throws IllegalStateException with the file, and the offset if it is known
    */
   static void check(Path directory) throws IOException {
-    long oldest =
+    RecordLog manifest =
         RecordLog.manifestIn(directory)
-            .map(LogVerifier::oldestLog)
             .orElseThrow(() -> new IllegalStateException("the file CURRENT is gone"));
+    long oldest = oldestLog(manifest);
     TreeMap<Long, Path> logs = logs(directory);
     // LevelDB deletes a log after the manifest records that its content is in tables. If a log is
     // missing that the manifest still needs, the manifest has lost its last records.
@@ -50,6 +51,29 @@ final class LogVerifier {
           "the manifest lacks its end: it names log %d, which is gone".formatted(oldest));
     }
     checkBatches(upToTheLastUsed(logs.tailMap(oldest, true).values()));
+    SplitKeys.levels(manifest)
+        .values()
+        .forEach(level -> level.keySet().forEach(table -> checkTable(directory, table)));
+  }
+
+  /** Damage in the last batch looks like a torn end, and LevelDB deletes the log with it. */
+  static void keepTornLogs(Path directory) throws IOException {
+    for (Path log : logs(directory).values()) {
+      if (!RecordLog.read(log).isWhole()) {
+        KeptFiles.link(Objects.requireNonNull(directory.getParent()), log);
+      }
+    }
+  }
+
+  /**
+   * If the manifest has lost a compaction, LevelDB would delete the tables that replaced this one.
+   */
+  private static void checkTable(Path directory, long number) {
+    if (Stream.of("%06d.ldb", "%06d.sst")
+        .noneMatch(name -> Files.exists(directory.resolve(name.formatted(number))))) {
+      throw new IllegalStateException(
+          "the manifest names table %d, which is gone".formatted(number));
+    }
   }
 
   /**

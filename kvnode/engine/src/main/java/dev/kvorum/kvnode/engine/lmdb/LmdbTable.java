@@ -116,6 +116,7 @@ final class LmdbTable implements Table {
   public void close() {
     readerPool.close();
     environment.close();
+    new CrashGuard(path).reset();
   }
 
   @Override

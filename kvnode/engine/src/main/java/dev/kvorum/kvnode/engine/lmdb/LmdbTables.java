@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
 
 /**
  * Creates and opens LMDB environments, each with a map of the largest size that its file can reach.
@@ -24,6 +25,12 @@ import org.lmdbjava.LmdbException;
 public final class LmdbTables implements TableLibrary {
 
   private static final long MAP_BYTES_MAX = 256L << 30;
+  private static final long MAP_BYTES_MIN = 256L << 20;
+
+  /** Halves would leave addresses for only a few more replicas. */
+  private static final int MAP_DIVISOR = 16;
+
+  private static final int ENOMEM = 12;
 
   /** For each replica: running gets, idle transactions in the pool and open views. */
   private static final int READERS_MAX = 1024;
@@ -54,6 +61,7 @@ public final class LmdbTables implements TableLibrary {
 
   @Override
   public Table open(Path directory) {
+    new CrashGuard(directory).beforeOpening();
     return table(directory, EnvFlags.MDB_NOTLS);
   }
 
@@ -72,10 +80,7 @@ public final class LmdbTables implements TableLibrary {
   private LmdbTable table(Path directory, EnvFlags... flags) {
     try {
       Env<ByteBuffer> environment =
-          LmdbLibrary.env()
-              .setMapSize(mapBytes(directory))
-              .setMaxReaders(READERS_MAX)
-              .open(directory.toFile(), flags);
+          environment(directory, Math.min(volumeBytes(directory), MAP_BYTES_MAX), flags);
       try {
         return new LmdbTable(directory, environment, dirtyBytesMax);
       } catch (LmdbException e) {
@@ -87,12 +92,25 @@ public final class LmdbTables implements TableLibrary {
     }
   }
 
-  private long mapBytes(Path directory) {
+  /** Takes a smaller map if the addresses run out: some arm64 kernels have only 512 GiB. */
+  static Env<ByteBuffer> environment(Path directory, long wantedBytes, EnvFlags... flags) {
+    long neededBytes = 2 * directory.resolve("data.mdb").toFile().length();
     try {
-      Path file = directory.resolve("data.mdb");
-      long held = Files.exists(file) ? Files.size(file) : 0;
-      long volume = Files.getFileStore(directory).getTotalSpace();
-      return Math.max(Math.min(volume, MAP_BYTES_MAX), 2 * held);
+      return LmdbLibrary.env()
+          .setMapSize(Math.max(wantedBytes, neededBytes))
+          .setMaxReaders(READERS_MAX)
+          .open(directory.toFile(), flags);
+    } catch (LmdbNativeException e) {
+      if (e.getResultCode() != ENOMEM || wantedBytes <= Math.max(neededBytes, MAP_BYTES_MIN)) {
+        throw e;
+      }
+      return environment(directory, Math.max(MAP_BYTES_MIN, wantedBytes / MAP_DIVISOR), flags);
+    }
+  }
+
+  private static long volumeBytes(Path directory) {
+    try {
+      return Files.getFileStore(directory).getTotalSpace();
     } catch (IOException e) {
       throw FileErrors.of("opening LMDB in " + directory, e);
     }

@@ -1,12 +1,8 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.engine.disk.FileErrors;
-import dev.kvorum.kvnode.engine.disk.RecordLog;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
-import java.io.IOException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,7 +66,7 @@ final class SharedDatabase {
   static SharedDatabase open(
       Path path, RocksDbOptions options, Set<Long> damaged, List<ColumnFamilyHandle> handles) {
     RocksDbLibrary.load();
-    checkManifest(path);
+    OpeningChecks.checkManifest(path);
     TableFiles.deleteUnfinished(path);
     RocksDbTuning rocksDbTuning = new RocksDbTuning(options);
     try {
@@ -83,6 +79,7 @@ final class SharedDatabase {
                 name,
                 isDamaged ? rocksDbTuning.damagedFamilyOptions() : rocksDbTuning.familyOptions()));
       }
+      OpeningChecks.keepUnlistedTables(path, rocksDbTuning.dbOptions(), families);
       return new SharedDatabase(
           path,
           rocksDbTuning,
@@ -90,22 +87,9 @@ final class SharedDatabase {
     } catch (RocksDBException e) {
       rocksDbTuning.close();
       throw RocksDbErrors.of("opening RocksDB in " + path, e);
-    }
-  }
-
-  /**
-   * Checks the manifest for the one kind of damage that RocksDB doesn't report: it reads a chunk of
-   * a type that it doesn't expect there in an endless loop. The records are not verified here,
-   * because several are written before a force, and only RocksDB knows which of them a power cut
-   * may take.
-   */
-  private static void checkManifest(Path path) {
-    try {
-      RecordLog.manifestIn(path).ifPresent(RecordLog::refuseUnknownTypes);
-    } catch (IOException e) {
-      throw FileErrors.of("opening RocksDB in " + path, e);
-    } catch (IllegalStateException | InvalidPathException e) {
-      throw RocksDbErrors.damaged("opening RocksDB in " + path, e);
+    } catch (RuntimeException e) {
+      rocksDbTuning.close();
+      throw e;
     }
   }
 

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
+import dev.kvorum.kvnode.engine.disk.Trash;
 import dev.kvorum.kvnode.engine.leveldb.LevelDbUnderTest;
 import dev.kvorum.kvnode.engine.lmdb.LmdbTables;
 import java.io.IOException;

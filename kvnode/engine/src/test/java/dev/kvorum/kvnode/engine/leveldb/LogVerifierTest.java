@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.leveldb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,12 +27,13 @@ class LogVerifierTest {
 
   private static final LevelDbTables TABLES = LevelDbUnderTest.small();
 
-  @TempDir private Path directory;
+  private Path directory;
 
   private Path log;
 
   @BeforeEach
-  void commitThree() throws IOException {
+  void commitThree(@TempDir Path store) throws IOException {
+    directory = Files.createDirectory(store.resolve("r1"));
     try (TableBuilder tableBuilder = TABLES.create(directory)) {
       tableBuilder.complete(AppliedPosition.NEW);
     }
@@ -49,7 +51,10 @@ class LogVerifierTest {
   @Test
   void aRecordThatBreaksOffIsLeftOut() throws IOException {
     cut(100);
+    byte[] torn = Files.readAllBytes(log);
     assertEquals(2, index());
+    assertArrayEquals(
+        torn, Files.readAllBytes(directory.resolveSibling("kept-r1-" + log.getFileName())));
   }
 
   @Test

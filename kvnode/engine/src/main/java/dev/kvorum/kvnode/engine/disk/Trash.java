@@ -1,6 +1,5 @@
-package dev.kvorum.kvnode.engine.buffered;
+package dev.kvorum.kvnode.engine.disk;
 
-import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,33 +13,33 @@ import java.util.concurrent.Executors;
  * Deletes large directories on a thread of its own, one at a time. Each first gets a name that no
  * store ever uses, so its store may go on, close or open again meanwhile. Thread-safe.
  */
-final class Trash {
+public final class Trash {
 
   private static final System.Logger LOG = System.getLogger(Trash.class.getName());
 
   private static final String SUFFIX = ".trash";
 
-  static final Executor DELETIONS =
+  public static final Executor DELETIONS =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("kvorum-delete").daemon().factory());
 
   private Trash() {}
 
   /** The directory's name is free when this returns. */
-  static void take(Path directory) throws IOException {
+  public static void take(Path directory) throws IOException {
     Path aside = directory.resolveSibling(UUID.randomUUID() + SUFFIX);
     Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
-    resume(aside);
+    DELETIONS.execute(() -> delete(aside));
   }
 
   /** Deletes an entry of a store's directory if an earlier process has taken it. */
-  static void resume(Path entry) {
+  public static void resume(Path entry) {
     if (entry.toString().endsWith(SUFFIX)) {
       DELETIONS.execute(() -> delete(entry));
     }
   }
 
-  private static void delete(Path directory) {
+  static void delete(Path directory) {
     try {
       LargeFiles.deleteDirectory(directory);
     } catch (IOException | UncheckedIOException e) {

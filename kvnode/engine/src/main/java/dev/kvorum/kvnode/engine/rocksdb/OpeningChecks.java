@@ -1,0 +1,92 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
+import dev.kvorum.kvnode.engine.disk.RecordLog;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Keeps RocksDB from making damage worse: when it opens, it deletes each table that its manifest
+ * doesn't name.
+ */
+final class OpeningChecks {
+
+  /** A crash while the database is created may leave it without CURRENT. */
+  private static final String FIRST_MANIFEST = "MANIFEST-000001";
+
+  private OpeningChecks() {}
+
+  /**
+   * Checks the manifest for the one kind of damage that RocksDB doesn't report: it reads a chunk of
+   * a type that it doesn't expect there in an endless loop. The records are not verified here,
+   * because several are written before a force, and only RocksDB knows which of them a power cut
+   * may take.
+   */
+  static void checkManifest(Path path) {
+    try {
+      Optional<RecordLog> manifest = RecordLog.manifestIn(path);
+      manifest.ifPresent(RecordLog::refuseUnknownTypes);
+      if (manifest.isEmpty()
+          && !files(path, "{*.sst,MANIFEST-*}").stream()
+              .allMatch(file -> file.endsWith(FIRST_MANIFEST))) {
+        throw new IllegalStateException("the file CURRENT is gone");
+      }
+    } catch (IOException e) {
+      throw FileErrors.of("opening RocksDB in " + path, e);
+    } catch (IllegalStateException e) {
+      throw RocksDbErrors.damaged("opening RocksDB in " + path, e);
+    }
+  }
+
+  /** A manifest that has lost its end looks whole. Its newer tables become {@link KeptFiles}. */
+  static void keepUnlistedTables(
+      Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
+    try {
+      Set<Path> tables = files(path, "*.sst");
+      if (!tables.isEmpty()) {
+        tables.removeAll(listedTables(path, options, families));
+      }
+      if (!tables.isEmpty()) {
+        for (Path manifest : files(path, "MANIFEST-*")) {
+          KeptFiles.link(path, manifest);
+        }
+      }
+      for (Path table : tables) {
+        KeptFiles.move(path, table);
+      }
+    } catch (IOException e) {
+      throw FileErrors.of("opening RocksDB in " + path, e);
+    }
+  }
+
+  private static Set<Path> listedTables(
+      Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
+    try (RocksDB database =
+        RocksDB.openReadOnly(options, path.toString(), families, new ArrayList<>())) {
+      return database.getLiveFilesMetaData().stream()
+          .map(table -> Path.of(path.toString(), table.fileName()))
+          .collect(Collectors.toSet());
+    }
+  }
+
+  private static Set<Path> files(Path directory, String glob) throws IOException {
+    Set<Path> found = new HashSet<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+      files.forEach(found::add);
+    }
+    return found;
+  }
+}

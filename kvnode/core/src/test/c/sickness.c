@@ -2,8 +2,8 @@
  * Preloaded into a process, makes its disk or its network sick while a file says so. The files are in
  * SICKNESS_DIR, and their names begin with the id of the process:
  *
- * PID.hang        syncs don't return
- * PID.slow        each sync takes 400 ms
+ * PID.hang        syncs of new data don't return
+ * PID.slow        each such sync takes 400 ms
  * PID.unreadable  reads of the files whose paths it lists, one a line, fail as on a bad sector
  * PID.cut         what is sent on connections to the port that it has is lost
  */
@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #define PORTS 65536
+#define FILES 65536
 
 /* Returns whether the file is there, and its text. */
 static int is_set(const char *fault, char *text, size_t size) {
@@ -39,8 +40,20 @@ static int is_set(const char *fault, char *text, size_t size) {
   return file >= 0;
 }
 
+/* By descriptor: whether nothing was written since its last sync. Many disks never see such a sync. */
+static _Atomic char is_clean[FILES];
+
+ssize_t pwrite64(int file, const void *bytes, size_t length, off64_t offset) {
+  is_clean[(unsigned)file % FILES] = 0;
+  return syscall(SYS_pwrite64, file, bytes, length, offset);
+}
+
+ssize_t pwrite(int file, const void *bytes, size_t length, off_t offset) { return pwrite64(file, bytes, length, offset); }
+
 static int sync_late(long call, int file) {
   char text[1];
+  if (call == SYS_fdatasync && is_clean[(unsigned)file % FILES]) return syscall(call, file);
+  is_clean[(unsigned)file % FILES] = 1;
   while (is_set("hang", text, sizeof text)) usleep(50000);
   if (is_set("slow", text, sizeof text)) usleep(400000);
   return syscall(call, file);
@@ -97,6 +110,7 @@ static _Atomic int has_lost[PORTS];
 static _Atomic int has_cut;
 
 static ssize_t send_unless_cut(int file, const struct iovec *parts, int count) {
+  is_clean[(unsigned)file % FILES] = 0;
   int cut = cut_port();
   int remote = cut || has_cut ? port_of(file, (void *)getpeername) : 0;
   int local = remote ? port_of(file, (void *)getsockname) : 0;

@@ -90,6 +90,11 @@ public final class DiskMembership {
     home.recordLevel(level);
   }
 
+  /** To be called before the log is opened. */
+  public void checkLogExists() throws IOException {
+    home.checkLogExists(disk);
+  }
+
   /** To be called when the log has been opened, before anything is appended. */
   public void logOpened(SyncPolicy sync) throws IOException {
     home.recordLogCreated();

@@ -23,11 +23,16 @@ public record AtomicFile(Disk disk, String name) {
   /** Durable when it returns; after a crash the file is the old or the new one. */
   public void replace(String text) throws IOException {
     String next = name + ".next";
-    try (DiskFile file = disk.create(next)) {
+    write(disk, next, text);
+    disk.rename(next, name);
+    disk.forceDirectory("");
+  }
+
+  /** Writes and forces a file in place. */
+  static void write(Disk disk, String path, String text) throws IOException {
+    try (DiskFile file = disk.create(path)) {
       file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
       file.force();
     }
-    disk.rename(next, name);
-    disk.forceDirectory("");
   }
 }

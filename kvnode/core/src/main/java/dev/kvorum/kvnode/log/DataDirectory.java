@@ -33,7 +33,8 @@ public final class DataDirectory implements Closeable {
   /**
    * What a new node takes over. The last two are those of {@code kv local}, for the same process.
    */
-  private static final List<String> STAYING = List.of(LOCK, REPAIRS, "pid", "log");
+  private static final List<String> STAYING =
+      List.of(LOCK, REPAIRS, "repairs.copy.json", "pid", "log");
 
   private static final Path MACHINE_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 

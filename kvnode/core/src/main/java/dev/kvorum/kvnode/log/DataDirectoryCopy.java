@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -28,7 +29,8 @@ public final class DataDirectoryCopy {
    */
   public static Path make(Path data, Path scratch, Predicate<String> skipped) throws IOException {
     Path lock = data.resolve(DataDirectory.LOCK);
-    if (!Files.isRegularFile(data.resolve("node.json"))) {
+    if (!Files.isRegularFile(data.resolve("node.json"))
+        && !Files.exists(data.resolve("node.copy.json"))) {
       throw new DataDirectoryException(
           data + " has no node.json: name the data directory of a node");
     }
@@ -51,11 +53,27 @@ public final class DataDirectoryCopy {
             copy,
             skipped.or(
                 Set.of(DataDirectory.LOCK, DiskSpaceMonitor.RESERVE, "lost+found")::contains));
+
         return copy;
       } catch (IOException e) {
         Directories.delete(copy);
         throw e;
       }
+    }
+  }
+
+  /** Lets the log of a copy open although it has lost an end; returns its damage, if it has any. */
+  public static Optional<String> acceptLostEnds(Path copy) throws IOException {
+    var disk = new RealDisk(copy);
+    try {
+      if (Wal.exists(disk)) {
+        Wal.open(disk, WalOptions.DEFAULTS).close();
+      }
+      return Optional.empty();
+    } catch (WalDamagedException e) {
+      disk.delete(WalBounds.PATH);
+      WalDamageNote.delete(disk);
+      return e.damage();
     }
   }
 

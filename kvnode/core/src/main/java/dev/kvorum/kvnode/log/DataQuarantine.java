@@ -29,7 +29,7 @@ final class DataQuarantine {
    * @param name of the subdirectory, which must not exist
    */
   static void begin(Disk disk, String name) throws IOException {
-    write(disk, NEXT_NOTE, name);
+    AtomicFile.write(disk, NEXT_NOTE, name);
     disk.rename(NEXT_NOTE, NOTE);
     disk.forceDirectory("");
   }
@@ -40,7 +40,8 @@ final class DataQuarantine {
       return;
     }
     String name = read(disk);
-    write(disk, name + "/" + LABEL, "what the node had here before it joined as a new one\n");
+    AtomicFile.write(
+        disk, name + "/" + LABEL, "what the node had here before it joined as a new one\n");
     disk.forceDirectory(name);
     for (String entry : disk.list("")) {
       boolean stays = entry.equals(NOTE) || staying.contains(entry) || isAside(disk, entry);
@@ -63,13 +64,6 @@ final class DataQuarantine {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(bytes, 0);
       return new String(bytes.array(), StandardCharsets.UTF_8);
-    }
-  }
-
-  private static void write(Disk disk, String path, String text) throws IOException {
-    try (DiskFile file = disk.create(path)) {
-      file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
-      file.force();
     }
   }
 }

@@ -96,6 +96,7 @@ final class GroupCommit {
    */
   void seal() throws IOException {
     force();
+    segments.forceBounds();
     Segment active = segments.active();
     if (active.remaining() >= RecordBuffer.MARK_BYTES) {
       buffer.begin(active);

@@ -22,14 +22,26 @@ final class IdentityFile {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final AtomicFile file;
+  private final MirroredFile file;
 
   IdentityFile(Disk disk) {
-    file = new AtomicFile(disk, PATH);
+    file = new MirroredFile(disk, PATH);
   }
 
   Optional<NodeIdentity> read() throws IOException {
-    return file.read().map(IdentityFile::decode);
+    if (!file.disk().exists(PATH) && !Wal.exists(file.disk())) {
+      return Optional.empty(); // a wipe may have missed the copy
+    }
+    Optional<NodeIdentity> found = file.read().map(IdentityFile::decode);
+    Optional<NodeIdentity> copy = file.readCopy().map(IdentityFile::decode);
+    if (found.isPresent()
+        && copy.filter(found.get()::isOlderThan).isPresent()
+        && Wal.exists(file.disk())) {
+      // The log may have been put back with it (safety rule 3).
+      WalDamageNote.write(file.disk(), PATH + " was replaced by an older version");
+      return copy;
+    }
+    return found;
   }
 
   /** Durable when it returns; after a crash the file is the old or the new one. */

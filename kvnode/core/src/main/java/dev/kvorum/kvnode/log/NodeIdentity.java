@@ -52,6 +52,10 @@ public record NodeIdentity(
     return new NodeIdentity(nodeId, clusterId, bootCounter + 1, machine, Run.RUNNING, log, level);
   }
 
+  boolean isOlderThan(NodeIdentity other) {
+    return nodeId == other.nodeId && bootCounter < other.bootCounter;
+  }
+
   NodeIdentity stopped() {
     return new NodeIdentity(nodeId, clusterId, bootCounter, machineBoot, Run.STOPPED, log, level);
   }

@@ -6,8 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the node's identity on its disk. It creates the identity once, increments the boot counter
- * at every start, and refuses a disk that has lost the identity or the log. One thread at a time
- * changes it.
+ * at every start, and refuses a disk that has lost the identity. One thread at a time changes it.
  */
 public final class NodeIdentityStore {
 
@@ -28,7 +27,7 @@ public final class NodeIdentityStore {
    *
    * @param machineBoot the id of the machine's current boot, if it has one
    * @param nodeIds generates the id of a new node
-   * @throws DataDirectoryException if the identity or the log is missing or can't be read
+   * @throws DataDirectoryException if the identity is missing or can't be read
    */
   public static NodeIdentityStore open(
       Disk disk, Optional<String> machineBoot, LongSupplier nodeIds) throws IOException {
@@ -58,18 +57,22 @@ public final class NodeIdentityStore {
   private static Optional<NodeIdentity> find(IdentityFile file, Disk disk) throws IOException {
     Optional<NodeIdentity> found = file.read();
     found.ifPresent(NodeIdentityStore::refuseNewer);
-    boolean log = Wal.exists(disk);
-    if (found.isEmpty() && log) {
+    if (found.isEmpty() && Wal.exists(disk)) {
       throw new DataDirectoryException(
           "there is a " + Wal.DIRECTORY + "/ but no " + IdentityFile.PATH + "." + ASIDE);
     }
-    if (found.isPresent() && found.get().log() == NodeIdentity.Log.BEGUN && !log) {
-      throw new DataDirectoryException(
-          "node %s had a log, but %s/ is gone or empty: it may have voted and acknowledged writes."
-                  .formatted(found.get().nodeName(), Wal.DIRECTORY)
-              + ASIDE);
-    }
     return found;
+  }
+
+  /**
+   * @throws WalDamagedException if the whole log is gone; {@link Wal#open} would begin a new one
+   */
+  public void checkLogExists(Disk disk) throws IOException {
+    if (identity.log() == NodeIdentity.Log.BEGUN && !Wal.exists(disk)) {
+      throw WalDamagedException.missing(
+          "node %s had a log, but %s/ has no segment"
+              .formatted(identity.nodeName(), Wal.DIRECTORY));
+    }
   }
 
   public NodeIdentity identity() {

@@ -19,6 +19,7 @@ final class Segments {
   private final SpareSegments spareSegments;
   private final Deque<Segment> segments = new ArrayDeque<>();
   private final AtomicLong fileBytes = new AtomicLong();
+  private final WalBounds bounds;
   private long generation;
 
   /**
@@ -37,6 +38,7 @@ final class Segments {
     this.options = options;
     this.spareSegments = spareSegments;
     this.generation = generation;
+    bounds = new WalBounds(disk);
   }
 
   boolean isEmpty() {
@@ -62,6 +64,8 @@ final class Segments {
    * allocated.
    */
   void beginFirst() throws IOException {
+    disk.create(WalBounds.PATH).close(); // a wiped log may have left them
+    WalDamageNote.delete(disk);
     begin(1, 0, spareSegments.takeSmall(), Segment::end);
   }
 
@@ -129,6 +133,20 @@ final class Segments {
     disk.rename(spare, path);
     disk.forceDirectory(Wal.DIRECTORY);
     found(new Segment(header, path, disk.open(path), end));
+    forceBounds();
+  }
+
+  /** Doesn't force them. */
+  void writeBounds() throws IOException {
+    Segment last = active();
+    bounds.write(
+        new WalBounds.Bounds(
+            oldest().sequence(), last.sequence(), last.generation(), last.forcedEnd()));
+  }
+
+  void forceBounds() throws IOException {
+    writeBounds();
+    bounds.force();
   }
 
   /** Drops the oldest segment if it has no live records and no readers; returns whether it did. */
@@ -142,6 +160,7 @@ final class Segments {
       active().force();
     }
     segments.removeFirst();
+    forceBounds();
     fileBytes.addAndGet(-oldest.capacity());
     spareSegments.recycle(oldest);
     return true;
@@ -179,6 +198,7 @@ final class Segments {
 
   void close() throws IOException {
     spareSegments.close();
+    bounds.close();
     for (Segment segment : segments) {
       segment.file().close();
     }

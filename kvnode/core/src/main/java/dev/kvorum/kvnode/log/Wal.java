@@ -212,7 +212,9 @@ public final class Wal implements Closeable {
       int work = hasFiles ? cycle.run(walQueue, nowNanos) : 0;
       if (probed != null) {
         if (hasFiles && cycle.forces() == forces && !segments.active().dirty()) {
-          segments.active().force();
+          segments.forceBounds(); // many disks never see a force that has nothing to write
+        } else if (hasFiles) {
+          segments.writeBounds();
         }
         probed.run();
       }

@@ -28,6 +28,10 @@ public final class WalDamagedException extends RuntimeException {
         "the log is damaged: " + path + " at offset " + offset + ": " + found, RESEED);
   }
 
+  static WalDamagedException endsEarly(String path, long offset, long synced) {
+    return at(path, offset, "no valid record, but the log was synced up to offset " + synced);
+  }
+
   /** The disk can't read a part of the log. */
   static WalDamagedException unreadable(ReadFailedException cause) {
     return new WalDamagedException("the log is damaged: " + cause.getMessage(), RESEED);
@@ -61,5 +65,6 @@ public final class WalDamagedException extends RuntimeException {
   private static final String RESEED =
       "Acknowledged writes may be lost on this disk, so this node must not vote with it. Re-seed"
           + " it: move the data directory aside and start the node empty; it joins as a new node"
-          + " and gets its replicas from the others.";
+          + " and gets its replicas from the others. If no other node has them, keep the directory"
+          + " and restore a backup.";
 }

@@ -12,9 +12,9 @@ import java.util.Optional;
  * <ol>
  *   <li>Every segment except the last was forced completely before its successor was begun. It must
  *       be valid up to exactly the offset in the successor's header, otherwise the log is damaged.
- *   <li>The last segment ends at the first byte that doesn't validate. If a mark after it proves
- *       that more was synced, the log is damaged. Otherwise it is the torn end of batches that were
- *       never acknowledged.
+ *   <li>The last segment ends at the first byte that doesn't validate. If a mark after it or {@link
+ *       WalBounds} proves that more was synced, the log is damaged. Otherwise it is the torn end of
+ *       batches that were never acknowledged.
  *   <li>The last segment is copied into a new file, which replaces it after a force: its content
  *       may only have been in the page cache, and the torn bytes must never come back (safety rule
  *       8).
@@ -50,6 +50,7 @@ final class WalRecovery {
       segments.beginFirst();
       return segments;
     }
+    WalDamageNote.check(disk);
     for (int i = 0; i + 1 < headers.size(); i++) {
       segments.found(complete(headers.get(i), headers.get(i + 1)));
     }
@@ -115,7 +116,7 @@ final class WalRecovery {
     var segment = new Segment(header, path, disk.open(path), end);
     long valid = replay(segment, end);
     if (valid < end) {
-      throw damaged(path, valid, end);
+      throw WalDamagedException.endsEarly(path, valid, end);
     }
     return segment;
   }
@@ -125,6 +126,7 @@ final class WalRecovery {
     String path = Segment.pathOf(header.sequence());
     try (DiskFile old = disk.open(path)) {
       long end = endOf(old, path, header);
+      WalBounds.read(disk).ifPresent(bounds -> bounds.check(headers.getFirst(), header, end));
       long bytes = end - SegmentHeader.BYTES;
       var copy = new SegmentRewrite(old, path, header, end);
       segments.replace(header, bytes, copy::write);
@@ -138,7 +140,7 @@ final class WalRecovery {
     long end = scan.offset();
     long synced = new SyncMarkSearch(file, header.generation()).highestMark(end);
     if (synced > end) {
-      throw damaged(path, end, synced);
+      throw WalDamagedException.endsEarly(path, end, synced);
     }
     return end;
   }
@@ -172,10 +174,5 @@ final class WalRecovery {
         next = entryRun.last() + 1;
       }
     }
-  }
-
-  private static WalDamagedException damaged(String path, long offset, long synced) {
-    return WalDamagedException.at(
-        path, offset, "no valid record, but the log was synced up to offset " + synced);
   }
 }

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.AtomicFile;
 import dev.kvorum.kvnode.log.ChecksummedJson;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.Disk;
+import dev.kvorum.kvnode.log.MirroredFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Set;
 /** A file in the data directory with a record of this package, as JSON with a checksum. */
 public final class MetaFile<T> {
 
-  private final AtomicFile file;
+  private final MirroredFile file;
   private final Class<T> type;
   private final Set<ChecksumStatus> accepted;
 
@@ -21,7 +21,7 @@ public final class MetaFile<T> {
    *     written it
    */
   public MetaFile(Disk disk, String name, Class<T> type, Set<ChecksumStatus> accepted) {
-    file = new AtomicFile(disk, name);
+    file = new MirroredFile(disk, name);
     this.type = type;
     this.accepted = accepted;
   }

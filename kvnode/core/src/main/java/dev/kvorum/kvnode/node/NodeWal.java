@@ -36,6 +36,7 @@ public record NodeWal(Wal wal, Optional<String> damage) {
       throws IOException {
     Wal wal;
     try {
+      membership.checkLogExists();
       wal = Wal.open(disk, options, listener);
     } catch (WalDamagedException e) {
       boolean othersCanHelp =

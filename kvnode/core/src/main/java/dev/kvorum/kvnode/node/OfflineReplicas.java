@@ -89,6 +89,7 @@ final class OfflineReplicas implements AutoCloseable {
         new ClusterMapCache(directory.disk())
             .read()
             .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
+    directory.home().checkLogExists(directory.disk());
     Wal wal = Wal.open(directory.disk(), WalOptions.DEFAULTS, WalListener.NONE);
     wal.recovered().forEach(log -> logs.put(log.replica(), log));
     walWriter = new WalWriter(wal);

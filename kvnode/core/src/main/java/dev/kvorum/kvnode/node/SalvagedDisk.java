@@ -71,6 +71,8 @@ public final class SalvagedDisk implements CutSource {
         report.accept(
             "applying its log, which was last written at "
                 + Instant.ofEpochMilli(stoppedMillis).truncatedTo(ChronoUnit.SECONDS));
+        DataDirectoryCopy.acceptLostEnds(copy)
+            .ifPresent(damage -> report.accept("writes may be missing, as " + damage));
         return new SalvagedDisk(copy, stoppedMillis, report);
       } catch (IOException | RuntimeException e) {
         Directories.delete(copy);
@@ -111,7 +113,7 @@ public final class SalvagedDisk implements CutSource {
   /** When the node last wrote to its log, by the wall clock. */
   private static long stoppedMillis(Path data) throws IOException {
     long newest = 0;
-    try (DirectoryStream<Path> segments = Files.newDirectoryStream(data.resolve("wal"))) {
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(data.resolve("wal"), "*.seg")) {
       for (Path segment : segments) {
         newest = Math.max(newest, Files.getLastModifiedTime(segment).toMillis());
       }

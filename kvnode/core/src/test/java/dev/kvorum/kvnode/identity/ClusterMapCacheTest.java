@@ -58,6 +58,7 @@ class ClusterMapCacheTest {
 
   @Test
   void oneFromBeforeTheSealIsRead() throws IOException {
+    disk.delete("map.copy.json");
     try (DiskFile file = disk.create("map.json")) {
       file.write(new ByteBuffer[] {ByteBuffer.wrap(MetaJson.encode(STATE))}, 0);
     }
@@ -66,6 +67,7 @@ class ClusterMapCacheTest {
 
   @Test
   void noFlippedBitAndNoCutPasses() {
+    disk.delete("map.copy.json");
     int bytes = disk.bytes("map.json").length;
     for (int length = 0; length < bytes; length++) {
       SimDisk cut = disk.copy(length);

@@ -118,6 +118,7 @@ class NodeDiskTest {
   void aMapThatIsLostOrDamagedIsRefused() throws IOException {
     writeRecord(CLUSTER, formatted());
     open("always").close();
+    Files.delete(data().resolve("map.copy.json"));
     Files.writeString(data().resolve("map.json"), "{\"version\":");
     var damaged = assertThrows(IllegalStateException.class, () -> open("always"));
     assertTrue(damaged.getMessage().contains("map.json can't be used"), damaged.getMessage());

@@ -73,7 +73,7 @@ class NodeIdentityStoreTest {
     home.recordLogCreated();
     enter(MACHINE);
     disk.list("wal").forEach(name -> disk.delete("wal/" + name));
-    refused("had a log");
+    assertThrows(WalDamagedException.class, () -> enter(MACHINE).checkLogExists(disk));
   }
 
   @Test
@@ -100,7 +100,7 @@ class NodeIdentityStoreTest {
     enter(MACHINE).recordLevel(FeatureLevel.NEWEST);
     assertEquals(FeatureLevel.NEWEST, enter(MACHINE).identity().level());
     enter(MACHINE).recordLevel(FeatureLevel.NEWEST + 1);
-    refused("start the version that the other nodes run");
+    assertRefuses("start the version that the other nodes run");
   }
 
   @Test
@@ -146,7 +146,16 @@ class NodeIdentityStoreTest {
     assertThrows(DataDirectoryException.class, () -> IdentityFile.decode(newer));
   }
 
-  private void refused(String why) {
+  /** The copy makes up for the damage, and without it the node refuses. */
+  private void refused(String why) throws IOException {
+    assertEquals(-5, NodeIdentityStore.open(disk.copy(1), MACHINE, () -> 99).identity().nodeId());
+    SimDisk with = disk.copy(1);
+    disk.delete("node.copy.json");
+    assertRefuses(why);
+    disk = with;
+  }
+
+  private void assertRefuses(String why) {
     var refusal = assertThrows(DataDirectoryException.class, () -> enter(MACHINE));
     assertTrue(refusal.getMessage().contains(why), refusal.getMessage());
   }

@@ -77,6 +77,53 @@ class WalDamageTest {
   }
 
   @Test
+  void theLossOfAnySegmentIsRefusedAtEachStart() {
+    write(1, 60);
+    for (String name : disk.list("wal").stream().filter(each -> each.endsWith(".seg")).toList()) {
+      SimDisk damaged = disk.copy(1);
+      damaged.delete("wal/" + name);
+      assertRefusedTwice(damaged, name);
+    }
+  }
+
+  @Test
+  void aDiskWithoutRoomForTheBoundsStopsNothing() throws IOException {
+    write(1, 2);
+    disk.truncate(WalBounds.PATH, 0); // so a write needs room, as each does on ZFS
+    disk.faults().limitCapacity(disk.usedBytes());
+    wal.probe(NOTHING);
+    write(2, 2);
+    assertEquals(List.of(FIRST.substring(4)), disk.list("wal"));
+    assertEquals(views.getLast(), WalModel.view(Wal.open(disk.copy(1), SMALL)));
+  }
+
+  @Test
+  void aProbeVouchesForTheLastBatch() {
+    write(1, 2);
+    wal.probe(NOTHING);
+    wal.doWork(0);
+    disk.crash();
+    disk.flipBit(FIRST, lastByte(FIRST) * 8L);
+    assertRefusedTwice(disk, FIRST);
+  }
+
+  @Test
+  void anEndThatIsKnownToBeLostIsRefusedFromThenOn() throws IOException {
+    write(1, 2);
+    WalDamageNote.write(disk, "an engine has more");
+    write(2, 2);
+    disk.crash();
+    assertRefusedTwice(disk, "an engine has more");
+  }
+
+  private static void assertRefusedTwice(SimDisk damaged, String file) {
+    for (int start = 0; start < 2; start++) {
+      var refusal = assertThrows(WalDamagedException.class, () -> Wal.open(damaged, SMALL));
+      assertTrue(refusal.damage().orElseThrow().contains(file), refusal.getMessage());
+    }
+  }
+
+  @Test
   void aMissingSegmentIsRefused() {
     write(1, 60);
     disk.delete(SECOND);
@@ -88,6 +135,7 @@ class WalDamageTest {
   void aMissingFirstSegmentIsRefusedWhenAnythingInItIsNeeded() {
     write(1, 60);
     disk.delete(FIRST);
+    disk.delete(WalBounds.PATH);
     var refusal = assertThrows(WalDamagedException.class, () -> Wal.open(disk, SMALL));
     assertTrue(refusal.getMessage().contains("has no base"), refusal.getMessage());
   }

@@ -54,9 +54,10 @@ class WalTurnoverTest {
     compact();
     drain(wal);
     assertEquals(1, segmentsOn(disk));
-    assertFalse(disk.list("wal").stream().anyMatch(names::contains));
-    assertEquals(3, disk.list("wal").size(), "the active one and two spares");
-    assertTrue(disk.usedBytes() <= 3L * SMALL.segmentBytes());
+    assertFalse(
+        disk.list("wal").stream().filter(name -> name.endsWith(".seg")).anyMatch(names::contains));
+    assertEquals(4, disk.list("wal").size(), "the active one, two spares and the bounds");
+    assertTrue(disk.usedBytes() <= 3L * SMALL.segmentBytes() + WalBounds.BYTES);
   }
 
   @Test
@@ -101,14 +102,17 @@ class WalTurnoverTest {
     var options = SMALL.withSegmentBytes(2 * SpareSegments.SMALL_BYTES).withSpareSegments(0);
     var empty = new SimDisk(2);
     wal = Wal.open(empty, options);
-    assertEquals(SpareSegments.SMALL_BYTES, empty.usedBytes(), "the space that a start waits for");
+    assertEquals(
+        SpareSegments.SMALL_BYTES + WalBounds.BYTES,
+        empty.usedBytes(),
+        "the space that a start waits for");
     wal.append(begin(BUSY, NOTHING));
     int half = SpareSegments.SMALL_BYTES / 2;
     wal.append(entries(BUSY, commands(1, 1, 1, half), NOTHING));
     wal.append(entries(BUSY, commands(2, 1, 1, half), NOTHING));
     drain(wal);
     assertEquals(2, segmentsOn(empty));
-    assertEquals(3L * SpareSegments.SMALL_BYTES, empty.usedBytes());
+    assertEquals(3L * SpareSegments.SMALL_BYTES + WalBounds.BYTES, empty.usedBytes());
     empty.crash();
     assertEquals(2, Wal.open(empty, options).read(BUSY, 1, Long.MAX_VALUE).size());
   }

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.WalAppend;
+import dev.kvorum.kvnode.log.WalDamageNote;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.Invariant;
@@ -20,6 +21,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import dev.kvorum.kvnode.shard.replica.SnapshotFiles;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -197,12 +199,12 @@ public final class ReplicaOpener {
     if (engine.appliedIndex() < begins) {
       throw new EngineException(
           EngineException.Reason.DAMAGED,
-          "replica %d: its log begins after entry %d, and its engine holds only up to %d."
+          "replica %d: its log begins after entry %d, and its engine holds only up to %d: files in shards/ are missing, short or old"
               .formatted(log.replica(), begins, engine.appliedIndex()));
     }
     if (engine.appliedIndex() > log.lastIndex()) {
-      throw lost(
-          "replica %d: its engine holds up to entry %d, and its log ends with %d."
+      throw lostEndOfLog(
+          "replica %d: its engine holds up to entry %d, and its log ends with %d"
               .formatted(log.replica(), engine.appliedIndex(), log.lastIndex()));
     }
   }
@@ -216,9 +218,17 @@ public final class ReplicaOpener {
         && logBase.position().equals(LogPosition.FOUNDING);
   }
 
-  private static IllegalStateException lost(String what) {
-    return new IllegalStateException(
-        what + " A part of the data directory is lost. Move it aside and start the node empty");
+  /** The process has to end, as its other replicas must not vote either. */
+  private IllegalStateException lostEndOfLog(String proof) {
+    var lost =
+        new IllegalStateException(
+            proof + ". The end of the log is lost, so the next start treats the log as damaged");
+    try {
+      WalDamageNote.write(context.disk(), proof);
+    } catch (IOException e) {
+      lost.addSuppressed(e);
+    }
+    return lost;
   }
 
   private RestoredState restored(RecoveredReplica log, long applied) {

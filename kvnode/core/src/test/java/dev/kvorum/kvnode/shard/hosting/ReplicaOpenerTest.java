@@ -106,6 +106,7 @@ class ReplicaOpenerTest {
     var refused = assertThrows(IllegalStateException.class, () -> open(alone, ahead));
     assertTrue(
         refused.getMessage().contains("its engine holds up to entry 1000"), refused.getMessage());
+    assertTrue(alone.disk.exists("wal/damaged"));
     elsewhere.close();
   }
 

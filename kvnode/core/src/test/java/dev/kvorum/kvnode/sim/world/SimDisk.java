@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * A disk in memory that loses unforced data as a real one may. Whole writes, parts of writes and
@@ -33,6 +34,8 @@ public final class SimDisk implements Disk {
   private final SimFaults faults = new SimFaults();
   private final List<Freeing> freeing = new ArrayList<>();
   private LongSupplier nowNanos = () -> 0;
+  private Predicate<String> isApart = _ -> false;
+  private final SplittableRandom apartRandom;
   private long life;
   private long forces;
   private long powerLosses;
@@ -59,6 +62,24 @@ public final class SimDisk implements Disk {
 
   public SimDisk(long seed) {
     random = new SplittableRandom(seed);
+    apartRandom = new SplittableRandom(~seed);
+  }
+
+  /**
+   * Gives the log's bounds and the second copies a random stream of their own, so that recorded
+   * seeds don't depend on them. A power cut tears them as any file, but they take no space, and
+   * planned failures count only the force of the disk probe. The log's own crash tests count all.
+   */
+  void setRedundantFilesApart() {
+    isApart = path -> path.equals("wal/bounds") || path.endsWith(".copy.json");
+  }
+
+  private SplittableRandom randomOf(SimFile.Content content) {
+    return content.isApart ? apartRandom : random;
+  }
+
+  SimFaults plannedFaultsOf(SimFile.Content content) {
+    return content.isApart ? new SimFaults() : faults;
   }
 
   /** The power fails. Forced data stays; the rest is kept, lost or torn. */
@@ -66,13 +87,13 @@ public final class SimDisk implements Disk {
     life++;
     powerLosses++;
     for (NameChange change : unforcedNames) {
-      if (random.nextBoolean()) {
+      if (randomOf(change.content()).nextBoolean()) {
         change.applyTo(forcedNames);
       }
     }
     unforcedNames.clear();
     names = new TreeMap<>(forcedNames);
-    dirty.forEach(content -> content.crash(random));
+    dirty.forEach(content -> content.crash(randomOf(content)));
     dirty.clear();
   }
 
@@ -163,8 +184,8 @@ public final class SimDisk implements Disk {
 
   @Override
   public DiskFile create(String path) throws IOException {
-    faults.beforeWrite();
-    var content = new SimFile.Content();
+    var content = new SimFile.Content(isApart.test(path));
+    plannedFaultsOf(content).beforeWrite();
     change(new NameChange("", path, content));
     return new SimFile(this, content, life);
   }
@@ -224,7 +245,11 @@ public final class SimDisk implements Disk {
 
   public long usedBytes() {
     freeing.removeIf(file -> file.life() != life || file.endNanos() <= nowNanos.getAsLong());
-    return names.values().stream().distinct().mapToLong(SimFile.Content::size).sum()
+    return names.values().stream()
+            .distinct()
+            .filter(content -> !content.isApart)
+            .mapToLong(SimFile.Content::size)
+            .sum()
         + freeing.stream().mapToLong(Freeing::bytes).sum();
   }
 
@@ -244,7 +269,7 @@ public final class SimDisk implements Disk {
   }
 
   private void change(NameChange change) {
-    faults.beforeOperation();
+    plannedFaultsOf(change.content()).beforeOperation();
     change.applyTo(names);
     unforcedNames.add(change);
   }

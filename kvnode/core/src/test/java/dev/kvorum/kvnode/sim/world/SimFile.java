@@ -28,7 +28,7 @@ final class SimFile implements DiskFile {
     int at = Math.toIntExact(position);
     for (ByteBuffer buffer : buffers) {
       int bytes = buffer.remaining();
-      disk.faults().beforeWrite();
+      disk.plannedFaultsOf(content).beforeWrite();
       reserve(at + bytes);
       content.write(buffer, at);
       at += bytes;
@@ -45,7 +45,7 @@ final class SimFile implements DiskFile {
   public void force() throws IOException {
     check();
     try {
-      disk.faults().beforeForce();
+      (content.isProbed() ? disk.faults() : disk.plannedFaultsOf(content)).beforeForce();
     } catch (IOException e) {
       content.forget();
       throw e;
@@ -67,7 +67,7 @@ final class SimFile implements DiskFile {
   @Override
   public void resize(long size) throws IOException {
     check();
-    disk.faults().beforeWrite();
+    disk.plannedFaultsOf(content).beforeWrite();
     reserve(size);
     content.resize(Math.toIntExact(size));
   }
@@ -78,7 +78,7 @@ final class SimFile implements DiskFile {
   }
 
   private void reserve(long end) throws IOException {
-    if (end - content.size > disk.usableBytes()) {
+    if (!content.isApart && end - content.size > disk.usableBytes()) {
       disk.faults().ranOutOfRoom();
     }
     disk.touched(content);
@@ -98,6 +98,7 @@ final class SimFile implements DiskFile {
 
     private static final int SECTOR_BYTES = 512;
 
+    final boolean isApart;
     private byte[] now = {};
     private int size;
     private byte[] forced = {};
@@ -112,8 +113,20 @@ final class SimFile implements DiskFile {
 
     private record Range(int from, int to) {}
 
+    Content(boolean isApart) {
+      this.isApart = isApart;
+    }
+
     int size() {
       return size;
+    }
+
+    /** The disk probe forces bounds that name the same segments as before. */
+    private boolean isProbed() {
+      int segments = 3 * Long.BYTES;
+      return isApart
+          && Math.min(size, forcedSize) > segments
+          && Arrays.equals(now, 0, segments, forced, 0, segments);
     }
 
     /** Whether a crash changes nothing. */
@@ -126,7 +139,7 @@ final class SimFile implements DiskFile {
     }
 
     Content copy() {
-      var copy = new Content();
+      var copy = new Content(isApart);
       copy.now = bytes();
       copy.size = size;
       copy.forced = bytes();

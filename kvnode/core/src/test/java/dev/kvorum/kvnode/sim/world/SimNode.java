@@ -81,6 +81,7 @@ public final class SimNode {
     this.ordinal = ordinal;
     this.random = random;
     disk = new SimDisk(random.nextLong());
+    disk.setRedundantFilesApart();
     disk.follow(context::now);
     engines =
         new SimEngines(

@@ -267,14 +267,15 @@ process_tests() {
 
 part_processes() {
   use_minio
-  process_tests -Dsurefire.excludes="$(echo "$engine_tests,$(long_tests | commas)" | sed -E 's|[A-Za-z]+|**/&.java|g')"
+  process_tests -Dsurefire.excludes="$(echo "$engine_tests,FileDamageTest,$(long_tests | commas)" | sed -E 's|[A-Za-z]+|**/&.java|g')"
   expect_tests ReleasedDataTest
 }
 
 part_long_processes() {
   local tests
-  tests=$engine_tests,$(long_tests | in_shares "$@" | commas)
-  process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10
+  tests=$engine_tests,FileDamageTest,$(long_tests | in_shares "$@" | commas)
+  process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10 \
+    -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares"
   # shellcheck disable=SC2086 # a word for each test
   expect_tests ${tests//,/ }
   if is_in 2 "$@"; then KEYS=125000 bench/run large; fi

@@ -65,7 +65,7 @@ public final class NodeServer {
     return new Scratch(open(config, resources));
   }
 
-  private static NodeServer open(NodeConfig config, NodeResources resources) throws IOException {
+  static NodeServer open(NodeConfig config, NodeResources resources) throws IOException {
     var forces = new FsyncTimer();
     Node node = Node.start(config, forces, resources);
     var metrics = new Metrics(node.control(), node.cluster());
@@ -151,6 +151,12 @@ public final class NodeServer {
         drained.cutOff());
   }
 
+  /** Stops without a handover. */
+  void close() throws IOException {
+    servers.close();
+    closeNode();
+  }
+
   private void closeNode() throws IOException {
     sampler.interrupt();
     node.close();
@@ -176,8 +182,7 @@ public final class NodeServer {
 
     @Override
     public void close() throws IOException {
-      server.servers.close();
-      server.closeNode();
+      server.close();
     }
   }
 

@@ -94,7 +94,11 @@ final class SickCluster implements AutoCloseable {
 
   /** Runs {@code kv}, which has to succeed. */
   String kv(int node, String command) {
-    Typed typed = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + nodes.adminPort(node));
+    return kvAt(nodes.adminPort(node), command);
+  }
+
+  static String kvAt(int adminPort, String command) {
+    Typed typed = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + adminPort);
     int exit = typed.run(command.split(" "));
     if (exit == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
       throw new OutOfTime(typed.err());

@@ -1,0 +1,176 @@
+package dev.kvorum.kvnode.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.kvnode.FreePorts;
+import dev.kvorum.kvnode.config.ConfigReader;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.SyncPolicy;
+import dev.kvorum.kvnode.log.WalOptions;
+import dev.kvorum.kvnode.node.NodeResources;
+import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.shard.route.NodeControl;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Real nodes with small logs in this JVM, for tests with hundreds of starts. */
+final class EmbeddedCluster implements AutoCloseable {
+
+  private static final WalOptions WAL =
+      new WalOptions(256 << 10, 64 << 10, 64 << 10, 1, SyncPolicy.ALWAYS, 64 << 10);
+
+  private final Path folder;
+  private final NodeServer[] nodes;
+  private final int firstPort;
+
+  /** What would have ended a process. */
+  private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
+
+  EmbeddedCluster(Path folder, int size) {
+    this.folder = folder;
+    nodes = new NodeServer[size];
+    firstPort = FreePorts.first(3 * size);
+  }
+
+  Path data(int node) {
+    return folder.resolve("node" + node);
+  }
+
+  void startAll() throws IOException {
+    for (int node = 0; node < nodes.length; node++) {
+      start(node);
+    }
+  }
+
+  private void start(int node) throws IOException {
+    String all =
+        IntStream.range(0, nodes.length)
+            .mapToObj(each -> "127.0.0.1:" + port(each, 2))
+            .collect(Collectors.joining(","));
+    var flags =
+        new HashMap<>(
+            Map.of(
+                "data",
+                data(node).toString(),
+                "name",
+                "node" + node,
+                "form",
+                all,
+                "warm-up",
+                "off"));
+    flags.putAll(
+        Map.of(
+            "client-port",
+            "" + port(node, 0),
+            "admin-port",
+            "" + port(node, 1),
+            "peer-port",
+            "" + port(node, 2)));
+    var threads = new NodeThreads((_, failure) -> crashes.add(failure));
+    nodes[node] =
+        NodeServer.open(
+            ConfigReader.read(flags, Map.of()),
+            new NodeResources(threads, new HeapBudget(128 << 20), _ -> WAL));
+  }
+
+  void stop(int node) throws IOException {
+    NodeServer server = nodes[node];
+    nodes[node] = null;
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  /**
+   * Waits until {@code trouble} has been empty for so long. A node that was given up starts again,
+   * as its process would do.
+   */
+  void await(Duration steady, Callable<String> trouble) throws Exception {
+    long begun = System.nanoTime();
+    for (long troubledAt = begun; ; Thread.sleep(100)) {
+      if (!crashes.isEmpty()) {
+        throw new AssertionError("a node has crashed", crashes.getFirst());
+      }
+      for (int node = 0; node < nodes.length; node++) {
+        if (nodes[node] != null && nodes[node].removal().isDone()) {
+          stop(node);
+          start(node);
+        }
+      }
+      String found = trouble.call();
+      if (!found.isEmpty()) {
+        troubledAt = System.nanoTime();
+        if (troubledAt - begun
+            > Duration.ofSeconds(Long.getLong("damage.seconds", 180)).toNanos()) {
+          throw new OutOfTime(found);
+        }
+      } else if (System.nanoTime() - troubledAt >= steady.toNanos()) {
+        return;
+      }
+    }
+  }
+
+  /** Empty if all nodes are ready, and each replica is in its place with its own data. */
+  String unrest() throws IOException {
+    for (NodeServer node : nodes) {
+      if (node.control().status().phase() != NodeControl.Phase.READY) {
+        return "not ready: " + node.control().status().detail();
+      }
+    }
+    JsonNode cluster = admin("/admin/cluster");
+    boolean rests =
+        cluster.path("nodes").size() == nodes.length
+            && cluster.path("operations").isEmpty()
+            && cluster
+                .path("shards")
+                .valueStream()
+                .map(shard -> shard.path("replicas"))
+                .allMatch(
+                    replicas ->
+                        replicas.size() == nodes.length
+                            && replicas.valueStream().allMatch(EmbeddedCluster::isInPlace));
+    return rests ? "" : cluster.toString();
+  }
+
+  private static boolean isInPlace(JsonNode replica) {
+    return replica.path("heard").asBoolean() && !replica.path("adopting").asBoolean();
+  }
+
+  /** To node 0, as the following. */
+  RawHttp.Answer send(String method, String path, String body) throws IOException {
+    try (var http = new RawHttp(port(0, 0), 60_000)) {
+      return http.send(method, path, Map.of(), body);
+    }
+  }
+
+  JsonNode admin(String path) throws IOException {
+    try (var http = new RawHttp(port(0, 1), 60_000)) {
+      return new ObjectMapper().readTree(http.send("GET", path, Map.of(), "").body());
+    }
+  }
+
+  void kv(String command) {
+    SickCluster.kvAt(port(0, 1), command);
+  }
+
+  private int port(int node, int which) {
+    return firstPort + 3 * node + which;
+  }
+
+  /** The nodes may be started again. */
+  @Override
+  public void close() throws IOException {
+    for (int node = 0; node < nodes.length; node++) {
+      stop(node);
+    }
+    crashes.clear();
+  }
+}

@@ -206,9 +206,13 @@ part_verify() {
   .ci/console-lint
 }
 
+share_option() {
+  echo "-Dsim.share=$(printf '%s\n' "$@" | commas)/$shares"
+}
+
 part_simulation() {
   maven test -pl kvnode/core -am -Dtest.groups=simulation -Dtest=SimulationTest,MutantTest -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares" -Dtest.process.seconds=10800
+    "$(share_option "$@")" -Dtest.process.seconds=10800
   expect_tests keepsItsPromisesForKnownSeeds doesTheSameInAnotherProcess everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne
 }
 
@@ -275,7 +279,7 @@ part_long_processes() {
   local tests
   tests=$engine_tests,FileDamageTest,$(long_tests | in_shares "$@" | commas)
   process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10 \
-    -Dsim.share="$(printf '%s\n' "$@" | commas)/$shares"
+    "$(share_option "$@")"
   # shellcheck disable=SC2086 # a word for each test
   expect_tests ${tests//,/ }
   if is_in 2 "$@"; then KEYS=125000 bench/run large; fi

@@ -1,11 +1,9 @@
 package dev.kvorum.kvnode.identity;
 
+import dev.kvorum.kvnode.log.AtomicFile;
 import dev.kvorum.kvnode.log.Disk;
-import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -17,7 +15,6 @@ import java.util.Optional;
 final class RelaxedSyncMarker {
 
   private static final String FILE = "relaxed";
-  private static final String NEXT = "relaxed.next";
 
   private final Disk disk;
   private final Optional<String> machineBoot;
@@ -35,15 +32,8 @@ final class RelaxedSyncMarker {
    * is assumed.
    */
   boolean mayHaveLostWrites() throws IOException {
-    if (!disk.exists(FILE)) {
-      return false;
-    }
-    try (DiskFile file = disk.open(FILE)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      file.read(bytes, 0);
-      String before = new String(bytes.array(), StandardCharsets.UTF_8);
-      return machineBoot.isEmpty() || !machineBoot.get().equals(before);
-    }
+    Optional<String> before = new AtomicFile(disk, FILE).read();
+    return before.isPresent() && !before.equals(machineBoot);
   }
 
   /**
@@ -55,13 +45,7 @@ final class RelaxedSyncMarker {
       end();
       return;
     }
-    try (DiskFile file = disk.create(NEXT)) {
-      byte[] boot = machineBoot.orElse("").getBytes(StandardCharsets.UTF_8);
-      file.write(new ByteBuffer[] {ByteBuffer.wrap(boot)}, 0);
-      file.force();
-    }
-    disk.rename(NEXT, FILE);
-    disk.forceDirectory("");
+    new AtomicFile(disk, FILE).replace(machineBoot.orElse(""));
   }
 
   /** To be called after the log was closed and all of it is on disk. */

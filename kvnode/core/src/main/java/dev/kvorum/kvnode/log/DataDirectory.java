@@ -34,7 +34,7 @@ public final class DataDirectory implements Closeable {
    * What a new node takes over. The last two are those of {@code kv local}, for the same process.
    */
   private static final List<String> STAYING =
-      List.of(LOCK, REPAIRS, "repairs.copy.json", "pid", "log");
+      List.of(LOCK, REPAIRS, MirroredFile.copyOf(REPAIRS), "pid", "log");
 
   private static final Path MACHINE_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 

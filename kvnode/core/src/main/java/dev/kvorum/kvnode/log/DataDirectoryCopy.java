@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -30,7 +30,7 @@ public final class DataDirectoryCopy {
   public static Path make(Path data, Path scratch, Predicate<String> skipped) throws IOException {
     Path lock = data.resolve(DataDirectory.LOCK);
     if (!Files.isRegularFile(data.resolve("node.json"))
-        && !Files.exists(data.resolve("node.copy.json"))) {
+        && !Files.exists(data.resolve(MirroredFile.copyOf("node.json")))) {
       throw new DataDirectoryException(
           data + " has no node.json: name the data directory of a node");
     }
@@ -62,18 +62,15 @@ public final class DataDirectoryCopy {
     }
   }
 
-  /** Lets the log of a copy open although it has lost an end; returns its damage, if it has any. */
-  public static Optional<String> acceptLostEnds(Path copy) throws IOException {
-    var disk = new RealDisk(copy);
+  /** Opens the log of a copy although it has lost an end, and reports that. */
+  public static Wal openLog(Disk copy, Consumer<String> report) throws IOException {
     try {
-      if (Wal.exists(disk)) {
-        Wal.open(disk, WalOptions.DEFAULTS).close();
-      }
-      return Optional.empty();
+      return Wal.open(copy, WalOptions.DEFAULTS);
     } catch (WalDamagedException e) {
-      disk.delete(WalBounds.PATH);
-      WalDamageNote.delete(disk);
-      return e.damage();
+      e.damage().ifPresent(damage -> report.accept("writes may be missing, as " + damage));
+      copy.delete(WalBounds.PATH);
+      WalDamageNote.delete(copy);
+      return Wal.open(copy, WalOptions.DEFAULTS);
     }
   }
 

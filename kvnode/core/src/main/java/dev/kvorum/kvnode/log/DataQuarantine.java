@@ -1,9 +1,8 @@
 package dev.kvorum.kvnode.log;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Moves the content of a data directory into a subdirectory and keeps it there, so that a new node
@@ -13,7 +12,6 @@ import java.util.List;
 final class DataQuarantine {
 
   private static final String NOTE = "setting-aside";
-  private static final String NEXT_NOTE = "setting-aside.next";
 
   /**
    * A file that marks the subdirectories with quarantined data; directories without it belong to
@@ -29,17 +27,16 @@ final class DataQuarantine {
    * @param name of the subdirectory, which must not exist
    */
   static void begin(Disk disk, String name) throws IOException {
-    AtomicFile.write(disk, NEXT_NOTE, name);
-    disk.rename(NEXT_NOTE, NOTE);
-    disk.forceDirectory("");
+    new AtomicFile(disk, NOTE).replace(name);
   }
 
   /** Moves the remaining files, if a quarantine was begun. */
   static void finish(Disk disk, List<String> staying) throws IOException {
-    if (!disk.exists(NOTE)) {
+    Optional<String> note = new AtomicFile(disk, NOTE).read();
+    if (note.isEmpty()) {
       return;
     }
-    String name = read(disk);
+    String name = note.get();
     AtomicFile.write(
         disk, name + "/" + LABEL, "what the node had here before it joined as a new one\n");
     disk.forceDirectory(name);
@@ -57,13 +54,5 @@ final class DataQuarantine {
 
   private static boolean isAside(Disk disk, String entry) throws IOException {
     return disk.exists(entry + "/" + LABEL);
-  }
-
-  private static String read(Disk disk) throws IOException {
-    try (DiskFile file = disk.open(NOTE)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      file.read(bytes, 0);
-      return new String(bytes.array(), StandardCharsets.UTF_8);
-    }
   }
 }

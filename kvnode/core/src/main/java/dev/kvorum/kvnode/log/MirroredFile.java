@@ -24,18 +24,18 @@ public record MirroredFile(Disk disk, String name) {
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "%s is damaged or gone, so the node uses %s. Check its disk".formatted(name, copyName()));
+        "%s is damaged or gone, so the node uses %s. Check its disk".formatted(name, copyOf(name)));
     return copy;
   }
 
   Optional<String> readCopy() throws IOException {
-    return readIfWhole(copyName());
+    return readIfWhole(copyOf(name));
   }
 
   /** Durable when it returns; after a crash the content is the old or the new one. */
   public void replace(String text) throws IOException {
     new AtomicFile(disk, name).replace(text);
-    AtomicFile.write(disk, copyName(), text);
+    AtomicFile.write(disk, copyOf(name), text);
   }
 
   private Optional<String> readIfWhole(String path) throws IOException {
@@ -48,7 +48,7 @@ public record MirroredFile(Disk disk, String name) {
     }
   }
 
-  private String copyName() {
+  static String copyOf(String name) {
     return name.replace(".json", ".copy.json");
   }
 }

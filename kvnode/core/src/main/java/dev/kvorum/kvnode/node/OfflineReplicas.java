@@ -5,10 +5,9 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.ClusterMapCache;
 import dev.kvorum.kvnode.log.DataDirectory;
+import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.Wal;
-import dev.kvorum.kvnode.log.WalListener;
-import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -44,6 +43,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * The replicas of a data directory, opened as a start opens them but without any port. Each applies
@@ -83,14 +83,14 @@ final class OfflineReplicas implements AutoCloseable {
   private final WalWriter walWriter;
   private final LocalReplicas replicas;
 
-  OfflineReplicas(Path data) throws IOException {
+  OfflineReplicas(Path data, Consumer<String> report) throws IOException {
     directory = DataDirectory.open(data);
     map.update(
         new ClusterMapCache(directory.disk())
             .read()
             .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
     directory.home().checkLogExists(directory.disk());
-    Wal wal = Wal.open(directory.disk(), WalOptions.DEFAULTS, WalListener.NONE);
+    Wal wal = DataDirectoryCopy.openLog(directory.disk(), report);
     wal.recovered().forEach(log -> logs.put(log.replica(), log));
     walWriter = new WalWriter(wal);
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);

@@ -71,8 +71,6 @@ public final class SalvagedDisk implements CutSource {
         report.accept(
             "applying its log, which was last written at "
                 + Instant.ofEpochMilli(stoppedMillis).truncatedTo(ChronoUnit.SECONDS));
-        DataDirectoryCopy.acceptLostEnds(copy)
-            .ifPresent(damage -> report.accept("writes may be missing, as " + damage));
         return new SalvagedDisk(copy, stoppedMillis, report);
       } catch (IOException | RuntimeException e) {
         Directories.delete(copy);
@@ -88,7 +86,7 @@ public final class SalvagedDisk implements CutSource {
 
   private SalvagedDisk(Path copy, long stoppedMillis, Consumer<String> report) throws IOException {
     this.copy = copy;
-    replicas = new OfflineReplicas(copy);
+    replicas = new OfflineReplicas(copy, report);
     for (long shard : replicas.applyAll()) {
       report.accept(
           "shard %d: the end of its log needs a replica that this disk lacks, and is left out"

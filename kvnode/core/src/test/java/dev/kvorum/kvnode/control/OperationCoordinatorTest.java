@@ -27,6 +27,7 @@ import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -149,7 +150,8 @@ class OperationCoordinatorTest {
                     replica,
                     new ReplicaOpener.Origin.Founder(),
                     ReplicaOptions.Keeping.IN_SNAPSHOTS,
-                    1),
+                    1,
+                    StartOptions.FirstCampaign.AFTER_TIMEOUT),
                 new MemoryStore().open(replica),
                 (engine, _) -> new MetaMachine(engine, map::update));
     local.add(shard, meta);

@@ -2,16 +2,22 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Absent;
+import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Deleted;
+import java.util.HashSet;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedCollection;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The records of this node's replicas. Used in the background. */
 final class HostedReplicas {
 
   private final NavigableMap<Long, HostedReplica> byId = new TreeMap<>();
+
+  /** Replicas of which nothing is left. They have no record, and are never opened again. */
+  private final Set<Long> tombstones = new HashSet<>();
 
   /** A live view, in the order of their ids. */
   SequencedCollection<HostedReplica> all() {
@@ -27,7 +33,14 @@ final class HostedReplicas {
   }
 
   ReplicaPhase phase(long id) {
-    return find(id).map(HostedReplica::phase).orElseGet(Absent::new);
+    return tombstones.contains(id)
+        ? new Deleted(false)
+        : find(id).map(HostedReplica::phase).orElseGet(Absent::new);
+  }
+
+  void addTombstone(long id) {
+    byId.remove(id);
+    tombstones.add(id);
   }
 
   void addIfAbsent(long id, long shard, ReplicaPhase phase) {
@@ -36,9 +49,10 @@ final class HostedReplicas {
 
   void enter(long id, ReplicaPhase next) {
     HostedReplica before = get(id);
-    Invariant.check(
-        next.mayFollow(before.phase()),
-        "replica %d can become %s after %s".formatted(id, next, before.phase()));
+    if (!next.mayFollow(before.phase())) {
+      throw new Invariant.Broken(
+          "replica %d can become %s after %s".formatted(id, next, before.phase()));
+    }
     byId.put(id, new HostedReplica(id, before.shard(), next, before.repair()));
   }
 

@@ -76,8 +76,7 @@ final class HostingPlanner {
         .filter(each -> each.phase() instanceof Deleted deleted && deleted.hasLeftFiles())
         .forEach(each -> steps.add(new Step(Action.DELETE_FILES, each.id())));
     // No data replica is started or removed before all engines are open. Only its engine knows that
-    // a
-    // replica still copies keys from another one, which would otherwise delete them.
+    // a replica still copies keys from another one, which would otherwise delete them.
     Optional<Long> closed =
         placed.keySet().stream().filter(id -> replicas.phase(id) instanceof Recovered).findFirst();
     closed

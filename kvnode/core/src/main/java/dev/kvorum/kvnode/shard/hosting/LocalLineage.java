@@ -32,11 +32,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,28 +64,10 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
 
   private final Map<Long, LocalReplica> byReplica = new ConcurrentHashMap<>();
 
-  /** Splits whose child is not opened yet, by the id of the child's replica. */
-  private final Map<Long, PendingChild> pendingChildren = new ConcurrentHashMap<>();
-
-  /**
-   * The parents of replicas that begin in another one's engine, from the log at the last start or
-   * added since. By the child's replica.
-   */
-  private final Map<Long, Long> parents = new ConcurrentHashMap<>();
+  private final Map<Long, Ancestry> ancestries = new ConcurrentHashMap<>();
 
   /** Donors that are needed by a merge which is about to be applied, by the target's engine. */
   private final Map<Engine, Long> claims = new ConcurrentHashMap<>();
-
-  /** Where the log of each replica began when the node started, or the replica was restarted. */
-  private final Map<Long, LogBase> recovered = new ConcurrentHashMap<>();
-
-  /** Replicas that were added without their engine's files. */
-  private final Set<Long> withoutFiles = ConcurrentHashMap.newKeySet();
-
-  /**
-   * @param parent replica whose engine holds the child's first keys
-   */
-  private record PendingChild(ChildOrigin origin, LocalReplica parent) {}
 
   /**
    * Created before anything is written to the log, as it reads what the log holds.
@@ -102,23 +84,30 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
 
   /** A replica is in the log, and yet to be opened. */
   void recovered(RecoveredReplica log) {
-    recovered.put(log.replica(), log.base());
-    log.base()
-        .parent()
-        .ifPresentOrElse(
-            parent -> parents.put(log.replica(), parent.replica()),
-            () -> parents.remove(log.replica()));
+    change(log.replica(), known -> known.recoveredAt(log.base()));
+  }
+
+  private Ancestry ancestry(long replica) {
+    return ancestries.getOrDefault(replica, Ancestry.NONE);
+  }
+
+  private void change(long replica, UnaryOperator<Ancestry> step) {
+    ancestries.compute(replica, (_, known) -> step.apply(known == null ? Ancestry.NONE : known));
+    ancestries.remove(replica, Ancestry.NONE);
   }
 
   /** The engine of a replica is closed. Forgets what a start of the node wouldn't know of it. */
   void closed(long replica) {
     Optional<LocalReplica> closed = Optional.ofNullable(byReplica.remove(replica));
     closed.ifPresent(found -> claims.remove(found.engine()));
-    if (closed.flatMap(LocalReplica::opened).isEmpty() && !recovered.containsKey(replica)) {
-      parents.remove(replica);
+    if (closed.flatMap(LocalReplica::opened).isEmpty() && ancestry(replica).recovered().isEmpty()) {
+      becomeIndependent(replica);
     }
-    withoutFiles.remove(replica);
-    pendingChildren.values().removeIf(child -> child.parent().replica() == replica);
+    ancestries.replaceAll(
+        (_, child) ->
+            child.split().filter(split -> split.parent().replica() == replica).isPresent()
+                ? child.withoutSplit()
+                : child);
   }
 
   /**
@@ -127,7 +116,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    */
   List<Long> stoppingWith(long replica) {
     return find(replica)
-        .filter(stopped -> !isWithoutState(stopped))
+        .filter(stopped -> !stopped.isWithoutState())
         .filter(
             stopped ->
                 isNeeded(replica)
@@ -141,16 +130,11 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
 
   /** Whether a replica of the keyspace has files that nobody has read: they may need this one. */
   boolean mayBeNeededUnseen(LocalReplica localReplica) {
-    return !withoutFiles.isEmpty() && neighbours(localReplica).anyMatch(this::isWithoutState);
+    return neighbours(localReplica).anyMatch(LocalReplica::isWithoutState);
   }
 
   private Stream<LocalReplica> neighbours(LocalReplica of) {
     return byReplica.values().stream().filter(other -> other.keyspace() == of.keyspace());
-  }
-
-  private boolean isWithoutState(LocalReplica localReplica) {
-    return withoutFiles.contains(localReplica.replica())
-        && localReplica.raftReplica().map(RaftReplica::isStateMissing).orElse(true);
   }
 
   Collection<LocalReplica> replicas() {
@@ -164,11 +148,10 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   /** Adds a replica that is to be opened, with its own engine. */
   LocalReplica add(ClusterState map, ShardDescriptor shard, long replica, Engine own) {
     var engine = new TransferringEngine(own);
-    if (own instanceof RebuiltEngine) {
-      withoutFiles.add(replica);
-    }
+    boolean hasFiles = !(own instanceof RebuiltEngine);
     var localReplica =
-        new LocalReplica(shard.id(), keyspaceOf(map, shard), replica, engine, Optional.empty());
+        new LocalReplica(
+            shard.id(), keyspaceOf(map, shard), replica, engine, hasFiles, Optional.empty());
     byReplica.put(replica, localReplica);
     return localReplica;
   }
@@ -180,22 +163,20 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    * @param founds whether the replica is one of those that the cluster was formed with
    */
   Optional<Origin> prepare(LocalReplica localReplica, boolean founds) {
-    if (isWithoutState(localReplica)) {
+    if (localReplica.isWithoutState()) {
       return Optional.of(new Origin.WithoutState());
     }
     Optional<KeyTransfer> halfway = localReplica.engine().transfer();
     if (halfway.isPresent()) {
       return resume(localReplica, halfway.get());
     }
-    boolean isChild =
-        parents.containsKey(localReplica.replica())
-            || pendingChildren.containsKey(localReplica.replica());
+    Ancestry known = ancestry(localReplica.replica());
+    boolean isChild = known.sources().findAny().isPresent();
     if (isChild && localReplica.engine().appliedIndex() == 0) { // otherwise it was made before
-      Optional.ofNullable(recovered.get(localReplica.replica()))
-          .flatMap(LogBase::parent)
-          .ifPresent(parent -> checkSource(parent.replica(), parent.index()));
-      return Optional.ofNullable(pendingChildren.get(localReplica.replica()))
-          .map(pendingChild -> prepareChild(localReplica, pendingChild));
+      known.parentInLog().ifPresent(parent -> checkSource(parent.replica(), parent.index()));
+      return ancestry(localReplica.replica())
+          .split()
+          .map(split -> prepareChild(localReplica, split));
     }
     return Optional.of(founds ? new Origin.Founder() : new Origin.NewMember());
   }
@@ -206,8 +187,8 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    * that this node already has.
    */
   boolean mayComeFromSplit(ClusterState map, ShardDescriptor shard, long replica) {
-    return !recovered.containsKey(replica)
-        && !pendingChildren.containsKey(replica)
+    return ancestry(replica).recovered().isEmpty()
+        && ancestry(replica).split().isEmpty()
         && byReplica.values().stream()
             .filter(
                 localReplica ->
@@ -272,7 +253,9 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
             .filter(state -> state.frozen().filter(frozen -> frozen.index() == index).isEmpty())
             .filter(_ -> !found.orElseThrow().engine().sweeper().hasOrphanedPairsOf(index))
             .isPresent();
-    if (hasLostKeys || hasTombstone(source) || found.filter(this::isWithoutState).isPresent()) {
+    if (hasLostKeys
+        || hasTombstone(source)
+        || found.filter(LocalReplica::isWithoutState).isPresent()) {
       throw new EngineException(
           EngineException.Reason.DAMAGED,
           "replica %d, from which it takes over keys, has lost them".formatted(source));
@@ -282,11 +265,11 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
     }
   }
 
-  private Origin prepareChild(LocalReplica localReplica, PendingChild pendingChild) {
-    ChildOrigin childOrigin = pendingChild.origin();
-    LocalReplica parent = pendingChild.parent();
+  private Origin prepareChild(LocalReplica localReplica, Ancestry.Split split) {
+    ChildOrigin childOrigin = split.origin();
+    LocalReplica parent = split.parent();
     HashRange range = childOrigin.child().range();
-    parents.put(localReplica.replica(), parent.replica());
+    change(localReplica.replica(), known -> known.begunIn(parent.replica()));
     localReplica
         .engine()
         .begin(
@@ -328,7 +311,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   void opened(LocalReplica localReplica, RaftReplica raftReplica, KeyValueMachine machine) {
     LocalReplica opened = localReplica.with(raftReplica, machine);
     byReplica.put(localReplica.replica(), opened);
-    pendingChildren.remove(localReplica.replica());
+    change(localReplica.replica(), Ancestry::withoutSplit);
     lastSplitIndex(localReplica.replica()).ifPresent(raftReplica::knowCommitted);
     expectChildren(opened);
     review.run();
@@ -350,8 +333,8 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    * parent: the split is committed.
    */
   private OptionalLong lastSplitIndex(long parent) {
-    return recovered.values().stream()
-        .flatMap(logBase -> logBase.parent().stream())
+    return ancestries.values().stream()
+        .flatMap(child -> child.parentInLog().stream())
         .filter(from -> from.replica() == parent)
         .mapToLong(LogBase.Parent::index)
         .max();
@@ -360,9 +343,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   /** A replica has left this node, or is about to be removed. */
   void gone(long replica) {
     byReplica.remove(replica);
-    withoutFiles.remove(replica);
-    pendingChildren.remove(replica);
-    parents.remove(replica);
+    change(replica, known -> known.withoutSplit().independent());
   }
 
   /**
@@ -379,8 +360,8 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    * always finds it.
    */
   private Set<Long> needed() {
-    Set<Long> needed = new HashSet<>(parents.values());
-    pendingChildren.values().forEach(pendingChild -> needed.add(pendingChild.parent().replica()));
+    Set<Long> needed = new HashSet<>();
+    ancestries.values().forEach(child -> child.sources().forEach(needed::add));
     needed.addAll(claims.values());
     byReplica
         .values()
@@ -390,12 +371,12 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
 
   /** A replica's own files or snapshots now hold all of its keys. */
   void becomeIndependent(long replica) {
-    parents.remove(replica);
+    change(replica, Ancestry::independent);
   }
 
   /** Whether a replica's own files or snapshots may lack keys that another replica has. */
   boolean dependsOnAnother(LocalReplica localReplica) {
-    return parents.containsKey(localReplica.replica())
+    return ancestry(localReplica.replica()).parent().isPresent()
         || localReplica.engine().sourceReplica().isPresent();
   }
 
@@ -404,7 +385,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
     return byReplica.values().stream()
         .filter(
             other ->
-                Objects.equals(parents.get(other.replica()), replica)
+                ancestry(other.replica()).parent().equals(Optional.of(replica))
                     || other.engine().sourceReplica().equals(Optional.of(replica)))
         .map(LocalReplica::keyspace)
         .findFirst();
@@ -413,13 +394,13 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   /** Stops waiting for a child that will never be opened here. */
   void forgetPendingChild(long replica) {
     if (!byReplica.containsKey(replica)) {
-      pendingChildren.remove(replica);
+      change(replica, Ancestry::withoutSplit);
     }
   }
 
   @Override
   public Collection<Long> pendingChildIds() {
-    return pendingChildren.keySet();
+    return ancestries.keySet().stream().filter(id -> ancestry(id).split().isPresent()).toList();
   }
 
   /**
@@ -447,8 +428,8 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   }
 
   private boolean isChild(long replica) {
-    return pendingChildren.containsKey(replica)
-        || Optional.ofNullable(byReplica.get(replica)).filter(this::dependsOnAnother).isPresent();
+    return ancestry(replica).split().isPresent()
+        || find(replica).filter(this::dependsOnAnother).isPresent();
   }
 
   @Override
@@ -512,7 +493,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   private boolean wasMadeBefore(ChildOrigin childOrigin) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
     return replica.isPresent()
-        && (recovered.containsKey(replica.getAsLong()) || hasLived(replica.getAsLong()));
+        && (ancestry(replica.getAsLong()).recovered().isPresent() || hasLived(replica.getAsLong()));
   }
 
   /** The replica with this engine, if it leads its shard. */
@@ -540,16 +521,12 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   private void expect(ChildOrigin childOrigin, LocalReplica parent) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
     if (replica.isPresent() && !hasLived(replica.getAsLong())) {
-      pendingChildren.put(replica.getAsLong(), new PendingChild(childOrigin, parent));
+      change(replica.getAsLong(), known -> known.awaiting(new Ancestry.Split(childOrigin, parent)));
     }
   }
 
   private boolean hasLived(long replica) {
-    boolean isInLog =
-        Optional.ofNullable(recovered.get(replica))
-            .filter(logBase -> logBase.parent().isEmpty())
-            .isPresent();
-    return isInLog
+    return ancestry(replica).hasOwnLog()
         || find(replica).flatMap(LocalReplica::raftReplica).isPresent()
         || hasTombstone(replica);
   }

@@ -10,16 +10,22 @@ import java.util.Optional;
  * A replica of a data shard on this node.
  *
  * @param keyspace its id, as its name may change
+ * @param hasFiles whether it was added with the files of its engine
  * @param opened empty until the replica is opened: its engine may have to wait for another one's
  */
 record LocalReplica(
-    long shard, long keyspace, long replica, TransferringEngine engine, Optional<Opened> opened) {
+    long shard,
+    long keyspace,
+    long replica,
+    TransferringEngine engine,
+    boolean hasFiles,
+    Optional<Opened> opened) {
 
   record Opened(RaftReplica raftReplica, KeyValueMachine machine) {}
 
   LocalReplica with(RaftReplica raftReplica, KeyValueMachine machine) {
     return new LocalReplica(
-        shard, keyspace, replica, engine, Optional.of(new Opened(raftReplica, machine)));
+        shard, keyspace, replica, engine, hasFiles, Optional.of(new Opened(raftReplica, machine)));
   }
 
   Optional<KeyValueMachine> machine() {
@@ -41,5 +47,9 @@ record LocalReplica(
    */
   boolean isBlank() {
     return raftReplica().filter(raftReplica -> raftReplica.status().last() == 0).isPresent();
+  }
+
+  boolean isWithoutState() {
+    return !hasFiles && raftReplica().map(RaftReplica::isStateMissing).orElse(true);
   }
 }

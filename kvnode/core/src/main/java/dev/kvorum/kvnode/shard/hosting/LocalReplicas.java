@@ -95,7 +95,6 @@ public final class LocalReplicas {
     }
   }
 
-  private static final long UNKNOWN_SHARD = -1;
   private static final long REVIEW_NANOS = 50_000_000;
   private static final long REPAIR_NANOS = 200_000_000;
 
@@ -167,7 +166,7 @@ public final class LocalReplicas {
             spaceReclaimer,
             stopped -> stop(lineage.stoppingWith(stopped.id())),
             this::close);
-    wal.tombstones().forEach(id -> replicas.addIfAbsent(id, UNKNOWN_SHARD, new Deleted(false)));
+    wal.tombstones().forEach(replicas::addTombstone);
     wal.recovered()
         .forEach(log -> replicas.addIfAbsent(log.replica(), log.base().shard(), new Recovered()));
   }
@@ -357,7 +356,11 @@ public final class LocalReplicas {
   }
 
   private void deleteFiles(long replica) {
-    replicas.enter(replica, new Deleted(!findsRoom(replica, () -> storage.deleteFiles(replica))));
+    if (findsRoom(replica, () -> storage.deleteFiles(replica))) {
+      replicas.addTombstone(replica);
+    } else {
+      replicas.enter(replica, new Deleted(true));
+    }
   }
 
   /** If it returns false, a later review repeats the work. */

@@ -26,6 +26,7 @@ sealed interface RepairState {
    * @param operation that asks for the rebuild
    * @param isCounted whether the {@link RepairPolicy} has permitted and counted the repair
    * @param waitsSinceNanos when it last followed a leader, or tried its own files
+   * @param foundAt in nanoseconds; it tells this damage from a later one
    */
   record Damaged(
       Stage stage,
@@ -33,7 +34,8 @@ sealed interface RepairState {
       OptionalLong operation,
       boolean isCounted,
       int retries,
-      long waitsSinceNanos)
+      long waitsSinceNanos,
+      long foundAt)
       implements RepairState {
 
     boolean hasState() {
@@ -41,23 +43,24 @@ sealed interface RepairState {
     }
 
     Damaged in(Stage next) {
-      return new Damaged(next, cause, operation, isCounted, retries, waitsSinceNanos);
+      return new Damaged(next, cause, operation, isCounted, retries, waitsSinceNanos, foundAt);
     }
 
     Damaged requestedBy(long id) {
-      return new Damaged(stage, cause, OptionalLong.of(id), isCounted, retries, waitsSinceNanos);
+      return new Damaged(
+          stage, cause, OptionalLong.of(id), isCounted, retries, waitsSinceNanos, foundAt);
     }
 
     Damaged withCounted(boolean counted) {
-      return new Damaged(stage, cause, operation, counted, retries, waitsSinceNanos);
+      return new Damaged(stage, cause, operation, counted, retries, waitsSinceNanos, foundAt);
     }
 
     Damaged waitingSince(long now) {
-      return new Damaged(stage, cause, operation, isCounted, retries, now);
+      return new Damaged(stage, cause, operation, isCounted, retries, now, foundAt);
     }
 
     Damaged retriedAt(long now) {
-      return new Damaged(stage, cause, operation, isCounted, retries + 1, now);
+      return new Damaged(stage, cause, operation, isCounted, retries + 1, now, foundAt);
     }
   }
 }

@@ -86,12 +86,7 @@ public final class ReplicaOpener {
       Origin origin,
       Keeping keeping,
       long seed,
-      StartOptions.FirstCampaign urgency) {
-
-    public Opening(ShardDescriptor shard, long replica, Origin origin, Keeping keeping, long seed) {
-      this(shard, replica, origin, keeping, seed, StartOptions.FirstCampaign.AFTER_TIMEOUT);
-    }
-  }
+      StartOptions.FirstCampaign urgency) {}
 
   /** Creates the state machine of a replica. */
   @FunctionalInterface

@@ -170,7 +170,8 @@ final class ReplicaRepair {
       case READ_AGAIN ->
           replica
               .running()
-              .ifPresent(running -> context.background().copy(() -> readAgain(running)));
+              .ifPresent(
+                  running -> context.background().copy(() -> readAgain(running, step.next())));
       case REOPEN -> toClose.add(replica.id());
       case NONE -> {}
     }
@@ -243,8 +244,8 @@ final class ReplicaRepair {
     }
     String text = PrintableText.of(cause, CAUSE_CHARS_MAX);
     int retries = replica.repair().retries();
-    return new Damaged(
-        Stage.SERVING, text, OptionalLong.empty(), false, retries, context.clock().nanos());
+    long now = context.clock().nanos();
+    return new Damaged(Stage.SERVING, text, OptionalLong.empty(), false, retries, now, now);
   }
 
   private void takeRequests(ClusterState state) {
@@ -264,14 +265,14 @@ final class ReplicaRepair {
   }
 
   /** Runs where copies do, as it may take minutes. */
-  private void readAgain(RaftReplica replica) {
+  private void readAgain(RaftReplica replica, Damaged found) {
     try (View view = replica.machine().engine().view();
         Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
       while (!replica.hasEnded() && pairs.hasNext()) {
         context.background().throwIfStopping();
         var _ = pairs.next();
       }
-      context.background().execute(() -> forgetUnlessStopped(replica));
+      context.background().execute(() -> forgetIfSame(replica, found));
     } catch (EngineException e) {
       if (!replica.hasEnded()) {
         e.throwUnlessDamage();
@@ -279,9 +280,12 @@ final class ReplicaRepair {
     }
   }
 
-  private void forgetUnlessStopped(RaftReplica replica) {
+  /** A scan says nothing about damage that was found after it began. */
+  private void forgetIfSame(RaftReplica replica, Damaged scanned) {
+    Optional<Damaged> now =
+        replicas.find(replica.id()).flatMap(HostedReplica::damage).filter(Damaged::hasState);
     if (!replica.hasEnded()
-        && replicas.get(replica.id()).damage().filter(Damaged::hasState).isPresent()) {
+        && now.filter(found -> found.foundAt() == scanned.foundAt()).isPresent()) {
       forget(replica.id());
     }
   }

@@ -71,7 +71,7 @@ class HostingPlannerTest {
   void filesThatWereSetAsideStayWhileAStateIsMissing(String phase, Stage stage, boolean hasAll) {
     HostingPlanner planner = planner("running " + phase + " absent absent", false);
     replicas.enter(
-        ids.get(1), new Damaged(stage, "a bad block", OptionalLong.empty(), false, 0, 0));
+        ids.get(1), new Damaged(stage, "a bad block", OptionalLong.empty(), false, 0, 0, 0));
     assertEquals(hasAll, planner.hasAllStates());
   }
 

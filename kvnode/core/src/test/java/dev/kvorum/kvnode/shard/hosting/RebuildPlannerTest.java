@@ -46,7 +46,7 @@ class RebuildPlannerTest {
       Stage next,
       Action action,
       boolean counted) {
-    var found = new Damaged(stage, "a bad block", OptionalLong.empty(), false, retries, 0);
+    var found = new Damaged(stage, "a bad block", OptionalLong.empty(), false, retries, 0, 0);
     var step = new RebuildPlanner(10, now).next(found, source, policy);
     assertEquals(
         List.of(next, action, counted),
@@ -55,7 +55,7 @@ class RebuildPlannerTest {
 
   @Test
   void aRequestNeedsNoPermissionAndIsNotCounted() {
-    var found = new Damaged(Stage.SERVING, "", OptionalLong.of(7), false, 0, 0);
+    var found = new Damaged(Stage.SERVING, "", OptionalLong.of(7), false, 0, 0, 0);
     for (Repair policy : Repair.values()) {
       assertEquals(
           new RebuildPlanner.Step(found.in(Stage.WAITING), Action.REOPEN),

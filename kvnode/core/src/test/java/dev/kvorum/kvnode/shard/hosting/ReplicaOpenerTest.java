@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.peer.RoundTrips;
+import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -186,7 +187,8 @@ class ReplicaOpenerTest {
             group.shard.replicaOn(member.node).orElseThrow(),
             new ReplicaOpener.Origin.Founder(),
             ReplicaOptions.Keeping.IN_ENGINE,
-            1),
+            1,
+            StartOptions.FirstCampaign.AFTER_TIMEOUT),
         engine,
         (opened, _) -> ScriptedLog.machine(opened));
   }

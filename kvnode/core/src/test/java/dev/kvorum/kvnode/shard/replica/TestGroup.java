@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
 import dev.kvorum.kvnode.shard.machine.HookedEngine;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
@@ -103,7 +104,12 @@ public final class TestGroup implements AutoCloseable {
             new ReplicaOpener(context, RaftOptions.DEFAULT)
                 .open(
                     new ReplicaOpener.Opening(
-                        shard, replicaId, new ReplicaOpener.Origin.Founder(), keeping(), ++seeds),
+                        shard,
+                        replicaId,
+                        new ReplicaOpener.Origin.Founder(),
+                        keeping(),
+                        ++seeds,
+                        StartOptions.FirstCampaign.AFTER_TIMEOUT),
                     engine,
                     this::machine);
       } catch (IOException e) {

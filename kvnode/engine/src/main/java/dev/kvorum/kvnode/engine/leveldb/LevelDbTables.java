@@ -5,9 +5,11 @@ import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.buffered.Table;
 import dev.kvorum.kvnode.engine.buffered.TableBuilder;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -93,10 +95,12 @@ public final class LevelDbTables implements TableLibrary {
   private LevelDbTable openVerified(Path directory, BooleanSupplier mayDelete) {
     List<byte[]> split;
     try {
-      LogVerifier.check(directory);
-      split = SplitKeys.in(directory);
+      LogVerifier.Found found = LogVerifier.check(directory);
+      split = SplitKeys.in(found.levels());
       if (mayDelete.getAsBoolean()) { // otherwise an instance in this process has torn the log
-        LogVerifier.keepTornLogs(directory);
+        for (Path log : found.tornLogs()) {
+          KeptFiles.link(Objects.requireNonNull(directory.getParent()), log);
+        }
       }
     } catch (IOException | RuntimeException e) {
       throw failure(directory, e);

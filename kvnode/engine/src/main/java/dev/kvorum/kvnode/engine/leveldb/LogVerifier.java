@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.engine.leveldb;
 
-import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.RecordLog;
 import dev.kvorum.kvnode.engine.disk.RecordLog.End;
 import java.io.IOException;
@@ -10,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.iq80.leveldb.impl.FileMetaData;
 import org.iq80.leveldb.impl.VersionEdit;
 import org.iq80.leveldb.util.Slices;
 
@@ -30,6 +31,13 @@ final class LogVerifier {
   /** A batch begins with the sequence number of its first change and the number of changes. */
   private static final int BATCH_HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
+  /**
+   * @param levels the files of each level, by their numbers
+   * @param tornLogs damage in the last batch looks like a torn end, and LevelDB deletes the log
+   *     with it
+   */
+  record Found(Map<Integer, Map<Long, FileMetaData>> levels, List<Path> tornLogs) {}
+
   private LogVerifier() {}
 
   /**
@@ -38,7 +46,7 @@ final class LogVerifier {
    * @param directory of an existing database
    * @throws IllegalStateException with the file, and the offset if it is known
    */
-  static void check(Path directory) throws IOException {
+  static Found check(Path directory) throws IOException {
     RecordLog manifest =
         RecordLog.manifestIn(directory)
             .orElseThrow(() -> new IllegalStateException("the file CURRENT is gone"));
@@ -50,19 +58,13 @@ final class LogVerifier {
       throw new IllegalStateException(
           "the manifest lacks its end: it names log %d, which is gone".formatted(oldest));
     }
-    checkBatches(upToTheLastUsed(logs.tailMap(oldest, true).values()));
-    SplitKeys.levels(manifest)
+    List<Path> torn = checkBatches(upToTheLastUsed(logs.tailMap(oldest, true).values()));
+    var found = new Found(SplitKeys.levels(manifest), torn);
+    found
+        .levels()
         .values()
         .forEach(level -> level.keySet().forEach(table -> checkTable(directory, table)));
-  }
-
-  /** Damage in the last batch looks like a torn end, and LevelDB deletes the log with it. */
-  static void keepTornLogs(Path directory) throws IOException {
-    for (Path log : logs(directory).values()) {
-      if (!RecordLog.read(log).isWhole()) {
-        KeptFiles.link(Objects.requireNonNull(directory.getParent()), log);
-      }
-    }
+    return found;
   }
 
   /**
@@ -78,13 +80,18 @@ final class LogVerifier {
 
   /**
    * Checks that the sequence numbers of the batches have no gap. Otherwise a file has lost its last
-   * batches.
+   * batches. Returns the logs with a torn end.
    */
-  private static void checkBatches(List<Path> logs) throws IOException {
+  private static List<Path> checkBatches(List<Path> logs) throws IOException {
+    List<Path> torn = new ArrayList<>();
     OptionalLong next = OptionalLong.empty();
     for (Path log : logs) {
       End end = log.equals(logs.getLast()) ? End.TORN : End.WHOLE;
-      List<byte[]> batches = RecordLog.read(log).records(end, BATCH_HEADER_BYTES);
+      RecordLog content = RecordLog.read(log);
+      List<byte[]> batches = content.records(end, BATCH_HEADER_BYTES);
+      if (!content.isWhole()) {
+        torn.add(log);
+      }
       refuseIf(end == End.WHOLE && batches.isEmpty(), log);
       for (byte[] batch : batches) {
         refuseIf(batch.length < BATCH_HEADER_BYTES, log);
@@ -94,6 +101,7 @@ final class LogVerifier {
         next = OptionalLong.of(sequence + header.getInt());
       }
     }
+    return torn;
   }
 
   private static void refuseIf(boolean damaged, Path log) {

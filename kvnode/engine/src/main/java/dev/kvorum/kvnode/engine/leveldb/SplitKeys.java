@@ -2,8 +2,6 @@ package dev.kvorum.kvnode.engine.leveldb;
 
 import dev.kvorum.kvnode.engine.disk.RecordLog;
 import dev.kvorum.kvnode.engine.disk.RecordLog.End;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -29,12 +27,11 @@ final class SplitKeys {
   private SplitKeys() {}
 
   /**
-   * The split keys as encoded by {@code StoredKey}. Reads only the manifest, which has the first
-   * and last key of each file.
+   * The split keys as encoded by {@code StoredKey}. The manifest has the first and last key of each
+   * file.
    */
-  static List<byte[]> in(Path directory) throws IOException {
-    return RecordLog.manifestIn(directory).stream()
-        .flatMap(manifest -> levels(manifest).entrySet().stream())
+  static List<byte[]> in(Map<Integer, Map<Long, FileMetaData>> levels) {
+    return levels.entrySet().stream()
         .filter(level -> level.getKey() > 0) // files of level 0 overlap and are compacted together
         .flatMap(level -> shared(level.getValue().values()))
         .map(Slice::getBytes)

@@ -92,7 +92,7 @@ class SplitKeysTest {
         deleteAndMerge(database);
       }
     }
-    assertEquals(1, SplitKeys.in(directory).size());
+    assertEquals(1, SplitKeys.in(LogVerifier.check(directory).levels()).size());
   }
 
   /**

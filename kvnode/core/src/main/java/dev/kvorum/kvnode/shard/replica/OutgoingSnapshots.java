@@ -205,11 +205,16 @@ final class OutgoingSnapshots {
         || !status.members().contains(peer)
         || !maySend(core)) {
       end(peer, core);
-    } else if (transfer.isRefused()) {
+    } else if (transfer.isRefused() && !isBeingChecked(peer, transfer, status)) {
       refused(peer, transfer, core);
     } else {
       transfer.advance();
     }
+  }
+
+  /** A peer that checks a snapshot of one chunk asks for that chunk again, as a sign of life. */
+  private boolean isBeingChecked(long peer, SnapshotTransfer transfer, RaftStatus status) {
+    return !transfer.hasBegun() && retention.isReceiving(peer, status, context.clock().nanos());
   }
 
   /** Whether the log is compacted so far that the peer would need another snapshot at once. */

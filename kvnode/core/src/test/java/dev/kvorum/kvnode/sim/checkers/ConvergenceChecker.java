@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
@@ -114,11 +115,12 @@ public final class ConvergenceChecker {
   }
 
   /**
-   * The open work of a cluster with all its nodes. Operations may wait for ever if so many nodes
-   * are drained that the others can't take a shard's replicas.
+   * The open work of a cluster with all its nodes. Operations and new shards may wait for ever if
+   * so many nodes are drained that the others can't take a shard's replicas.
    */
   public static Optional<String> unfinished(ClusterState map) {
     return map.shards().stream()
+        .filter(shard -> shard.phase() != ShardPhase.FOUNDING || hasRoom(map))
         .filter(
             shard ->
                 !shard.isSettled()

@@ -104,8 +104,7 @@ public final class DamageDrill {
         "the damaged replica is the suspect",
         row,
         shard());
-    SimFailure.check(
-        comparison().keys().equals(List.of(row.key())), "the damaged row is named", row, shard());
+    SimFailure.check(row.isNamedBy(comparison().keys()), "the damaged row is named", row, shard());
     context.totals().count("damage found: " + row.key().kind());
     context.totals().count("damage found: " + row.how());
     if (Replacement.obstacle(map(), shard(), victim).isEmpty()) {

@@ -73,4 +73,12 @@ record DamagedRow(String how, DifferingKey key) {
     } while (!EngineKeys.belongsTo(range, longer));
     return longer;
   }
+
+  /** A replica that lacks the last change has a lower watermark once the others have trimmed it. */
+  boolean isNamedBy(List<DifferingKey> differing) {
+    return differing.equals(List.of(key))
+        || key.kind().equals("change")
+            && how.equals("removed")
+            && differing.equals(List.of(DifferingKey.of("change", "0")));
+  }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.log;
 
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.raft.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A copy of the data directory of a stopped node. It never writes to that one (safety rule B11).
@@ -63,14 +65,41 @@ public final class DataDirectoryCopy {
   }
 
   /** Opens the log of a copy although it has lost an end, and reports that. */
-  public static Wal openLog(Disk copy, Consumer<String> report) throws IOException {
+  public static Wal openLog(
+      Disk copy, ToLongFunction<RecoveredReplica> indexInEngine, Consumer<String> report)
+      throws IOException {
     try {
       return Wal.open(copy, WalOptions.DEFAULTS);
     } catch (WalDamagedException e) {
       e.damage().ifPresent(damage -> report.accept("writes may be missing, as " + damage));
       copy.delete(WalBounds.PATH);
       WalDamageNote.delete(copy);
+      followEngines(copy, indexInEngine);
       return Wal.open(copy, WalOptions.DEFAULTS);
+    }
+  }
+
+  /** An engine may have entries that the log has lost. That log then begins after them. */
+  private static void followEngines(Disk copy, ToLongFunction<RecoveredReplica> indexInEngine)
+      throws IOException {
+    try (Wal wal = Wal.open(copy, WalOptions.DEFAULTS)) {
+      for (RecoveredReplica log : wal.recovered()) {
+        long index = indexInEngine.applyAsLong(log);
+        if (index > log.lastIndex()) {
+          var base =
+              new LogBase(
+                  log.base().shard(),
+                  new LogPosition(index, log.termAt(index)),
+                  log.base().membership(),
+                  LogBase.State.IN_ENGINE);
+          wal.append(WalAppend.rebase(log.replica(), base, () -> {}));
+        }
+      }
+      while (wal.hasWaiting()) {
+        if (wal.doWork(0) == 0) {
+          throw new IOException("the scratch directory is full");
+        }
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
@@ -11,6 +12,7 @@ import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalWriter;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
@@ -90,10 +92,11 @@ final class OfflineReplicas implements AutoCloseable {
             .read()
             .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
     directory.home().checkLogExists(directory.disk());
-    Wal wal = DataDirectoryCopy.openLog(directory.disk(), report);
+    engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
+    Wal wal = DataDirectoryCopy.openLog(directory.disk(), this::indexInEngine, report);
     wal.recovered().forEach(log -> logs.put(log.replica(), log));
     walWriter = new WalWriter(wal);
-    engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
+
     var context =
         new ReplicaContext(
             Clock.SYSTEM,
@@ -125,6 +128,17 @@ final class OfflineReplicas implements AutoCloseable {
     scheduler.everyTick(replicas::tick);
     threads.start("wal", walWriter);
     threads.startAll("replicas", scheduler.tasks());
+  }
+
+  private long indexInEngine(RecoveredReplica log) {
+    Optional<Keyspace> keyspace =
+        state().shard(log.base().shard()).flatMap(shard -> state().keyspace(shard.keyspace()));
+    if (keyspace.isEmpty()) {
+      return 0;
+    }
+    try (Engine engine = engines.open(keyspace.get().engine(), log.replica())) {
+      return engine.appliedIndex();
+    }
   }
 
   long node() {

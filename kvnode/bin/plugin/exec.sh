@@ -16,6 +16,7 @@ start_kv() {
   if [ -n "$input" ]; then bytes=$(($(wc -c <"$input"))); fi
   if [ -t 1 ]; then screen=yes; fi
   if [ -t 0 ]; then terminal=yes; fi
+  rm -f -- "$work/in" "$work/out" "$work/errors" "$work/clock" # of an earlier run
   mkfifo "$work/in" "$work/out" "$work/errors" "$work/clock" || exit 3
   feed >"$work/in" &
   feeder_pid=$!

@@ -73,6 +73,22 @@ export_with_files() {
   write_file "$file" run_kv
 }
 
+# In two runs of kv, so that the writes of undecided transactions are on this machine before their locks are dropped.
+give_up_lost_shards() {
+  local file
+  file=undecided-$(operand 1)-$(date -u +%Y%m%dT%H%M%SZ).ndjson
+  if take --save-to; then file=$value; fi
+  [ ! -f "$file" ] || fail 3 "nothing was changed: $file exists" '--save-to names another file.'
+  add_word option --save-to=-
+  add_word option --step=SAVE
+  if [ "$file" = - ]; then run_kv || exit; else write_file "$file" run_kv; fi
+  take --step
+  add_word option --step=FINISH
+  has --yes || add_word option --yes
+  asks=
+  run_kv
+}
+
 # write_file FILE COMMAND: the file gets its name when the command has succeeded.
 write_file() {
   local file

@@ -217,6 +217,20 @@ class KubectlPluginTest {
   }
 
   @Test
+  void locksAreDroppedOnlyWhenTheFileIsOnThisMachine() throws Exception {
+    String[] words = "keyspaces recover orders --lost --yes --save-to saved".split(" ");
+    environment.put("CODE", "3");
+    assertEquals(3, run(words).code());
+    assertEquals("--step=SAVE", arguments().getLast());
+    assertEquals(List.of(), names(home));
+    environment.remove("CODE");
+    assertEquals(0, run(words).code());
+    assertEquals("--step=FINISH", arguments().getLast());
+    assertEquals(List.of("saved"), names(home));
+    assertFails(3, "saved exists", words);
+  }
+
+  @Test
   void statusAsksAllNodes() throws Exception {
     assertEquals(
         "https://10.0.0.1:9443,https://10.0.0.2:9443,https://[fd00::3]:9443\n",

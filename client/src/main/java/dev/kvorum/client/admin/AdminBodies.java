@@ -28,6 +28,12 @@ public final class AdminBodies {
     }
   }
 
+  /**
+   * @param shards the ids of all lost shards of a keyspace
+   * @param giveUp the ids of nodes that may still come back
+   */
+  public record LostShards(List<String> shards, List<String> giveUp) {}
+
   public record UserRights(List<UserInfo.Grant> grants, Optional<String> admin) {}
 
   /**

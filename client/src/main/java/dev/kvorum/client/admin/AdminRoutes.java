@@ -7,6 +7,7 @@ import static dev.kvorum.client.admin.AdminLevel.VIEW;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminBodies.CutScope;
 import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
+import dev.kvorum.client.admin.AdminBodies.LostShards;
 import dev.kvorum.client.admin.AdminBodies.Move;
 import dev.kvorum.client.admin.AdminBodies.NewToken;
 import dev.kvorum.client.admin.AdminBodies.OnNode;
@@ -121,11 +122,27 @@ public final class AdminRoutes {
   /** If the data is deleted at once, the answer has only the id. */
   public static final AdminRoute<Void, KeyspaceInfo> DROP_KEYSPACE =
       route("DELETE /admin/keyspaces/{name}", ALL, Void.class, KeyspaceInfo.class, "id")
-          .withParameters("confirm", "keep");
+          .withParameters("confirm", "keep", "lost", "dry-run");
 
   public static final AdminRoute<Void, KeyspaceInfo> UNDROP_KEYSPACE =
       route("POST /admin/keyspaces/{name}/undrop", ALL, Void.class, KeyspaceInfo.class, "phase")
           .withParameters("replace");
+
+  public static final AdminRoute<Void, LossInfo> LOST_SHARDS =
+      route("GET /admin/keyspaces/{name}/lost", VIEW, Void.class, LossInfo.class, "otherKeyspaces");
+  public static final AdminRoute<LostShards, ResourceId> FENCE_LOST_SHARDS =
+      route(
+          "POST /admin/keyspaces/{name}/lost/fence", ALL, LostShards.class, ResourceId.class, "id");
+  public static final AdminRoute<LostShards, ResourceId> REPLACE_LOST_SHARDS =
+      route(
+          "POST /admin/keyspaces/{name}/lost/replace",
+          ALL,
+          LostShards.class,
+          ResourceId.class,
+          "id");
+  public static final AdminRoute<Void, UndecidedWrites> UNDECIDED_WRITES =
+      route("GET /admin/undecided/{name}", ALL, Void.class, UndecidedWrites.class, "writes")
+          .withParameters("shards", "cursor");
 
   public static final AdminRoute<Void, UserList> USERS =
       route("GET /admin/users", VIEW, Void.class, UserList.class, "users");

@@ -30,11 +30,13 @@ final class EmbeddedCluster implements AutoCloseable {
   private final Path folder;
   private final NodeServer[] nodes;
   private final int firstPort;
+  private final Map<String, String> settings;
 
   /** What would have ended a process. */
   private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
 
-  EmbeddedCluster(Path folder, int size) {
+  EmbeddedCluster(Path folder, int size, Map<String, String> settings) {
+    this.settings = settings;
     this.folder = folder;
     nodes = new NodeServer[size];
     firstPort = FreePorts.first(3 * size);
@@ -50,7 +52,7 @@ final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  private void start(int node) throws IOException {
+  void start(int node) throws IOException {
     String all =
         IntStream.range(0, nodes.length)
             .mapToObj(each -> "127.0.0.1:" + port(each, 2))
@@ -74,6 +76,7 @@ final class EmbeddedCluster implements AutoCloseable {
             "" + port(node, 1),
             "peer-port",
             "" + port(node, 2)));
+    flags.putAll(settings);
     var threads = new NodeThreads((_, failure) -> crashes.add(failure));
     nodes[node] =
         NodeServer.open(
@@ -161,7 +164,8 @@ final class EmbeddedCluster implements AutoCloseable {
     SickCluster.kvAt(port(0, 1), command);
   }
 
-  private int port(int node, int which) {
+  /** Of clients (0), administrators (1) or peers (2). */
+  int port(int node, int which) {
     return firstPort + 3 * node + which;
   }
 

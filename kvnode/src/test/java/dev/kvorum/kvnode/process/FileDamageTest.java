@@ -164,7 +164,7 @@ class FileDamageTest {
 
   private Stream<DynamicTest> tests(int nodes, ThrowingConsumer<Case> check) throws Exception {
     Path live = Files.createDirectory(folder.resolve("live"));
-    cluster = new EmbeddedCluster(live, nodes);
+    cluster = new EmbeddedCluster(live, nodes, Map.of());
     fill();
     Path sound = Files.move(live, folder.resolve("sound"));
     return DynamicTest.stream(

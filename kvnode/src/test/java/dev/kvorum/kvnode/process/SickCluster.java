@@ -98,13 +98,17 @@ final class SickCluster implements AutoCloseable {
   }
 
   static String kvAt(int adminPort, String command) {
+    return kvAt(adminPort, 0, command).out();
+  }
+
+  static Typed kvAt(int adminPort, int expected, String command) {
     Typed typed = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + adminPort);
     int exit = typed.run(command.split(" "));
     if (exit == ExitCode.UNKNOWN.number() || typed.err().contains("(503)")) {
       throw new OutOfTime(typed.err());
     }
-    assertEquals(0, exit, () -> typed.out() + typed.err());
-    return typed.out();
+    assertEquals(expected, exit, () -> typed.out() + typed.err());
+    return typed;
   }
 
   String log(int node) {

@@ -78,7 +78,7 @@ final class HealthGate {
       if (member.dead()) {
         return wait(
             Reason.RECOVERING,
-            "%s: node %s is dead, and its %d replicas are being rebuilt on other nodes"
+            "%s: node %s is dead, and has %d replicas left; 'kubectl kv status' shows whether they can be rebuilt"
                 .formatted(name, member.id(), member.replicas()));
       }
       if (!member.reachable()) {

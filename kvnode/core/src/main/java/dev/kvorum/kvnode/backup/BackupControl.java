@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -49,4 +51,11 @@ public interface BackupControl {
    */
   Optional<Outcome.OfWrite> load(
       Keyspace keyspace, List<BackupRow> rows, Optional<ByteProgress> progress);
+
+  /**
+   * Reads prepared writes that the fenced shards of a keyspace were to decide.
+   *
+   * @throws CutRefusedException if the shard at the cursor doesn't answer
+   */
+  LockPage undecided(ClusterState state, Keyspace keyspace, String cursor);
 }

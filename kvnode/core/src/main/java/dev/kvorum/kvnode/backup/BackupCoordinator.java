@@ -3,11 +3,14 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -32,6 +36,7 @@ public final class BackupCoordinator implements BackupControl {
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long NOTICE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long LOCKS_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long ROWS_NANOS = Duration.ofSeconds(20).toNanos();
 
   private final NodeContext node;
@@ -186,5 +191,29 @@ public final class BackupCoordinator implements BackupControl {
     }
     pace.rest(bytes, node.clock().nanos() - begun);
     return failure;
+  }
+
+  @Override
+  public LockPage undecided(ClusterState state, Keyspace keyspace, String cursor) {
+    List<HashRange> homes =
+        state.fencedShardsOf(keyspace.name()).stream().map(ShardDescriptor::range).toList();
+    if (homes.isEmpty() || keyspace.isLeaderless()) {
+      return LockPage.lastOf(HashRange.ALL, List.of());
+    }
+    ShardDescriptor shard =
+        ShardTiles.of(state.shardsOf(keyspace.name())).at(LockPage.hashOf(cursor));
+    if (shard.phase().isFenced()) {
+      return LockPage.lastOf(shard.range(), List.of());
+    }
+    long leader =
+        Objects.requireNonNull(
+            new LeaderSearch(node, calls, Purpose.BACKUP).find(List.of(shard)).get(shard.id()));
+    var call =
+        new CutRequestSender.Call(leader, new CutRequest.ReadLocks(shard.id(), cursor, homes));
+    CutReply reply = calls.send(List.of(call), LOCKS_NANOS).getFirst();
+    if (reply instanceof CutReply.Page(byte[] encoded)) {
+      return LockPage.decode(encoded);
+    }
+    throw CutAttempt.refusal(shard.id(), reply);
   }
 }

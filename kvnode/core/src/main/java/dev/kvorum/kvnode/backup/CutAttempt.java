@@ -282,7 +282,7 @@ final class CutAttempt {
     return answers;
   }
 
-  private static CutRefusedException refusal(long shard, CutReply reply) {
+  static CutRefusedException refusal(long shard, CutReply reply) {
     return switch (reply) {
       case CutReply.InUse _ ->
           new CutRefusedException(

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardView;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Answers {@link CutRequest}s from the replicas of this node. */
 public final class CutHandler implements RequestHandler {
@@ -69,6 +71,8 @@ public final class CutHandler implements RequestHandler {
               inView(cut, shard, view -> new CutReply.Decisions(view.decisionsOf(attempts))));
       case CutRequest.SetCommits(long cut, long shard, CutReply.Decisions commits) ->
           reply.accept(inView(cut, shard, view -> setCommits(view, commits)));
+      case CutRequest.ReadLocks read ->
+          asLeader(read.shard(), reply, leader -> prove(leader, () -> locks(leader, read), reply));
       case CutRequest.Renew(long cut) -> {
         views.renew(cut);
         reply.accept(DONE);
@@ -108,17 +112,23 @@ public final class CutHandler implements RequestHandler {
         && (leader.refusesSnapshots() || !views.hasRoomForSnapshot(leader.shard()))) {
       reply.accept(new CutReply.InUse());
     } else {
-      prove(leader, reply);
+      prove(leader, () -> DONE, reply);
     }
   }
 
-  private void prove(RaftReplica leader, Consumer<CutReply> reply) {
+  private static CutReply locks(RaftReplica leader, CutRequest.ReadLocks read) {
+    return LockPage.read(leader.machine(), read.homes(), read.cursor())
+        .<CutReply>map(page -> new CutReply.Page(page.encode()))
+        .orElseGet(() -> new CutReply.Failed("it was just split"));
+  }
+
+  private void prove(RaftReplica leader, Supplier<CutReply> proven, Consumer<CutReply> reply) {
     var unproven = new CutReply.NotLeader(OptionalLong.empty());
     var round =
         new PendingRead(
             PendingRead.Proof.ROUND,
             host.clock().nanos() + WriteHold.NANOS_MAX,
-            end -> reply.accept(end instanceof ReadResult.Granted ? DONE : unproven));
+            end -> reply.accept(end instanceof ReadResult.Granted ? proven.get() : unproven));
     if (!leader.offer(round)) {
       reply.accept(unproven);
     }

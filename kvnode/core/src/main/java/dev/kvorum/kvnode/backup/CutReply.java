@@ -50,7 +50,7 @@ public sealed interface CutReply {
   }
 
   /**
-   * @param encoded a {@link RowPage}, or the answer to a scan
+   * @param encoded a {@link RowPage}, a page of locks, or the answer to a scan
    */
   record Page(byte[] encoded) implements CutReply {}
 

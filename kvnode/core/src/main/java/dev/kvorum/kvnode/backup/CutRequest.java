@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
+import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
@@ -49,6 +51,15 @@ public sealed interface CutRequest {
   /** Asks for the rows of a range in a view. */
   record Scan(long cut, long shard, ScanRequest request) implements CutRequest {}
 
+  /** Asks a leader for a page of the locks whose homes are in some ranges. It needs no cut. */
+  record ReadLocks(long shard, String cursor, List<HashRange> homes) implements CutRequest {
+    public ReadLocks {
+      if (!cursor.matches(LockPage.CURSOR_FORM)) {
+        throw new IllegalArgumentException("no cursor of locks");
+      }
+    }
+  }
+
   /** Begins the lease of a cut's views anew. */
   record Renew(long cut) implements CutRequest {}
 
@@ -73,6 +84,7 @@ public sealed interface CutRequest {
       case ReadPage page ->
           page.after().isEmpty() ? PeerRequestKind.CUT_PAGE : PeerRequestKind.INCREMENT_PAGE;
       case Scan _ -> PeerRequestKind.SNAPSHOT_SCAN;
+      case ReadLocks _ -> PeerRequestKind.UNDECIDED_LOCKS;
       case Renew _ -> PeerRequestKind.CUT_RENEW;
       case Release _ -> PeerRequestKind.CUT_RELEASE;
     };
@@ -101,6 +113,11 @@ public sealed interface CutRequest {
           }
           case Scan(long cut, long shard, ScanRequest request) ->
               request.encode(out.u64(cut).u64(shard), true);
+          case ReadLocks(long shard, String cursor, List<HashRange> homes) -> {
+            out.u64(shard).text(cursor).u32(homes.size());
+            homes.forEach(out::hashes);
+            yield out;
+          }
           case Renew(long cut) -> out.u64(cut);
           case Release(long cut) -> out.u64(cut);
         })
@@ -131,6 +148,11 @@ public sealed interface CutRequest {
                 in.getLong() != 0,
                 kind == PeerRequestKind.CUT_PAGE ? List.of() : WireBuffer.positions(in));
         case SNAPSHOT_SCAN -> new Scan(in.getLong(), in.getLong(), ScanRequest.decode(in, true));
+        case UNDECIDED_LOCKS ->
+            new ReadLocks(
+                in.getLong(),
+                WireBuffer.text(in),
+                WireBuffer.list(in, each -> WireBuffer.hashes(each)));
         case CUT_RENEW -> new Renew(in.getLong());
         case CUT_RELEASE -> new Release(in.getLong());
         default -> throw new IllegalArgumentException(kind + " is no cut request");

@@ -80,6 +80,9 @@ final class LeaderSearch {
 
   /** Asks the local replica first, and then the others in turn. */
   private long candidate(ShardDescriptor shard, int round) {
+    if (shard.phase().isFenced()) {
+      throw CutRefusedException.unavailable(shard.id(), "it is lost");
+    }
     List<Long> nodes = shard.nodes();
     return round == 0 && nodes.contains(node.self())
         ? node.self()

@@ -196,6 +196,11 @@ public final class ClusterControl {
     return new KeyspaceRequests(this);
   }
 
+  /** Requests about lost shards. */
+  public LossRequests losses() {
+    return new LossRequests(this);
+  }
+
   /** Requests to restore and replace keyspaces. */
   public RestoreRequests restores() {
     return new RestoreRequests(this);

@@ -1,9 +1,12 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
@@ -16,6 +19,7 @@ import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -85,6 +89,14 @@ public record ObservedCluster(
                 replica ->
                     replica.heard() && replica.lag() <= BalancerLimits.DEFAULT.caughtUpEntries())
             .isPresent();
+  }
+
+  public ShardLoss.Evidence evidenceOfLoss(ClusterState state, LongFunction<NodeHealth> health) {
+    return new ShardLoss.Evidence(
+        state,
+        node -> Optional.ofNullable(nodes.get(node)).map(NodeSeen::reachable).orElse(true),
+        health,
+        shards::containsKey);
   }
 
   static Map<Long, ShardSummary> summaries(ClusterObservation seen) {

@@ -139,7 +139,10 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
         .filter(
             _ ->
                 state.shardsOf(name).stream()
-                    .anyMatch(shard -> count(shard, ObservedCluster.ReplicaSummary::written) > 0))
+                    .anyMatch(
+                        shard ->
+                            shard.phase().isFenced()
+                                || count(shard, ObservedCluster.ReplicaSummary::written) > 0))
         .map(
             holder ->
                 RequestRefusal.precondition(
@@ -171,6 +174,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
     Set<Long> led = reports.view().map(seen -> seen.shards().keySet()).orElse(Set.of());
     return Stream.of(successor.plainName(), successor.name())
         .flatMap(name -> state.shardsOf(name).stream())
+        .filter(shard -> !shard.phase().isFenced() || shard.keyspace().equals(successor.name()))
         .filter(
             shard ->
                 successor.isLeaderless()
@@ -181,7 +185,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
             shard ->
                 new RequestRefusal(
                     RequestRefusal.Kind.UNAVAILABLE,
-                    "nothing was replaced, as no %s of shard %d of keyspace %s is known: try again, or start its nodes"
+                    "nothing was replaced, as no %s of shard %d of keyspace %s is known: try again, or start its nodes. If they are lost, see 'kv keyspaces recover %3$s'"
                         .formatted(
                             successor.isLeaderless() ? "majority" : "leader",
                             shard.id(),

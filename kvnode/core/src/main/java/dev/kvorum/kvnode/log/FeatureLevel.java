@@ -126,6 +126,9 @@ public final class FeatureLevel {
   /** A damaged replica of a leaderless shard is replaced on a node that is being drained. */
   public static final int REPAIRS_DURING_DRAINS = 5;
 
+  /** Lost shards are fenced and replaced, and a drop that waits can be taken back. */
+  public static final int LOST_SHARDS = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * @param shards by id, with planned and absorbed ones
  * @param operations that run
  * @param finished the last ones that have ended, oldest first
- * @param removedNodes ids that may never come back
+ * @param removedNodes ids that may never come back. A node that was given up with a lost shard
+ *     stays in {@code nodes} until its other replicas are replaced
  * @param permits one at most
  * @param level the feature level that all nodes know, so that new formats may be used; states of
  *     0.1.0 have none
@@ -152,7 +153,19 @@ public record ClusterState(
 
   /** Whether a keyspace is new, so that not all of its shards serve yet. */
   public boolean isFounding(String keyspace) {
-    return allShardsOf(keyspace).anyMatch(shard -> shard.phase() == ShardPhase.FOUNDING);
+    return allShardsOf(keyspace).anyMatch(shard -> shard.phase() == ShardPhase.FOUNDING)
+        && fencedShardsOf(keyspace).isEmpty();
+  }
+
+  public List<ShardDescriptor> fencedShardsOf(String keyspace) {
+    return allShardsOf(keyspace).filter(shard -> shard.phase().isFenced()).toList();
+  }
+
+  /** The other shard with the same range: a fenced one and its successor find each other so. */
+  public Optional<ShardDescriptor> withSameRange(ShardDescriptor shard) {
+    return allShardsOf(shard.keyspace())
+        .filter(other -> other.id() != shard.id() && other.range().equals(shard.range()))
+        .findFirst();
   }
 
   /** Whether a keyspace is being dropped or restored, so that its shards serve nothing. */
@@ -253,6 +266,15 @@ public record ClusterState(
   public boolean isEmpty(long node) {
     return shards.stream().allMatch(shard -> shard.placeOn(node).isEmpty())
         && moves().noneMatch(move -> move.to() == node);
+  }
+
+  /** Whether a node was given up with a lost shard, and still has replicas of others. */
+  public boolean isFencedNode(long node) {
+    return removedNodes.contains(node) && node(node).isPresent();
+  }
+
+  public boolean isDead(long node) {
+    return node(node).filter(known -> !known.state().isDead()).isEmpty();
   }
 
   boolean takesReplicas(long node) {
@@ -390,8 +412,7 @@ public record ClusterState(
   }
 
   ClusterState withRemoved(long node) {
-    List<Long> more = new ArrayList<>(removedNodes);
-    more.add(node);
+    List<Long> more = Stream.concat(removedNodes.stream(), Stream.of(node)).distinct().toList();
     return change(copy -> copy.removedNodes = more);
   }
 

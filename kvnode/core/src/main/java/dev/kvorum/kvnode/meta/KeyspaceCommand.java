@@ -232,9 +232,12 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
   /** Closes a keyspace; once its name is free, its data is kept for some hours. */
   static ClusterState close(ClusterState before, Keyspace keyspace, long keepHours, long atMillis) {
-    return before
-        .withoutReshard(keyspace.name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
-        .with(keyspace.with(keyspace.settings().close()).keptFor(keepHours));
+    ClusterState closing =
+        before
+            .withoutReshard(
+                keyspace.name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
+            .with(keyspace.with(keyspace.settings().close()).keptFor(keepHours));
+    return LossCommand.replaceFenced(closing, keyspace.name(), atMillis);
   }
 
   /** Opens a keyspace under its plain name, with versions above all that the name has had. */
@@ -250,8 +253,8 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
    * Gives a dropped keyspace its name back, and opens it. It never gets another one: nodes with an
    * old map would still write to it by its former name (safety rule A2).
    *
-   * <p>For a keyspace that is being replaced, it calls that off: a shard without a majority is
-   * never closed, and the others would serve nothing meanwhile.
+   * <p>For a keyspace that is being dropped or replaced, it calls that off: a shard without a
+   * majority is never closed, and the others would serve nothing meanwhile.
    */
   record Undrop(long keyspace, long atMillis) implements KeyspaceCommand {
     @Override

@@ -188,7 +188,7 @@ public final class KeyspaceValidation {
   }
 
   public static Optional<RequestRefusal> undrop(ClusterState state, long keyspace) {
-    if (state.keyspace(keyspace).flatMap(found -> state.successor(found.name())).isPresent()) {
+    if (state.keyspace(keyspace).filter(found -> isStillClosing(state, found)).isPresent()) {
       return Optional.empty();
     }
     return unknown(state, keyspace)
@@ -203,6 +203,13 @@ public final class KeyspaceValidation {
                                 found.settings().closed() ? CLOSING : "it isn't dropped")))
         .or(() -> nameTaken(state, state.keyspace(keyspace).orElseThrow().plainName()))
         .or(() -> KeyspaceLimits.undrop(state, state.keyspace(keyspace).orElseThrow()));
+  }
+
+  private static boolean isStillClosing(ClusterState state, Keyspace keyspace) {
+    return state.successor(keyspace.name()).isPresent()
+        || state.level() >= FeatureLevel.LOST_SHARDS
+            && keyspace.settings().closed()
+            && keyspace.hasPlainName();
   }
 
   private static Optional<RequestRefusal> unknown(ClusterState state, long keyspace) {

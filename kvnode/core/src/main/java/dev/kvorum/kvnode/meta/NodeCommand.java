@@ -156,7 +156,11 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changed(
-          before, known -> known.givenUp() ? known : known.with(known.state().revived()));
+          before,
+          known ->
+              known.givenUp() || before.removedNodes().contains(node)
+                  ? known
+                  : known.with(known.state().revived()));
     }
   }
 

@@ -38,7 +38,8 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
           && shards <= ClusterState.SHARDS_MAX
           && KeyspaceLimits.reshard(state, known, shards).isEmpty()
           && known.settings().isOpen()
-          && !state.isFounding(keyspace);
+          && !state.isFounding(keyspace)
+          && state.fencedShardsOf(keyspace).isEmpty();
     }
 
     private ClusterState begin(ClusterState before) {

@@ -69,7 +69,8 @@ public final class RequestValidation {
       return unknownNode(state, node);
     }
     if (state.node(node).get().state().isUsable()) {
-      return refuseAsConflict("it takes replicas: drain it first");
+      return refuseAsConflict(
+          "that is %s, and it takes replicas: drain it first".formatted(label(state, node)));
     }
     if (!state.isEmpty(node) && removeLost(state, node).isEmpty()) {
       return refuseAsConflict(
@@ -89,12 +90,25 @@ public final class RequestValidation {
     if (!state.node(node).get().state().isDead()) {
       return refuseAsConflict("it answers, or did a moment ago: to empty it, drain it");
     }
+    Optional<ShardDescriptor> lost =
+        dataShards(state)
+            .filter(shard -> shard.memberOn(node).isPresent())
+            .filter(shard -> shard.spareVoters(voter -> !state.isDead(voter)) < 0)
+            .findFirst();
+    if (lost.isPresent()) {
+      return refuseAsConflict(lostAdvice(lost.get()));
+    }
     long held = state.shards().stream().filter(shard -> shard.memberOn(node).isPresent()).count();
     return held == 0
         ? Optional.empty()
         : refuseAsConflict(
             "%d of its replicas are not replaced yet: wait, or add a node that takes them"
                 .formatted(held));
+  }
+
+  public static String lostAdvice(ShardDescriptor lost) {
+    return "shard %d has lost its majority: 'kv keyspaces recover %s' shows the ways out"
+        .formatted(lost.id(), lost.keyspace());
   }
 
   public static Optional<RequestRefusal> shards(ClusterState state, String keyspace, int shards) {
@@ -105,6 +119,11 @@ public final class RequestValidation {
     return KeyspaceValidation.shards(shards)
         .or(() -> KeyspaceLimits.reshard(state, known.get(), shards))
         .or(() -> KeyspaceValidation.change(state, known.get().id()))
+        .or(
+            () ->
+                state.fencedShardsOf(keyspace).stream()
+                    .findFirst()
+                    .map(lost -> RequestRefusal.conflict(lostAdvice(lost))))
         .or(
             () ->
                 known.get().isLeaderless()

@@ -98,7 +98,7 @@ public sealed interface RestoreCommand extends MetaCommand.StateChange {
           .keyspace(successor.plainName())
           .filter(holder -> !holder.settings().closed())
           .map(holder -> KeyspaceCommand.close(after, holder, keepHours, atMillis))
-          .orElse(after);
+          .orElseGet(() -> LossCommand.replaceFenced(after, successor.plainName(), atMillis));
     }
   }
 }

@@ -9,8 +9,9 @@ public enum ShardPhase {
   PLANNED,
 
   /**
-   * New, with its keyspace: its replicas begin its group, and no request goes to it. Only in this
-   * phase may a replica do so without having been part of the group before (safety rule A3).
+   * New, with its keyspace or for a lost shard: its replicas begin its group, and no request goes
+   * to it. Only in this phase may a replica do so without having been part of the group before
+   * (safety rule A3).
    */
   FOUNDING,
   /** Serves its range. */
@@ -18,10 +19,18 @@ public enum ShardPhase {
   /** Its absorption is decided: it owns its range until that is reached, and never serves again. */
   FROZEN,
   /** Another shard owns its range; its data stays until every replica there has taken it over. */
-  ABSORBED;
+  ABSORBED,
+  /** Fenced by an administrator: it owns its range, has no replicas, and serves nothing. */
+  LOST,
+  /** As {@link #LOST}, until an empty shard is founded in its place. */
+  REPLACING;
+
+  public boolean isFenced() {
+    return this == LOST || this == REPLACING;
+  }
 
   /** Whether the shard owns its range. */
   public boolean owns() {
-    return this == ACTIVE || this == FROZEN;
+    return this == ACTIVE || this == FROZEN || isFenced();
   }
 }

@@ -60,6 +60,11 @@ public record ShardSettings(
         defaultTtlMillis, false, versionsAbove, historyMillis, historyKeeps, true);
   }
 
+  ShardSettings above(long version) {
+    return new ShardSettings(
+        defaultTtlMillis, closed, version, historyMillis, historyKeeps, loading);
+  }
+
   ShardSettings openAbove(long version) {
     return new ShardSettings(defaultTtlMillis, false, version, historyMillis, historyKeeps, false);
   }

@@ -31,8 +31,17 @@ public record StepCompleted(long shard, long epoch, long atMillis)
           enter(before.with(found.settled()), operation, OperationPhase.UNFROZEN);
       case ShardChange.Absorb absorb -> settle(before, found, absorb);
       // A new shard serves from now on.
-      case ShardChange.Configure _ -> before.with(found.settled().with(ShardPhase.ACTIVE));
+      case ShardChange.Configure _ ->
+          withoutPredecessor(before, found).with(found.settled().with(ShardPhase.ACTIVE));
     };
+  }
+
+  private static ClusterState withoutPredecessor(ClusterState before, ShardDescriptor found) {
+    return before
+        .withSameRange(found)
+        .filter(other -> other.phase().isFenced())
+        .map(lost -> before.withoutShard(lost.id()))
+        .orElse(before);
   }
 
   private static ShardDescriptor withoutLeaving(ClusterState before, ShardDescriptor found) {

@@ -26,11 +26,13 @@ record ClusterMapListener(PeerIdentity self, Termination termination, PeerNetwor
       termination.acknowledged();
     }
     peers.setRemovedNodes(state.removedNodes());
-    for (NodeInfo node : state.nodes()) {
+    List<NodeInfo> admitted =
+        state.nodes().stream().filter(node -> !state.removedNodes().contains(node.id())).toList();
+    for (NodeInfo node : admitted) {
       PeerAddress.parse(node.address()).ifPresent(address -> peers.setAddress(node.id(), address));
       peers.expectBoot(node.id(), node.boot());
     }
-    peers.keepOnly(state.nodes().stream().map(NodeInfo::id).toList());
+    peers.keepOnly(admitted.stream().map(NodeInfo::id).toList());
   }
 
   static PeerAdmissionVoters admissionVoters(ClusterState state) {

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.route.LocalMeta;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeRegistration;
+import dev.kvorum.kvnode.shard.route.ReturnCheck;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,6 +26,7 @@ final class ControlFeature implements NodeFeature {
   private final FeatureLevelUpgrade levels;
   private final ControlLoop loop;
   private final NameRegistration naming;
+  private final ReturnCheck returnCheck;
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean stopping;
 
@@ -41,7 +43,12 @@ final class ControlFeature implements NodeFeature {
         new FeatureLevelUpgrade(
             context, node.peers(), tools, node.options().finishUpgradeAfter(), node.self().boot());
     loop = new ControlLoop(context, reporter, joinQueue, levels, node.options().balancer());
+    returnCheck = new ReturnCheck(context);
     naming = new NameRegistration(context, node.platform().name(), node.router(), node.threads());
+  }
+
+  ReturnCheck returnCheck() {
+    return returnCheck;
   }
 
   FeatureLevelUpgrade levels() {
@@ -57,6 +64,7 @@ final class ControlFeature implements NodeFeature {
   public void tick(long now) {
     loop.tick(now);
     naming.tick(now);
+    returnCheck.tick(now);
   }
 
   @Override

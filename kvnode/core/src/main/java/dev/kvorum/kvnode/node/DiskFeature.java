@@ -71,6 +71,13 @@ final class DiskFeature implements NodeFeature {
 
   private void saveMap() {
     deferredWrites.write(
-        "the cluster's map", () -> membership.saveClusterState(node.map().state().orElseThrow()));
+        "the cluster's map",
+        () -> {
+          ClusterState state = node.map().state().orElseThrow();
+          if (!state.isFencedNode(
+              node.self().node())) { // a salvage finds the lost shard by the old map
+            membership.saveClusterState(state);
+          }
+        });
   }
 }

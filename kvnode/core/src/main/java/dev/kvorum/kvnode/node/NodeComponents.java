@@ -189,7 +189,7 @@ public final class NodeComponents {
 
   /** The keys of all shards, for clients. */
   public KeyValueStore store() {
-    return new SuspendableStore(stores, node.peers()::isSuspended);
+    return new SuspendableStore(stores, node.peers()::isSuspended, control.returnCheck()::await);
   }
 
   EventLog events() {

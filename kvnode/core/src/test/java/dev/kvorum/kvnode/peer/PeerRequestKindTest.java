@@ -23,7 +23,9 @@ class PeerRequestKindTest {
             3,
             "8a 8b 8c a5 a6 a7",
             4,
-            "93 94 95 96 97 98 99"),
+            "93 94 95 96 97 98 99",
+            5,
+            "9a"),
         Stream.of(PeerRequestKind.values())
             .sorted(Comparator.comparing(PeerRequestKind::code))
             .collect(

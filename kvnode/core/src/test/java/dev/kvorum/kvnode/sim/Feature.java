@@ -21,11 +21,11 @@ public enum Feature {
   WATCHES(10),
   /** Applications add to counters as writers, and delete ranges. */
   WRITERS(16),
-  /** Clients use transactions across shards, and snapshots. Only two kinds turn this on. */
+  /** Clients use transactions across shards, and snapshots. Only kinds turn this on. */
   TRANSACTIONS(0),
   /**
-   * The history keeps values, for watches of all changes and for increments. Only the kind turns
-   * this on.
+   * The history keeps values, for watches of all changes and for increments. Only kinds turn this
+   * on.
    */
   FULL_HISTORY(0),
 
@@ -61,7 +61,9 @@ public enum Feature {
   /** The clients of the first keyspace pause for so long that shards go quiet. */
   IDLE_PERIODS(2),
   /** Each byte stands for many, so that snapshots, splits and merges take seconds. */
-  LARGE_DATA(4);
+  LARGE_DATA(4),
+  /** A keyspace with one replica loses a node, and goes on. Only the kind turns this on. */
+  LOST_SHARDS(0);
 
   private final int oneIn;
   private final Optional<Feature> parent;

@@ -62,7 +62,8 @@ public record Scenario(
     ZONED(Feature.ADMINISTRATOR, Feature.ZONES),
     TRANSACTED(Feature.ADMINISTRATOR, Feature.TRANSACTIONS, Feature.BACKUPS, Feature.WATCHES),
     /** Half of its seeds have transactions. */
-    RECORDED(Feature.ADMINISTRATOR, Feature.WATCHES, Feature.FULL_HISTORY);
+    RECORDED(Feature.ADMINISTRATOR, Feature.WATCHES, Feature.FULL_HISTORY),
+    RECOVERED(Feature.ADMINISTRATOR, Feature.LOST_SHARDS);
 
     private final Set<Feature> features;
 
@@ -171,7 +172,9 @@ public record Scenario(
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */
   public boolean mayLoseNodes() {
-    return has(Feature.RELAXED_SYNC) || faults.contains(Fault.WIPED_DISK);
+    return has(Feature.RELAXED_SYNC)
+        || has(Feature.LOST_SHARDS)
+        || faults.contains(Fault.WIPED_DISK);
   }
 
   /** How long no fault happens: a lost node would keep the cluster from using a new mode. */

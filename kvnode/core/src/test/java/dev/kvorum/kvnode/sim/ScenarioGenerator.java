@@ -60,6 +60,10 @@ final class ScenarioGenerator {
     if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
       features.add(Feature.TRANSACTIONS);
     }
+    if (kind == Kind.RECOVERED && streams.deciding(Feature.FULL_HISTORY).nextInt(16) == 0) {
+      features.addAll(Kind.RECORDED.features());
+      features.add(Feature.TRANSACTIONS);
+    }
   }
 
   Scenario generate(long seconds) {
@@ -73,7 +77,8 @@ final class ScenarioGenerator {
         seconds * SECOND,
         kind == Kind.LEADERLESS
             ? 0
-            : load.nextInt(3, kind == Kind.TRANSACTED || kind == Kind.RECORDED ? 4 : 11),
+            : load.nextInt(
+                3, Set.of(Kind.TRANSACTED, Kind.RECORDED, Kind.RECOVERED).contains(kind) ? 4 : 11),
         kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9),
         limits(wal),
         wal,
@@ -91,7 +96,7 @@ final class ScenarioGenerator {
           case 1 -> 5;
           default -> 3;
         };
-    if (kind == Kind.LEADERLESS) {
+    if (kind == Kind.LEADERLESS || kind == Kind.RECOVERED) {
       shards = 1;
       replicas = 3;
     }
@@ -138,7 +143,9 @@ final class ScenarioGenerator {
   }
 
   private int chunkBytesMin() {
-    if (features.contains(Feature.DISTANCES) || features.contains(Feature.FULL_HISTORY)) {
+    if (features.contains(Feature.DISTANCES)
+        || features.contains(Feature.LOST_SHARDS)
+        || features.contains(Feature.FULL_HISTORY)) {
       return CHUNK_BYTES_MIN_WITH_DISTANCES;
     }
     return features.contains(Feature.BACKUPS) || features.contains(Feature.FILLS)
@@ -197,7 +204,7 @@ final class ScenarioGenerator {
       case LEADERLESS -> coin ? Stream.of(Fault.HELD_BACK) : Stream.empty();
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
-      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED -> Stream.empty();
+      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED -> Stream.empty();
     };
   }
 }

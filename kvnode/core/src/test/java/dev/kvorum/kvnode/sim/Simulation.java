@@ -34,6 +34,7 @@ import dev.kvorum.kvnode.sim.clients.WriteSender;
 import dev.kvorum.kvnode.sim.clients.WriterClient;
 import dev.kvorum.kvnode.sim.clients.ZoneClient;
 import dev.kvorum.kvnode.sim.faults.DamageDrill;
+import dev.kvorum.kvnode.sim.faults.LossAdministrator;
 import dev.kvorum.kvnode.sim.faults.Nemesis;
 import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
@@ -72,6 +73,7 @@ public final class Simulation {
   private Optional<CutClient> cutClient = Optional.empty();
   private Optional<RestoreClient> restoreClient = Optional.empty();
   private Optional<RangeClient> rangeClient = Optional.empty();
+  private Optional<LossAdministrator> lossAdministrator = Optional.empty();
   private final SimNetwork network;
   private final Nemesis nemesis;
   private final Recorder recorder;
@@ -171,6 +173,10 @@ public final class Simulation {
     if (has(Feature.COMPARISONS)) {
       new ComparisonClient(context, nodes, random("comparisons")).begin();
     }
+    if (has(Feature.LOST_SHARDS)) {
+      lossAdministrator =
+          Optional.of(new LossAdministrator(context, nodes, nemesis, random("lost shards")));
+    }
     if (has(Feature.ZONES)) {
       new ZoneClient(context, nodes, random("zones")).begin();
     }
@@ -213,6 +219,7 @@ public final class Simulation {
       cutClient.ifPresent(CutClient::begin);
       restoreClient.ifPresent(RestoreClient::begin);
       rangeClient.ifPresent(RangeClient::begin);
+      lossAdministrator.ifPresent(LossAdministrator::begin);
       if (has(Feature.TRANSACTIONS)) {
         TransactionClient.begin(context, nodes, random("transactions"));
       }
@@ -221,6 +228,7 @@ public final class Simulation {
       context.events().runUntil(context.scenario().nanos());
       heal();
       new RunChecker(context, nodes).of(recorder);
+      lossAdministrator.ifPresent(LossAdministrator::check);
       leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoReplica()));
       if (has(Feature.ZONES) && nemesis.hasLostNoNode()) {
         new ZoneDrill(context, nodes, network, random("zone drill")).run();
@@ -287,6 +295,7 @@ public final class Simulation {
     ClusterState map = ConvergenceChecker.newestMap(nodes);
     return nemesis
         .unrepaired()
+        .or(() -> lossAdministrator.flatMap(LossAdministrator::unfinished))
         .or(
             () ->
                 map.shards().stream()

@@ -51,6 +51,14 @@ class SimulationTest {
     }
   }
 
+  /** Its receiver checks a snapshot of one chunk for seconds. */
+  @Test
+  @Tag("gate")
+  @Tag("simulation")
+  void aSlowCheckCostsNoSecondSnapshot() {
+    runs(Scenario.Kind.RESHAPED, List.of(89_100_210L), KnownSeeds.SECONDS);
+  }
+
   /** In a JVM with both compilers, which pays off for so much work. */
   @Test
   @Tag("gate")
@@ -159,6 +167,8 @@ class SimulationTest {
           List.of("shards compared", "replacement done", "suspects replaced"),
           Scenario.Kind.ZONED,
           List.of("zones lost", "forwarded writes that left a lost leader"),
+          Scenario.Kind.RECOVERED,
+          List.of("shards fenced"),
           Scenario.Kind.RECORDED,
           List.of(
               "changes in sequence",
@@ -180,6 +190,8 @@ class SimulationTest {
               "snapshot chunks sent ahead"),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
+          Scenario.Kind.RECOVERED,
+          List.of("nodes back after a fence", "acknowledged writes that were only saved"),
           Scenario.Kind.ZONED,
           List.of("shards with fewer replicas", "shards with more replicas"));
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,8 +71,18 @@ class LiveTlsTest {
   @Test
   void aDamagedListOfCasKeepsNoNodeFromStarting() throws Exception {
     KeyFiles files = CA.write(folder, FIRST);
-    Files.writeString(folder.resolve("trusted-cas"), "current AAAA\n");
-    assertTrue(trusts(start(files), FIRST));
+    start(files);
+    Path list = folder.resolve("trusted-cas");
+    byte[] sound = Files.readAllBytes(list);
+    for (int at = 0; at < sound.length; at += 31) {
+      byte[] cut = Arrays.copyOf(sound, at);
+      byte[] flipped = sound.clone();
+      flipped[at] ^= 1;
+      for (byte[] damaged : List.of(cut, Arrays.copyOf(cut, sound.length), flipped)) {
+        Files.write(list, damaged);
+        assertTrue(trusts(start(files), FIRST), "damage at " + at);
+      }
+    }
   }
 
   @Test

@@ -11,9 +11,11 @@ import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -113,5 +115,10 @@ final class FakeBackups implements BackupControl {
     loaded.addAll(rows);
     this.progress = progress;
     return Optional.empty();
+  }
+
+  @Override
+  public LockPage undecided(ClusterState state, Keyspace keyspace, String cursor) {
+    return LockPage.lastOf(HashRange.ALL, List.of());
   }
 }

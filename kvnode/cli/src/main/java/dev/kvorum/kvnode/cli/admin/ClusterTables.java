@@ -144,6 +144,9 @@ public final class ClusterTables {
             "%s is %s: %s replicas left%n"
                 .formatted(names.of(node.id()), node.state().replace('-', ' '), node.replicas()));
       }
+      if (node.isDead() && node.replicas() == 0 && !names.replaced().contains(node.id())) {
+        text.append("  If it won't come back: kv nodes remove %s%n".formatted(node.id()));
+      }
     }
     if (!cluster.operations().isEmpty()) {
       text.append('\n').append(running(cluster.operations(), names));

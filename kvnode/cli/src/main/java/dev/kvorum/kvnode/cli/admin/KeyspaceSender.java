@@ -5,6 +5,8 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
+import dev.kvorum.client.admin.LossInfo;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -18,8 +20,8 @@ import java.util.function.Predicate;
 record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment) {
   private static final Set<String> UNDER_WAY =
       Set.of("creating", "changing", "closing", "replacing");
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns the answer; one of a resharding has the operation that was begun. */
   AdminAnswer<KeyspaceInfo> put(String name, String condition, KeyspaceSettings settings) {
@@ -39,13 +41,33 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
 
   /** Sends the request, and waits while its keyspace is made, changed or closed. */
   AdminAnswer<KeyspaceInfo> settled(AdminRequest<KeyspaceInfo> request) {
-    AdminAnswer<KeyspaceInfo> first = client.send(request);
+    return settled(client.send(request));
+  }
+
+  AdminAnswer<KeyspaceInfo> settled(AdminAnswer<KeyspaceInfo> first) {
     var poller = new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL);
     if (isSettled(first.value(), poller)) {
       return first;
     }
+    awaitedLoss(first.value()).ifPresent(commandEnvironment.err()::println);
     poller.pause(); // the next answer may come from a node that has yet to hear of the change
     return poller.until(_ -> onceSettled(first, poller));
+  }
+
+  /** A hint if a change waits for lost shards. Nodes before 0.5.0 can't tell. */
+  Optional<String> awaitedLoss(KeyspaceInfo keyspace) {
+    if (!Set.of("changing", "closing").contains(keyspace.phase())) {
+      return Optional.empty();
+    }
+    try {
+      LossInfo loss = client.trySend(AdminRoutes.LOST_SHARDS.of(keyspace.id())).value();
+      String hint =
+          "it waits for %s without a majority: 'kv keyspaces recover %s' shows the ways out"
+              .formatted(new LossText(loss).shards(), keyspace.name());
+      return Optional.of(hint).filter(_ -> loss.needsDecision());
+    } catch (CallFailedException _) {
+      return Optional.empty();
+    }
   }
 
   private Optional<AdminAnswer<KeyspaceInfo>> onceSettled(
@@ -60,6 +82,9 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
     if (now.isEmpty()) {
       checkMayBeDeleted(first.value());
       return Optional.of(first);
+    }
+    if (first.value().phase().equals("closing") && now.get().value().deletedInHours().isEmpty()) {
+      throw new CommandFailedException(ExitCode.FAILED, "the drop was taken back", "");
     }
     return now.filter(each -> isSettled(each.value(), poller));
   }

@@ -39,7 +39,8 @@ public final class Keyspaces implements Runnable {
         .addSubcommand(new KeyspacesCreate(commandEnvironment))
         .addSubcommand(new KeyspacesSet(commandEnvironment))
         .addSubcommand(new KeyspacesDrop(commandEnvironment))
-        .addSubcommand(new KeyspacesUndrop(commandEnvironment));
+        .addSubcommand(new KeyspacesUndrop(commandEnvironment))
+        .addSubcommand(new KeyspacesRecover(commandEnvironment));
   }
 
   @Override

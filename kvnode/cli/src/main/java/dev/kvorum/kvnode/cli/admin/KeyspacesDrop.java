@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
+import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -7,6 +8,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,6 +47,7 @@ final class KeyspacesDrop implements Callable<Integer> {
   @Option(names = "--yes", description = "Don't ask.")
   private boolean isConfirmed;
 
+  @Mixin private LossOptions loss;
   @Mixin private AdminTarget target;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -57,16 +60,29 @@ final class KeyspacesDrop implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
     String keyspace = KeyspaceSender.checked(name);
+    AdminRequest<KeyspaceInfo> drop =
+        AdminRoutes.DROP_KEYSPACE
+            .of(keyspace)
+            .withParameter("confirm", keyspace)
+            .withParameter("keep", keep);
+    if (loss.isLost()) {
+      drop = drop.withParameter("lost", true);
+    }
+    Optional<LostShards> lost = Optional.empty();
+    if (loss.isLost() && loss.step() != LossOptions.Step.FINISH) {
+      client.send(drop.withParameter("dry-run", true)); // a fence can't be taken back
+      lost = Optional.of(new LostShards(target, keyspace, loss, commandEnvironment));
+    }
+    lost.ifPresent(LostShards::announce);
     if (!isConfirmed) {
       confirm(client.send(AdminRoutes.KEYSPACE.of(keyspace)).value());
     }
+    lost.ifPresent(LostShards::fence);
+    if (loss.step() == LossOptions.Step.SAVE) {
+      return ExitCode.OK.number();
+    }
     AdminAnswer<KeyspaceInfo> dropped =
-        new KeyspaceSender(client, commandEnvironment)
-            .settled(
-                AdminRoutes.DROP_KEYSPACE
-                    .of(keyspace)
-                    .withParameter("confirm", keyspace)
-                    .withParameter("keep", keep));
+        new KeyspaceSender(client, commandEnvironment).settled(drop);
     commandEnvironment
         .out()
         .println(output.isJson() ? dropped.json().toString() : text(dropped.value()));

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** {@code kv keyspaces undrop}. */
 @Command(
     name = "undrop",
-    description = "Bring back a keyspace that was dropped, with all its keys.",
+    description = "Bring back a keyspace that was dropped, or take back a drop that waits.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv keyspaces undrop 3",
@@ -48,9 +49,12 @@ final class KeyspacesUndrop implements Callable<Integer> {
   public Integer call() {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminRequest<KeyspaceInfo> request = AdminRoutes.UNDROP_KEYSPACE.of(KeyspaceSender.checked(id));
-    AdminAnswer<KeyspaceInfo> restored =
-        new KeyspaceSender(client, commandEnvironment)
-            .settled(replaces ? request.withParameter("replace", true) : request);
+    var sender = new KeyspaceSender(client, commandEnvironment);
+    AdminAnswer<KeyspaceInfo> first =
+        client.send(replaces ? request.withParameter("replace", true) : request);
+    Optional<String> loss = sender.awaitedLoss(first.value());
+    loss.ifPresent(commandEnvironment.err()::println);
+    AdminAnswer<KeyspaceInfo> restored = loss.isPresent() ? first : sender.settled(first);
     commandEnvironment
         .out()
         .println(

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
+import dev.kvorum.kvnode.cli.admin.LossOptions;
+import dev.kvorum.kvnode.cli.admin.LostShards;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -76,6 +78,7 @@ final class BackupRestore implements Callable<Integer> {
   private Optional<String> record = Optional.empty();
 
   @Mixin private RestoreOptions options;
+  @Mixin private LossOptions loss;
 
   @Option(
       names = "--incomplete",
@@ -176,6 +179,9 @@ final class BackupRestore implements Callable<Integer> {
           "--record doesn't go with 'latest' and --replace, which mean something else each time",
           "Name the id of the backup, and use --replace-keyspace NAME=ID.");
     }
+    if (loss.isLost() && (isAll || !options.replacesAny())) {
+      throw CommandFailedException.usage("--lost is for one keyspace, and needs --replace", "");
+    }
     options.checkUsage();
   }
 
@@ -189,7 +195,12 @@ final class BackupRestore implements Callable<Integer> {
       sequence.all(plans, report::add);
       report.all(plans.stream().flatMap(plan -> plan.ids().stream()).distinct().toList());
     } else {
-      report.only(sequence.one(plans.getFirst()));
+      Optional<LostShards> lost =
+          Optional.of(options.name(oneKeyspace()))
+              .filter(_ -> loss.isLost())
+              .map(name -> new LostShards(target, name, loss, commandEnvironment));
+      lost.ifPresent(LostShards::announce);
+      report.only(sequence.one(plans.getFirst(), () -> lost.ifPresent(LostShards::fence)));
     }
   }
 }

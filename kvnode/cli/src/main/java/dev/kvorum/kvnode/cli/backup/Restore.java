@@ -30,8 +30,10 @@ import java.util.function.Supplier;
  * of the backup, and only then opens it. After a failure it deletes the new keyspace.
  *
  * @param recorder of a recorded restore
+ * @param whenLoaded runs when all rows are checked, before the keyspace is opened
  */
-record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStream err) {
+record Restore(
+    BackupClient admin, Optional<RestoreRecorder> recorder, Runnable whenLoaded, PrintStream err) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int SUM_ATTEMPTS = 10;
@@ -77,6 +79,7 @@ record Restore(BackupClient admin, Optional<RestoreRecorder> recorder, PrintStre
       awaitPhase(id, "restoring");
       loaded = load(plan, id);
       checkSum(plan, id, loaded);
+      whenLoaded.run();
     } catch (IOException | DamagedBackupException e) {
       cancel(id);
       throw e;

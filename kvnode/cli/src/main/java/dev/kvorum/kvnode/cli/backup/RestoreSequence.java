@@ -35,8 +35,9 @@ record RestoreSequence(
   private static final Set<Integer> NOT_SUPPORTED = Set.of(404, 501);
 
   /** Restores one keyspace. As long as no keyspace is filled, nodes of 0.2.0 know all requests. */
-  Restore.Result one(RestorePlan plan) throws IOException, DamagedBackupException {
-    var restore = new Restore(admin, recorder, err);
+  Restore.Result one(RestorePlan plan, Runnable whenLoaded)
+      throws IOException, DamagedBackupException {
+    var restore = new Restore(admin, recorder, whenLoaded, err);
     String name = options.name(plan.keyspace().name());
     KeyspaceList keyspaces = restore.keyspaces();
     Restore.refuseSecondRestore(keyspaces, name);
@@ -98,7 +99,7 @@ record RestoreSequence(
 
   private void checkAndRestore(List<RestorePlan> plans, Consumer<Restore.Result> restored)
       throws IOException, DamagedBackupException {
-    var restore = new Restore(admin, recorder, err);
+    var restore = new Restore(admin, recorder, () -> {}, err);
     try {
       admin.repeat(check(plans, restore.keyspaces()));
     } catch (CallFailedException failed) {

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
+import dev.kvorum.kvnode.cli.shell.FileFailures;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FileFailures;
+import dev.kvorum.kvnode.cli.shell.FileRights;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,10 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
+import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import java.util.List;
@@ -18,6 +21,7 @@ final class KeyspaceProgress {
           List.of(
               KeyspaceProgress::configure,
               KeyspaceProgress::foundAgain,
+              KeyspaceProgress::foundSuccessor,
               KeyspaceProgress::freeName,
               FillProgress::next,
               KeyspaceProgress::takeName,
@@ -61,25 +65,54 @@ final class KeyspaceProgress {
         .filter(shard -> shard.phase() == ShardPhase.FOUNDING)
         .filter(shard -> shard.nodes().stream().anyMatch(balancerContext::isDead))
         .findFirst()
-        .flatMap(shard -> foundAgain(balancerContext, keyspace, shard));
+        .flatMap(
+            shard ->
+                place(balancerContext, keyspace, shard)
+                    .flatMap(
+                        nodes ->
+                            balancerContext.commit(
+                                new KeyspaceStep.FoundAgain(shard.id(), nodes),
+                                "a node has died before shard %d was founded"
+                                    .formatted(shard.id()))));
   }
 
-  private static Optional<BalancerStep> foundAgain(
+  private static Optional<BalancerStep> foundSuccessor(
+      BalancerContext balancerContext, Keyspace keyspace) {
+    ClusterState state = balancerContext.state();
+    return state
+        .allShardsOf(keyspace.name())
+        .filter(shard -> LossCommand.Found.isDue(state, shard))
+        .findFirst()
+        .flatMap(
+            shard ->
+                place(balancerContext, keyspace, shard)
+                    .flatMap(
+                        nodes ->
+                            balancerContext.commit(
+                                new LossCommand.Found(
+                                    shard.id(), new KeyspaceCommand.ShardNodes(nodes)),
+                                "shard %d is lost".formatted(shard.id()))));
+  }
+
+  /** A shard that is only to be closed doesn't wait for more nodes. */
+  private static Optional<List<Long>> place(
       BalancerContext balancerContext, Keyspace keyspace, ShardDescriptor shard) {
-    Optional<List<List<Long>>> nodes =
+    var placement =
         new InitialPlacement(balancerContext.state(), balancerContext::takesReplica)
-            .within(balancerContext.room(), keyspace.engine())
-            .choose(1, keyspace.replicationFactor());
+            .within(balancerContext.room(), keyspace.engine());
+    Optional<List<List<Long>>> nodes =
+        placement
+            .choose(1, keyspace.replicationFactor())
+            .or(() -> placement.choose(1, 1).filter(_ -> keyspace.settings().closed()));
     if (nodes.isEmpty()) {
       balancerContext.addBlocked(
-          "a new keyspace needs %d nodes that take replicas and have room for them"
-              .formatted(keyspace.replicationFactor()),
+          "a new %s needs %d nodes that take replicas and have room for them"
+              .formatted(
+                  balancerContext.state().isFounding(keyspace.name()) ? "keyspace" : "shard",
+                  keyspace.replicationFactor()),
           shard);
-      return Optional.empty();
     }
-    return balancerContext.commit(
-        new KeyspaceStep.FoundAgain(shard.id(), nodes.get().getFirst()),
-        "a node has died before shard %d was founded".formatted(shard.id()));
+    return nodes.map(List::getFirst);
   }
 
   private static Optional<BalancerStep> freeName(

@@ -107,6 +107,9 @@ public record Survival(Failure failure, String limit) {
     }
 
     private String whyNoneIsSpare() {
+      if (shard.phase().isFenced()) {
+        return name() + " is lost";
+      }
       int voters = shard.voters().size();
       if (answering < voters && answering <= shard.majority()) {
         return "%d of the %d voters of %s answer".formatted(answering, voters, name());

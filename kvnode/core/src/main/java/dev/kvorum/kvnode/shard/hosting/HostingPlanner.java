@@ -53,6 +53,9 @@ final class HostingPlanner {
   private final HostedReplicas replicas;
   private final Dependencies dependencies;
 
+  /** Then the node sets its data aside, which may have the last copy of a fenced shard. */
+  private final boolean isGivenUp;
+
   /** The shards of the replicas that the map has on this node. */
   private final Map<Long, ShardDescriptor> placed = new LinkedHashMap<>();
 
@@ -60,6 +63,7 @@ final class HostingPlanner {
     this.map = map;
     this.replicas = replicas;
     this.dependencies = dependencies;
+    isGivenUp = map.isFencedNode(self);
     for (ShardDescriptor shard : map.shards()) {
       shard.replicas().stream()
           .filter(place -> place.node() == self)
@@ -145,6 +149,6 @@ final class HostingPlanner {
   }
 
   private boolean isDropped(long replica) {
-    return replica < map.next().replica() && !placed.containsKey(replica);
+    return !isGivenUp && replica < map.next().replica() && !placed.containsKey(replica);
   }
 }

@@ -11,11 +11,12 @@ import java.util.OptionalLong;
  * @param ttlMillis counts from the commit; 0: for ever; empty: the key keeps its deadline
  * @param version that is reserved for a put or a deletion
  */
-record LockedKey(byte[] key, Intent intent, byte[] value, OptionalLong ttlMillis, long version) {
+public record LockedKey(
+    byte[] key, Intent intent, byte[] value, OptionalLong ttlMillis, long version) {
   private static final byte[] NO_VALUE = {};
 
   /** The ordinal is stored. */
-  enum Intent {
+  public enum Intent {
     /** The key stays as it is, so the lock is shared. */
     READ,
     PUT,
@@ -35,7 +36,7 @@ record LockedKey(byte[] key, Intent intent, byte[] value, OptionalLong ttlMillis
     return new LockedKey(key, Intent.TOUCH, NO_VALUE, OptionalLong.of(ttlMillis), 0);
   }
 
-  boolean isExclusive() {
+  public boolean isExclusive() {
     return intent != Intent.READ;
   }
 

@@ -7,7 +7,7 @@ import java.util.List;
  * The locks of one attempt in one partition: a row of the engine, which follows its hash through
  * splits and merges. Little-endian: u8 format, the attempt, u32 hash, u64 ticket, the keys.
  */
-record PartitionLocks(AttemptId attempt, int hash, long ticket, List<LockedKey> keys) {
+public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<LockedKey> keys) {
   private static final byte FORMAT = 1;
 
   /** The heap of a lock, without its key and value. */

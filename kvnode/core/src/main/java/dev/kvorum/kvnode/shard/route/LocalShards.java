@@ -135,9 +135,14 @@ public final class LocalShards {
     return byReplica.values();
   }
 
-  /** Waits until the map of this node has all that meta has committed, or until a deadline. */
-  public void refreshMap(long deadlineNanos) {
-    shard(ShardDescriptor.META).ifPresent(meta -> meta.catchUp(deadlineNanos));
+  /**
+   * Waits until the map of this node has all that meta has committed. Returns false if that fails
+   * by the deadline.
+   */
+  public boolean refreshMap(long deadlineNanos) {
+    return shard(ShardDescriptor.META)
+        .filter(meta -> meta.catchUp(deadlineNanos).isEmpty())
+        .isPresent();
   }
 
   Optional<LocalShard> shard(long id) {

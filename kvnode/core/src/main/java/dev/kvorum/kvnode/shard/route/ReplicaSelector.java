@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -128,7 +129,7 @@ final class ReplicaSelector {
    */
   private long guessLeader(ShardDescriptor shard, List<Long> nodes, int turn) {
     Long hint = leaderHints.get(shard.id());
-    return hint != null && !isSilent.test(hint)
+    return hint != null && !nodes.isEmpty() && !isSilent.test(hint)
         ? hint
         : next(nodes, turn, at -> !isSilent.test(at));
   }
@@ -198,7 +199,10 @@ final class ReplicaSelector {
         || sound.stream().anyMatch(each -> !slowReplicas.isSlow(shard.id(), each));
   }
 
-  /** The first suitable node from this turn on, or else the one whose turn it is. */
+  /**
+   * The first suitable node from this turn on, or else the one whose turn it is. A fenced shard has
+   * none, so its requests reach nobody.
+   */
   private static long next(List<Long> nodes, int turn, LongPredicate isSuitable) {
     for (int i = 0; i < nodes.size(); i++) {
       long next = nodes.get((turn + i) % nodes.size());
@@ -206,7 +210,7 @@ final class ReplicaSelector {
         return next;
       }
     }
-    return nodes.get(turn % nodes.size());
+    return nodes.isEmpty() ? Operation.NOWHERE : nodes.get(turn % nodes.size());
   }
 
   /** Records whether a replica answered a read in time. */

@@ -98,11 +98,12 @@ public final class RequestRetry<T> {
   }
 
   /** By the id of a keyspace, whose name may change hands meanwhile (safety rule T12). */
-  static RequestRetry<ShardDescriptor> ofKey(Shared shared, long keyspace, int hash) {
+  static RequestRetry<ShardDescriptor> ofKeyWhile(
+      Shared shared, long keyspace, int hash, BooleanSupplier maySend) {
     ShardOwners owners = shared.owners();
     return new RequestRetry<>(
         shared,
-        () -> owners.node().map().locate(keyspace, hash),
+        () -> owners.node().map().locate(keyspace, hash).filter(_ -> maySend.getAsBoolean()),
         shard -> owners.successor(shard, hash));
   }
 
@@ -113,7 +114,11 @@ public final class RequestRetry<T> {
   public static RequestRetry<ShardDescriptor> ofOpenKey(Shared shared, String keyspace, int hash) {
     return of(
         shared,
-        () -> shared.owners().owner(keyspace, hash).filter(shard -> shard.settings().isOpen()));
+        () ->
+            shared
+                .owners()
+                .owner(keyspace, hash)
+                .filter(shard -> shard.settings().isOpen() && !shard.phase().isFenced()));
   }
 
   /** For a target that has no successor. */

@@ -223,6 +223,11 @@ public final class Router implements KeyValueStore {
    * Sends a step of a transaction to the shard of its hash, and repeats it until it is answered.
    */
   public StepResult send(long keyspace, TransactionStep step, long deadlineNanos) {
+    return sendWhile(() -> true, keyspace, step, deadlineNanos);
+  }
+
+  public StepResult sendWhile(
+      BooleanSupplier maySend, long keyspace, TransactionStep step, long deadlineNanos) {
     if (!map.allows(step.featureLevel())) {
       return new StepResult(notAllowed(step.featureLevel()), false);
     }
@@ -241,10 +246,30 @@ public final class Router implements KeyValueStore {
       request.failOnLocks();
     }
     Outcome.OfWrite outcome =
-        RequestRetry.ofKey(
-                step instanceof TransactionStep.Decide ? shared : uncounted, keyspace, step.hash())
+        RequestRetry.ofKeyWhile(
+                step instanceof TransactionStep.Decide ? shared : uncounted,
+                keyspace,
+                step.hash(),
+                maySend)
             .run(request, deadlineNanos);
     return new StepResult(outcome, request.mayBeApplied());
+  }
+
+  /**
+   * Holds until the shard of a hash is fenced. A node may miss that map, so it also ends when the
+   * keyspace's versions jump.
+   */
+  public BooleanSupplier untilFenced(long keyspace, int hash) {
+    Optional<Long> first = versionsAbove(keyspace);
+    return () ->
+        map.locate(keyspace, hash).filter(shard -> shard.phase().isFenced()).isEmpty()
+            && versionsAbove(keyspace).equals(first);
+  }
+
+  private Optional<Long> versionsAbove(long keyspace) {
+    return map.state()
+        .flatMap(state -> state.keyspace(keyspace))
+        .map(found -> found.settings().versionsAbove());
   }
 
   /** Changes the cluster's state, by the leader of meta. */

@@ -21,12 +21,23 @@ import java.util.function.Supplier;
  *
  * @param suspended whether another node refuses this one now
  */
-public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
+public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended, Admission admission)
     implements KeyValueStore {
+  /** See {@link ReturnCheck#await}. */
+  @FunctionalInterface
+  public interface Admission {
+    boolean await(String keyspace, long deadlineNanos);
+  }
+
+  private boolean refuses(String keyspace, long deadlineNanos) {
+    return suspended.getAsBoolean()
+        || !admission.await(keyspace, deadlineNanos)
+        || suspended.getAsBoolean();
+  }
 
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
-    if (suspended.getAsBoolean()) {
+    if (refuses(keyspace, deadlineNanos)) {
       return new Outcome.NotAMember();
     }
     return afterWrite(store.write(keyspace, command, deadlineNanos));
@@ -34,7 +45,7 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
 
   @Override
   public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
-    if (suspended.getAsBoolean()) {
+    if (refuses(keyspace, deadlineNanos)) {
       return new Outcome.NotAMember();
     }
     return afterWrite(store.writeToOne(keyspace, command, deadlineNanos));
@@ -52,7 +63,7 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    if (suspended.getAsBoolean()) {
+    if (refuses(keyspace, deadlineNanos)) {
       return Collections.nCopies(group.writes().size(), new Outcome.NotAMember());
     }
     List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
@@ -70,7 +81,10 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     return unlessSuspended(
-        () -> store.read(keyspace, key, consistency, deadlineNanos), new Outcome.NotAMember());
+        keyspace,
+        deadlineNanos,
+        () -> store.read(keyspace, key, consistency, deadlineNanos),
+        new Outcome.NotAMember());
   }
 
   @Override
@@ -81,6 +95,8 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     return unlessSuspended(
+        keyspace,
+        deadlineNanos,
         () -> store.readGroup(keyspace, group, deadlineNanos),
         Collections.nCopies(group.keys().size(), new Outcome.NotAMember()));
   }
@@ -88,6 +104,8 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     return unlessSuspended(
+        keyspace,
+        deadlineNanos,
         () -> store.scan(keyspace, request, deadlineNanos),
         new ScanResult.Refused(new Outcome.NotAMember()));
   }
@@ -95,13 +113,16 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
     return unlessSuspended(
+        keyspace,
+        deadlineNanos,
         () -> store.changes(keyspace, request, deadlineNanos),
         new ChangesResult.Refused(new Outcome.NotAMember()));
   }
 
   /** For requests that change nothing: their result doesn't count after a refusal. */
-  private <T> T unlessSuspended(Supplier<T> request, T refused) {
-    if (suspended.getAsBoolean()) {
+  private <T> T unlessSuspended(
+      String keyspace, long deadlineNanos, Supplier<T> request, T refused) {
+    if (refuses(keyspace, deadlineNanos)) {
       return refused;
     }
     T result = request.get();
@@ -120,6 +141,8 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended)
       @Override
       public ScanResult scan(ScanRequest request, long deadlineNanos) {
         return unlessSuspended(
+            keyspace,
+            deadlineNanos,
             () -> snapshot.scan(request, deadlineNanos),
             new ScanResult.Refused(new Outcome.NotAMember()));
       }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** One attempt of a transaction across shards, on the thread of its request. */
 final class TransactionAttempt {
@@ -30,6 +31,9 @@ final class TransactionAttempt {
   private final TransactionPart home;
   private final long deadlineNanos;
   private final AttemptId id;
+
+  /** The successor of a lost home must not decide this attempt (safety rule D6). */
+  private final BooleanSupplier hasItsHome;
 
   /** The answers of the first of {@link #others}. */
   private List<StepResult> prepared = List.of();
@@ -50,12 +54,16 @@ final class TransactionAttempt {
     transaction = plan.transaction();
     others = parts.subList(0, parts.size() - 1);
     home = parts.getLast();
+    hasItsHome = steps.router().untilFenced(steps.keyspace(), transaction.hash());
     id = attempts.begin(steps.keyspace(), transaction.hash(), plan.isInOrder() ? others.size() : 1);
   }
 
   /** Empty if it has certainly not committed, and another attempt may. */
   Optional<Outcome.OfWrite> run() {
     try {
+      if (!hasItsHome.getAsBoolean()) {
+        return Optional.of(new Outcome.NoLeader());
+      }
       boolean isSerial = plan.isInOrder() || others.size() == 1;
       long began = steps.clock().nanos();
       prepared = isSerial ? prepareInOrder() : prepareAtOnce();
@@ -135,7 +143,8 @@ final class TransactionAttempt {
 
   /** Once a copy may have arrived, only the home's word releases the locks (safety rule T3). */
   private Optional<Outcome.OfWrite> decide() {
-    StepResult sent = steps.send(decision(), deadlineNanos);
+    StepResult sent =
+        steps.router().sendWhile(hasItsHome, steps.keyspace(), decision(), deadlineNanos);
     Outcome.OfWrite answer =
         sent.outcome() instanceof Outcome.IdempotencyTableFull && transaction.requestId().isEmpty()
             ? new Outcome.Busy()

@@ -45,7 +45,9 @@ public record ComparisonClient(SimContext context, List<SimNode> nodes, Splittab
         || (map.level() < FeatureLevel.REPAIRS && context.scenario().mayLoseNodes())) {
       return new ComparisonCommand.Requested();
     }
-    ShardDescriptor shard = map.shards().get(random.nextInt(map.shards().size()));
+    List<ShardDescriptor> shards =
+        map.shards().stream().filter(each -> !each.phase().isFenced()).toList();
+    ShardDescriptor shard = shards.get(random.nextInt(shards.size()));
     return replace(shard, shard.replicas().get(random.nextInt(shard.replicas().size())), context);
   }
 

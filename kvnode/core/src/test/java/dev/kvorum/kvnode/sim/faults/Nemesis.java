@@ -47,6 +47,9 @@ public final class Nemesis {
   /** Nodes whose disks don't belong to the first members of the cluster: they have to join. */
   private final Set<SimNode> joining = new HashSet<>();
 
+  /** Lost nodes that keep their disks, and stay off until they are given up. */
+  final Set<SimNode> away = new HashSet<>();
+
   private int partitions;
   private long nextImpostor;
   private long nextSickDisk;
@@ -81,7 +84,24 @@ public final class Nemesis {
     context.events().after(nanos, () -> start(node));
   }
 
+  /** Wipes a node or takes it away, if the cluster can spare it. */
+  void lose(SimNode victim, boolean keepsDisk) {
+    if (!keepsDisk) {
+      wipe(victim);
+    } else if (losses.isEmpty() && tryLose(victim)) {
+      away.add(victim);
+      kill(victim, victim.disk()::kill);
+    }
+  }
+
+  boolean isLost(long node) {
+    return losses.hasId(node);
+  }
+
   void start(SimNode node) {
+    if (away.contains(node)) {
+      return;
+    }
     if (node.wasRemoved()) {
       node.wipe(); // as a node does that sets such data aside
       joining.add(node);

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClients;
+import dev.kvorum.kvnode.sim.clients.LossClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.HashSet;
 import java.util.Set;
@@ -17,7 +18,8 @@ import java.util.function.LongPredicate;
 
 /**
  * Decides which nodes may lose their data for good. Kvorum promises nothing for a shard that has
- * lost its majority, so each shard must keep one.
+ * lost its majority, so each shard must keep one, but for those that {@link LossAdministrator}
+ * gives up.
  */
 final class NodeLosses {
 
@@ -37,6 +39,10 @@ final class NodeLosses {
 
   boolean contains(SimNode node) {
     return machines.contains(node);
+  }
+
+  boolean hasId(long node) {
+    return ids.contains(node);
   }
 
   /** Counts a node as lost from now on, or returns false if the cluster needs it. */
@@ -79,7 +85,9 @@ final class NodeLosses {
   private boolean spares(ClusterState map, long victim) {
 
     return map.shards().stream()
-        .filter(shard -> shard.placeOn(victim).isPresent())
+        .filter(
+            shard ->
+                shard.placeOn(victim).isPresent() && !shard.keyspace().startsWith(LossClient.NAME))
         .allMatch(shard -> keepsMajority(shard, node -> node == victim || ids.contains(node)));
   }
 

@@ -89,4 +89,28 @@ final class CoreMutations {
           code.with(call);
         });
   }
+
+  static Mutation stampsWithTheWallClock() {
+    return Mutation.replaces(
+        "shard.replica.Proposals",
+        "stamp",
+        "shard.machine.StampClock.next",
+        (code, _) -> code.pop2().dup2_x1().pop2().pop());
+  }
+
+  static Mutation expiresByTheIndex() {
+    return Mutation.replaces(
+        "shard.machine.ExpiryIndex",
+        "judge",
+        "shard.machine.VersionedValues.isExpired",
+        (code, _) -> code.pop2().pop2().pop().iconst_1());
+  }
+
+  static Mutation beginsVersionsAtZero() {
+    return Mutation.replaces(
+        "shard.machine.KeyValueMachine",
+        "configure",
+        "shard.machine.Counters.atLeast",
+        (code, _) -> code.pop2());
+  }
 }

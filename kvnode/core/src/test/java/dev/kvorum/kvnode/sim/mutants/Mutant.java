@@ -104,12 +104,7 @@ public enum Mutant {
           code -> code.loadConstant(Long.MAX_VALUE))),
 
   /** An entry's time stamp is the leader's wall clock (safety rule 24). */
-  STAMPS_WITH_THE_WALL_CLOCK(
-      Mutation.replaces(
-          "shard.replica.Proposals",
-          "stamp",
-          "shard.machine.StampClock.next",
-          (code, _) -> code.pop2().dup2_x1().pop2().pop())),
+  STAMPS_WITH_THE_WALL_CLOCK(CoreMutations.stampsWithTheWallClock()),
 
   /** A group goes quiet though a follower lacks entries (safety rule 6). */
   RESTS_THOUGH_A_FOLLOWER_LAGS(
@@ -294,12 +289,7 @@ public enum Mutant {
       Mutation.returns("shard.machine.TransactionProcessor", "isAllowed", true)),
 
   /** A key expires when its first deadline is over, though its life was prolonged. */
-  EXPIRES_BY_THE_INDEX(
-      Mutation.replaces(
-          "shard.machine.ExpiryIndex",
-          "judge",
-          "shard.machine.VersionedValues.isExpired",
-          (code, _) -> code.pop2().pop2().pop().iconst_1())),
+  EXPIRES_BY_THE_INDEX(CoreMutations.expiresByTheIndex()),
 
   /** Followers store no deadline for keys with a TTL. */
   INDEXES_ONLY_WHERE_IT_ASKS(CoreMutations.indexesOnlyWhereItAsks()),
@@ -315,12 +305,7 @@ public enum Mutant {
       Scenario.Kind.RESHAPED, Mutation.returns("shard.hosting.ReplicaStarter", "isFounding", true)),
 
   /** The versions of a new keyspace begin at 0 (safety rule A5). */
-  BEGINS_VERSIONS_AT_ZERO(
-      Mutation.replaces(
-          "shard.machine.KeyValueMachine",
-          "configure",
-          "shard.machine.Counters.atLeast",
-          (code, _) -> code.pop2())),
+  BEGINS_VERSIONS_AT_ZERO(CoreMutations.beginsVersionsAtZero()),
 
   /** A name is free while the shards of its dropped keyspace still serve (safety rule A2). */
   FREES_A_NAME_BEFORE_CLOSING(Mutation.returns("meta.KeyspaceStep$FreeName", "isClosed", true)),
@@ -555,6 +540,15 @@ public enum Mutant {
   LOADS_OLDER_ROWS(Scenario.Kind.RECORDED, HistoryMutations.loadsOlderRows()),
   /** A restore keeps the deadlines of older links by the wall clock (safety rule H8). */
   KEEPS_OLDER_DEADLINES(Scenario.Kind.RECORDED, HistoryMutations.keepsOlderDeadlines()),
+
+  /** A node that was given up serves its only replica until it is refused (safety rule D4). */
+  SERVES_AT_ONCE_AFTER_A_START(Scenario.Kind.RECOVERED, RepairMutations.servesAtOnceAfterAStart()),
+
+  /** An empty shard begins with the first versions of the lost one (safety rule D5). */
+  REUSES_LOST_VERSIONS(Scenario.Kind.RECOVERED, RepairMutations.reusesLostVersions()),
+
+  /** The locks of a lost home are dropped without being saved (safety rule D6). */
+  SAVES_NO_LOCKS(Scenario.Kind.RECOVERED, RepairMutations.savesNoLocks()),
 
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),

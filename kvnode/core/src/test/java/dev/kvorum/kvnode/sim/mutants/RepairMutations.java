@@ -67,4 +67,18 @@ final class RepairMutations {
   static Mutation givesUpUnasked() {
     return Mutation.returns("meta.balance.DamagePlanner", "canSpare", true);
   }
+
+  static Mutation servesAtOnceAfterAStart() {
+    return Mutation.returns("shard.route.ReturnCheck", "isDue", false);
+  }
+
+  static Mutation reusesLostVersions() {
+    return Mutation.replaces(
+        "meta.LossCommand", "replaceFenced", "meta.ShardSettings.above", (code, _) -> code.pop2());
+  }
+
+  static Mutation savesNoLocks() {
+    return Mutation.skips(
+        "backup.BackupCoordinator", "undecided", "meta.ShardPhase.isFenced", CodeBuilder::iconst_1);
+  }
 }

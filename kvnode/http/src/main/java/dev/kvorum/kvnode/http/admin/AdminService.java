@@ -27,6 +27,7 @@ public final class AdminService implements Gate.Guarded {
     new ClusterService(node, cluster).bind(router);
     new ComparisonService(cluster).bind(router);
     new KeyspaceService(cluster).bind(router);
+    new LossService(cluster).bind(router);
     new UserService(cluster).bind(router);
     new OverviewService(node, cluster, options, metrics).bind(router);
     new CutService(cluster, metrics, options.limits(), memory).bind(router);

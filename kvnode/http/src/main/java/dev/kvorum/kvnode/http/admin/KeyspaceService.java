@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.RequestRefusal;
+import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
@@ -51,7 +52,7 @@ final class KeyspaceService {
         _ -> Answer.ok(new KeyspaceList(KeyspaceJson.all(state(), cluster.clusterView()))));
     router.on(AdminRoutes.KEYSPACE, call -> show(call.name()));
     router.on(AdminRoutes.PUT_KEYSPACE, call -> put(call.name(), call.request(), call.audit()));
-    router.on(AdminRoutes.DROP_KEYSPACE, call -> drop(call.name(), call.query()));
+    router.on(AdminRoutes.DROP_KEYSPACE, call -> drop(call.name(), call.query(), call.audit()));
     router.on(
         AdminRoutes.UNDROP_KEYSPACE, call -> undrop(call.name(), call.query().flag("replace")));
   }
@@ -216,7 +217,7 @@ final class KeyspaceService {
     }
   }
 
-  private Answer<KeyspaceInfo> drop(String name, QueryParameters parameters) {
+  private Answer<KeyspaceInfo> drop(String name, QueryParameters parameters, AuditEntry audit) {
     ClusterState state = state();
     Keyspace keyspace = known(state, name);
     long keepHours = keepHours(parameters);
@@ -228,6 +229,16 @@ final class KeyspaceService {
     if (parameters.text("confirm").filter(name::equals).isEmpty()) {
       throw QueryParameters.bad(
           "confirm", "has to repeat the name: this takes all keys of " + name + " away.");
+    }
+    if (!parameters.flag("lost")
+        && state.allShardsOf(keyspace.name()).anyMatch(shard -> shard.phase() == ShardPhase.LOST)) {
+      return Answer.problem(
+          ProblemType.CHANGE_REFUSED,
+          "It has fenced shards, whose undecided transactions may not be saved yet: drop it with --lost (?lost=true).");
+    }
+    if (parameters.flag("dry-run")) {
+      audit.markUnchanged();
+      return show(name);
     }
     Answer<Record> answer =
         AdminRequestResponses.of(

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +56,13 @@ record Overview(
             .toList());
   }
 
-  /** Whether a node is silent, and no other one knows that it runs or has taken its place. */
+  /**
+   * Whether a node is silent and not given up, and no other one knows that it runs or has taken its
+   * place.
+   */
   boolean isDown(OverviewNode node) {
     return node.isSilent()
+        && !(node.info().state().isDead() && !ShardLoss.mayReturn(state, node.info()))
         && !node.healthOrSound().isStarved()
         && nodes.stream()
             .noneMatch(

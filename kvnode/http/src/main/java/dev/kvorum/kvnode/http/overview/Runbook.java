@@ -73,6 +73,14 @@ record Runbook(Deployment deployment, OverviewNode self) {
     return String.join(" ", beforeKvArguments(), arguments, afterKvArguments()).strip();
   }
 
+  /** As {@link #kv}, for a command that may write a file, which must not be in a pod. */
+  String kvWithFiles(String arguments) {
+    return deployment instanceof Deployment.Kubernetes kubernetes
+        ? "kubectl kv %s -n %s --cluster %s"
+            .formatted(arguments, kubernetes.namespace(), kubernetes.cluster())
+        : kv(arguments);
+  }
+
   String beforeKvArguments() {
     return deployment instanceof Deployment.Kubernetes kubernetes
         ? kubectl(kubernetes, "exec " + ShellWord.quoted(self.name()) + " -- kv")

@@ -22,17 +22,22 @@ record ShardWarnings(Overview overview, Runbook runbook) {
   private static final long LOCK_MILLIS_MAX = 10_000;
 
   Stream<Warning> all() {
-    return Stream.of(withoutLeader(), withoutMajority(), suspects(), atRisk(), stuckLocks())
-        .flatMap(Optional::stream);
+    List<Warning> lost = new LossWarnings(overview, runbook).all();
+    return Stream.concat(
+        lost.stream(),
+        Stream.of(withoutLeader(lost), withoutMajority(), suspects(), atRisk(), stuckLocks())
+            .flatMap(Optional::stream));
   }
 
-  private Optional<Warning> withoutLeader() {
+  private Optional<Warning> withoutLeader(List<Warning> lost) {
     return ofShards(
         "KvorumShardWithoutLeader",
         Severity.CRITICAL,
         shard -> shard.health() == Health.UNAVAILABLE && !shard.isLeaderless(),
         "no leader",
-        "An election takes a second. If this lasts, check the network between the nodes.");
+        lost.isEmpty()
+            ? "An election takes a second. If this lasts, check the network between the nodes."
+            : "A lost shard elects none: see its warning.");
   }
 
   private Optional<Warning> withoutMajority() {
@@ -41,7 +46,7 @@ record ShardWarnings(Overview overview, Runbook runbook) {
         Severity.CRITICAL,
         shard -> shard.health() == Health.UNAVAILABLE && shard.isLeaderless(),
         "no majority",
-        "Their nodes run, but too few replicas are sound and caught up: see the other warnings.");
+        "Too few replicas are sound and caught up: see the other warnings.");
   }
 
   private Optional<Warning> atRisk() {
@@ -109,7 +114,7 @@ record ShardWarnings(Overview overview, Runbook runbook) {
                     List.copyOf(stuck.keySet()),
                     List.of(),
                     Step.of(
-                        "The locks end by themselves when shard %d takes writes again."
+                        "The locks end by themselves when shard %d takes writes again, or is replaced."
                             .formatted(oldest.getValue().lockHome()))));
   }
 

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.bulk;
+package dev.kvorum.kvnode.cli.shell;
 
 import static java.nio.file.attribute.PosixFilePermission.GROUP_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Gives a new file the rights of the file that it replaces, or whose data it gets. */
-final class FileRights {
+public final class FileRights {
 
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rw-------");
@@ -29,7 +29,7 @@ final class FileRights {
   private FileRights() {}
 
   /** Creates a missing file for its owner alone, unless everybody may read the source. */
-  static void protectLike(Path source, Path file) throws IOException {
+  public static void protectLike(Path source, Path file) throws IOException {
     if (Files.notExists(file) && !Files.getPosixFilePermissions(source).contains(OTHERS_READ)) {
       Files.createFile(NewFile.followLinks(file), PosixFilePermissions.asFileAttribute(PRIVATE));
     }

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.bulk;
+package dev.kvorum.kvnode.cli.shell;
 
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * A file that has its name only when it is complete, and keeps the rights of a file that it
  * replaces. Until then it lies beside that name in a folder which only this user can enter.
  */
-final class NewFile implements Closeable {
+public final class NewFile implements Closeable {
 
   /** The shell has opened these already, perhaps to append to a file. */
   private static final Pattern DESCRIPTOR =
@@ -41,7 +41,7 @@ final class NewFile implements Closeable {
   /**
    * @throws FileAlreadyExistsException unless it may be replaced
    */
-  static NewFile create(Path name, boolean replace) throws IOException {
+  public static NewFile create(Path name, boolean replace) throws IOException {
     boolean exists = Files.exists(name);
     if (exists && (!Files.isRegularFile(name) || DESCRIPTOR.matcher(name.toString()).matches())) {
       return new NewFile(name, Optional.empty(), replace);
@@ -69,12 +69,12 @@ final class NewFile implements Closeable {
     return file;
   }
 
-  FileOutputStream out() {
+  public FileOutputStream out() {
     return out;
   }
 
   /** Gives it its name, when all of it is on the disk. Returns warnings about lost rights. */
-  List<String> complete() throws IOException {
+  public List<String> complete() throws IOException {
     if (part.isEmpty()) {
       return List.of();
     }

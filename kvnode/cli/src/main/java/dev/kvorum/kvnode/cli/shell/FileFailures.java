@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.bulk;
+package dev.kvorum.kvnode.cli.shell;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -6,11 +6,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
 /** Names the cause of a failure, where the JDK's message has only a path. */
-final class FileFailures {
+public final class FileFailures {
 
   private FileFailures() {}
 
-  static String reason(IOException failure) {
+  public static String reason(IOException failure) {
     return switch (failure) {
       case AccessDeniedException _ -> "Permission denied";
       case NoSuchFileException _ -> "No such file or directory";

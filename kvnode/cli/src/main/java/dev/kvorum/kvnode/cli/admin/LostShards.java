@@ -1,0 +1,126 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.client.admin.LossInfo;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.ProgressPoller;
+import java.util.List;
+import java.util.Optional;
+
+/** The lost shards of one keyspace as a command has shown them, and the steps that give them up. */
+public final class LostShards {
+  private final AdminClient client;
+  private final LossOptions options;
+  private final CommandEnvironment commandEnvironment;
+  private final LossInfo loss;
+
+  public LostShards(
+      AdminTarget target,
+      String keyspace,
+      LossOptions options,
+      CommandEnvironment commandEnvironment) {
+    client = target.newestClient(commandEnvironment);
+    this.options = options;
+    this.commandEnvironment = commandEnvironment;
+    loss = client.send(AdminRoutes.LOST_SHARDS.of(KeyspaceSender.checked(keyspace))).value();
+  }
+
+  LossInfo info() {
+    return loss;
+  }
+
+  /** Says what will be lost, and throws while a copy may come back. It changes nothing. */
+  public void announce() {
+    commandEnvironment.err().print(new LossText(loss).losses());
+    List<String> givenUp = givenUp();
+    for (LossInfo.Node node : loss.nodes()) {
+      if (!node.dead()) {
+        throw refusal(
+            node.name() + " has only just fallen silent",
+            "Start it, or wait until 'kv nodes list' shows it as dead.");
+      }
+      if (node.mayReturn() && !givenUp.contains(node.id())) {
+        throw refusal(
+            node.name() + " may come back with its replicas",
+            "Start it. If it is off for good, add" + new LossText(loss).giveUpOptions());
+      }
+    }
+    if (loss.needsDecision()) {
+      file().checkWritable();
+    }
+  }
+
+  /** Throws unless the user types the keyspace's name. */
+  void confirm() {
+    if (loss.needsDecision()
+        && !loss.name()
+            .equals(
+                commandEnvironment.ask(
+                    "This can't be undone. Type %s to go on: ".formatted(loss.name())))) {
+      throw refusal("the name was not typed", "--yes goes on without this question.");
+    }
+  }
+
+  /** Fences the shards, and saves the writes that they were to decide. Their locks stay. */
+  public void fence() {
+    LossInfo now = client.send(AdminRoutes.LOST_SHARDS.of(loss.id())).value();
+    if (now.needsDecision()) {
+      if (!now.shards().equals(loss.shards())) {
+        throw refusal("other shards or copies would be lost by now", "Run the command again.");
+      }
+      client.send(
+          AdminRoutes.FENCE_LOST_SHARDS.with(
+              new AdminBodies.LostShards(loss.shardIds(), givenUp()), loss.id()));
+      commandEnvironment.err().println("fenced " + new LossText(loss).shards());
+      file().save(client);
+    }
+  }
+
+  /** Returns when empty shards serve in their place. */
+  void replace() {
+    client.send(
+        AdminRoutes.REPLACE_LOST_SHARDS.with(
+            new AdminBodies.LostShards(loss.shardIds(), List.of()), loss.id()));
+    String advice = "It goes on by itself. 'kv status' shows what it waits for.";
+    new ProgressPoller(commandEnvironment.err(), KeyspaceSender.POLL_INTERVAL)
+        .until(
+            poller -> {
+              LossInfo now =
+                  client
+                      .poll(AdminRoutes.LOST_SHARDS.of(loss.id()), "the recovery", advice)
+                      .value();
+              long left = now.shardIds().stream().filter(loss.shardIds()::contains).count();
+              if (left == 0) {
+                return Optional.of(now);
+              }
+              poller.print("empty shards to be created: %d%n".formatted(left));
+              if (poller.hasWaited(KeyspaceSender.TIMEOUT)) {
+                throw new CommandFailedException(
+                    ExitCode.UNKNOWN, "the empty shards don't serve yet", advice);
+              }
+              return Optional.empty();
+            });
+  }
+
+  static CommandFailedException refusal(String why, String advice) {
+    return new CommandFailedException(ExitCode.FAILED, "nothing was changed: " + why, advice);
+  }
+
+  /** A repeated command may name nodes that are given up already. */
+  private List<String> givenUp() {
+    if (options.nodes().isEmpty() || loss.nodes().stream().noneMatch(LossInfo.Node::mayReturn)) {
+      return List.of();
+    }
+    ClusterInfo cluster = client.clusterInfo();
+    NodeNames names = NodeNames.of(client, cluster);
+    return options.nodes().stream().map(node -> names.id(node, cluster)).toList();
+  }
+
+  private UndecidedFile file() {
+    return UndecidedFile.of(loss, options.file(), commandEnvironment);
+  }
+}

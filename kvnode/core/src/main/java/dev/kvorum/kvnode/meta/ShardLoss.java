@@ -1,0 +1,187 @@
+package dev.kvorum.kvnode.meta;
+
+import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The shards of a keyspace that can't serve again unless a silent node comes back, or damage
+ * passes. Pure.
+ *
+ * @param shards in the order of their hashes, with those that are fenced already
+ * @param silentNodes that have replicas of them
+ */
+public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> silentNodes) {
+  /**
+   * @param copies the running nodes that have a replica, which a salvage may read
+   * @param damaged the running nodes whose replica has lost its state
+   */
+  public record Lost(ShardDescriptor shard, List<NodeInfo> copies, List<NodeInfo> damaged) {}
+
+  /**
+   * What is known beside the map.
+   *
+   * @param answers whether a node that isn't dead does
+   * @param hasLeader by the id of a shard
+   */
+  public record Evidence(
+      ClusterState state,
+      LongPredicate answers,
+      LongFunction<NodeHealth> health,
+      LongPredicate hasLeader) {
+    public ShardLoss of(Keyspace keyspace) {
+      List<ShardDescriptor> lost =
+          state.shardsOf(keyspace.name()).stream()
+              .filter(shard -> withMergePartner(shard).anyMatch(this::isLost))
+              .toList();
+      return new ShardLoss(
+          keyspace,
+          lost.stream().map(this::describe).toList(),
+          lost.stream()
+              .flatMap(shard -> nodes(shard, place -> !runs(place)).stream())
+              .distinct()
+              .toList());
+    }
+
+    /** Of all keyspaces that have lost shards. */
+    public List<ShardLoss> all() {
+      return state.keyspaces().stream()
+          .map(this::of)
+          .filter(loss -> !loss.shards().isEmpty())
+          .toList();
+    }
+
+    /** After the decision of a merge, neither shard can go on alone. */
+    private Stream<ShardDescriptor> withMergePartner(ShardDescriptor shard) {
+      return state
+          .mergeOf(shard.id())
+          .filter(merge -> merge.phase() == OperationPhase.ABSORBING)
+          .map(merge -> merge.shardsIn(state).stream().flatMap(id -> state.shard(id).stream()))
+          .orElseGet(() -> Stream.of(shard));
+    }
+
+    private boolean isLost(ShardDescriptor shard) {
+      if (state.isLeaderless(shard)) {
+        return !hasMajority(shard.voters(), this::isSound);
+      }
+      if (shard.replicas().stream().noneMatch(this::isSound)) {
+        return true;
+      }
+      List<Placement> former = formerVoters(shard);
+      // During a change of voters, only a leader shows which of them the log has.
+      return !(hasMajority(shard.voters(), this::votes) && hasMajority(former, this::votes))
+          && (former.equals(shard.voters()) || !hasLeader.test(shard.id()));
+    }
+
+    private static List<Placement> formerVoters(ShardDescriptor shard) {
+      return switch (shard.change()) {
+        case ShardChange.Promote(long replica) -> shard.without(replica).voters();
+        case ShardChange.Leave(long replica, IntendedRole was) ->
+            shard.withStanding(replica, was).voters();
+        default -> shard.voters();
+      };
+    }
+
+    private static boolean hasMajority(List<Placement> voters, Predicate<Placement> counts) {
+      return voters.stream().filter(counts).count() > voters.size() / 2;
+    }
+
+    private Lost describe(ShardDescriptor shard) {
+      return new Lost(
+          shard,
+          nodes(shard, place -> runs(place) && hasState(place)),
+          nodes(shard, place -> runs(place) && !hasState(place)));
+    }
+
+    private List<NodeInfo> nodes(ShardDescriptor shard, Predicate<Placement> isMeant) {
+      return shard.replicas().stream()
+          .filter(isMeant)
+          .flatMap(place -> state.node(place.node()).stream())
+          .toList();
+    }
+
+    /** A node with a damaged log sends no reports, so it counts as dead. */
+    private boolean runs(Placement place) {
+      return !state.isDead(place.node()) && answers.test(place.node())
+          || healthAt(place).isLogDamaged();
+    }
+
+    /** What a node has told may outlast its process. */
+    private NodeHealth healthAt(Placement place) {
+      NodeHealth told = health.apply(place.node());
+      return state.node(place.node()).filter(node -> node.boot() <= told.boot()).isPresent()
+          ? told
+          : NodeHealth.SOUND;
+    }
+
+    private boolean votes(Placement place) {
+      return runs(place) && !healthAt(place).isLogDamaged();
+    }
+
+    private boolean hasState(Placement place) {
+      return healthAt(place)
+          .damageOf(place.replica())
+          .map(NodeHealth.DamagedReplica::hasState)
+          .orElse(true);
+    }
+
+    private boolean isSound(Placement place) {
+      return votes(place) && hasState(place);
+    }
+  }
+
+  /** Whether a silent node may still come back with its disk. */
+  public static boolean mayReturn(ClusterState state, NodeInfo node) {
+    return !state.isReplaced(node) && !state.removedNodes().contains(node.id());
+  }
+
+  public List<Long> ids() {
+    return shards.stream().map(lost -> lost.shard().id()).toList();
+  }
+
+  /**
+   * @param seen the shards that the administrator knows to be lost
+   * @param givenUp the nodes that the administrator gives up
+   */
+  public Optional<RequestRefusal> refusalToFence(
+      ClusterState state, List<Long> seen, List<Long> givenUp) {
+    if (state.hasNeverServed(keyspace.name())) {
+      return refuseAsConflict(
+          "keyspace %s has never served: drop it without --lost".formatted(keyspace.name()));
+    }
+    if (!Set.copyOf(ids()).equals(Set.copyOf(seen))) {
+      return refuseAsConflict(
+          "the lost shards are %s now, and not %s: look again".formatted(ids(), seen));
+    }
+    for (NodeInfo node : silentNodes) {
+      if (!node.state().isDead()) {
+        return refuseAsConflict(
+            node.label()
+                + " has only just fallen silent: start it, or wait until it counts as dead");
+      }
+      if (mayReturn(state, node) && !givenUp.contains(node.id())) {
+        return refuseAsConflict(
+            node.label() + " may come back with its replicas: start it, or give it up too");
+      }
+    }
+    return Optional.empty();
+  }
+
+  public LossCommand.Fence fence(long atMillis) {
+    return new LossCommand.Fence(
+        keyspace.id(),
+        shards.stream()
+            .map(Lost::shard)
+            .filter(shard -> !shard.phase().isFenced())
+            .map(shard -> new LossCommand.ShardEpoch(shard.id(), shard.epoch()))
+            .toList(),
+        silentNodes.stream().map(NodeInfo::id).toList(),
+        atMillis);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.LossCommand;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A keyspace with one replica, whose upper shard is on node 2. */
+class LostShardRulesTest {
+  private static final String NAME = "single";
+  private static final long TIMEOUT_NANOS = 30_000 * MILLI;
+  private final DirectedCluster cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY);
+  private final SimNode home = cluster.node(2);
+
+  @BeforeEach
+  void create() {
+    cluster.raiseLevel();
+    cluster.createKeyspace(
+        NAME,
+        EngineKind.MEMORY,
+        List.of(List.of(cluster.node(0).id()), List.of(home.id())),
+        KeyspaceMode.RAFT);
+    cluster.pass(6_000);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void ruleD4_aNodeThatWasFencedDuringAPauseTakesNoWrite() {
+    cluster.isolate(home);
+    home.pause(15_000 * MILLI);
+    fence();
+    List<Outcome.OfWrite> answer = send(home, put(1));
+    cluster.until("it runs again", () -> !home.paused());
+    cluster.pass(500);
+    cluster.rejoin(home);
+    cluster.until("it knows that it was removed", home::wasRemoved);
+    assertEquals(List.of(), answer, "the write has waited until the node ended");
+  }
+
+  @Test
+  void anOnlyReplicaServesWithoutMetaAfterSomeSeconds() {
+    cluster.nodes().forEach(cluster::kill);
+    cluster.boot(home);
+    List<Outcome.OfWrite> answer = send(home, put(1));
+    cluster.pass(7_000);
+    assertInstanceOf(Outcome.Created.class, answer.getFirst());
+  }
+
+  @Test
+  void ruleD6_theSuccessorCommitsNoAttemptFromBeforeTheFence() {
+    cluster.kill(home);
+    List<Outcome.OfWrite> answer =
+        send(cluster.node(0), new Transaction(List.of(put(0), put(1)), Optional.empty()));
+    ShardLoss loss = fence();
+    cluster.propose(new LossCommand.Replace(loss.keyspace().id(), loss.ids(), 0));
+    cluster.until(
+        "it has ended", () -> !answer.isEmpty() && cluster.map().fencedShardsOf(NAME).isEmpty());
+    List<Outcome.OfWrite> later = send(cluster.node(0), put(0));
+    cluster.until("the key is free", () -> !later.isEmpty());
+    assertInstanceOf(Outcome.Created.class, later.getFirst());
+  }
+
+  private ShardLoss fence() {
+    cluster.until("the node is dead", () -> cluster.map().isDead(home.id()));
+    ShardLoss loss =
+        new ShardLoss.Evidence(cluster.map(), _ -> true, _ -> NodeHealth.SOUND, _ -> false)
+            .all()
+            .getFirst();
+    cluster.propose(loss.fence(0));
+    cluster.until("it is fenced", () -> cluster.map().isFencedNode(home.id()));
+    return loss;
+  }
+
+  private List<Outcome.OfWrite> send(SimNode at, Command command) {
+    return cluster.begin(
+        at, (store, _) -> store.write(NAME, command, at.clock().nanos() + TIMEOUT_NANOS));
+  }
+
+  private static Command.Write put(int shard) {
+    return IntStream.range(0, 50)
+        .<Command.Write>mapToObj(i -> Commands.put("txn" + i, "x"))
+        .filter(put -> HashRange.even(2).get(shard).contains(put.hash()))
+        .findFirst()
+        .orElseThrow();
+  }
+}

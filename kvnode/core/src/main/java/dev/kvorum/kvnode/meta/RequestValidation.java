@@ -106,7 +106,7 @@ public final class RequestValidation {
                 .formatted(held));
   }
 
-  public static String lostAdvice(ShardDescriptor lost) {
+  private static String lostAdvice(ShardDescriptor lost) {
     return "shard %d has lost its majority: 'kv keyspaces recover %s' shows the ways out"
         .formatted(lost.id(), lost.keyspace());
   }

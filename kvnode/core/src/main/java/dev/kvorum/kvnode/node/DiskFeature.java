@@ -69,13 +69,13 @@ final class DiskFeature implements NodeFeature {
     }
   }
 
+  /** A fenced node keeps its old map, by which a salvage finds the lost shard. */
   private void saveMap() {
     deferredWrites.write(
         "the cluster's map",
         () -> {
           ClusterState state = node.map().state().orElseThrow();
-          if (!state.isFencedNode(
-              node.self().node())) { // a salvage finds the lost shard by the old map
+          if (!state.isFencedNode(node.self().node())) {
             membership.saveClusterState(state);
           }
         });

@@ -283,9 +283,7 @@ public record ClusterState(
 
   /** Whether a damaged replica can be replaced on its node. A drain may have nowhere to move it. */
   public boolean allowsRepairOn(long node) {
-    return takesReplicas(node)
-        || level() >= FeatureLevel.REPAIRS_DURING_DRAINS
-            && node(node).filter(known -> !known.state().isDead()).isPresent();
+    return takesReplicas(node) || level() >= FeatureLevel.REPAIRS_DURING_DRAINS && !isDead(node);
   }
 
   /** Whether a move replaces a damaged replica of a leaderless shard, and its node allows that. */

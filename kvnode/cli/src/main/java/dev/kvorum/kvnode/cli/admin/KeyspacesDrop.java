@@ -71,7 +71,7 @@ final class KeyspacesDrop implements Callable<Integer> {
     Optional<LostShards> lost = Optional.empty();
     if (loss.isLost() && loss.step() != LossOptions.Step.FINISH) {
       client.send(drop.withParameter("dry-run", true)); // a fence can't be taken back
-      lost = Optional.of(new LostShards(target, keyspace, loss, commandEnvironment));
+      lost = Optional.of(new LostShards(client, keyspace, loss, commandEnvironment));
     }
     lost.ifPresent(LostShards::announce);
     if (!isConfirmed) {

@@ -23,7 +23,15 @@ public final class LostShards {
       String keyspace,
       LossOptions options,
       CommandEnvironment commandEnvironment) {
-    client = target.newestClient(commandEnvironment);
+    this(target.newestClient(commandEnvironment), keyspace, options, commandEnvironment);
+  }
+
+  LostShards(
+      AdminClient client,
+      String keyspace,
+      LossOptions options,
+      CommandEnvironment commandEnvironment) {
+    this.client = client;
     this.options = options;
     this.commandEnvironment = commandEnvironment;
     loss = client.send(AdminRoutes.LOST_SHARDS.of(KeyspaceSender.checked(keyspace))).value();

@@ -303,11 +303,7 @@ final class ReplicaRepair {
       ClusterState state, ShardDescriptor shard, RaftReplica replica) {
     return replica.isSuspect(replica.leader())
         && shard.votingNodes().stream()
-            .anyMatch(
-                node ->
-                    node != self
-                        && !shard.isSuspect(node)
-                        && state.node(node).filter(info -> !info.state().isDead()).isPresent());
+            .anyMatch(node -> node != self && !shard.isSuspect(node) && !state.isDead(node));
   }
 
   private void rebuilt(HostedReplica replica, Damaged found) {

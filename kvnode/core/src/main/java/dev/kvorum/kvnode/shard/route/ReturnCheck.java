@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -36,17 +37,14 @@ public final class ReturnCheck {
 
   private void follow(ClusterState state) {
     List<Long> alone = List.of(node.self());
-    Set<String> found =
-        state.shards().stream()
-            .filter(shard -> shard.votingNodes().equals(alone))
-            .map(ShardDescriptor::keyspace)
-            .collect(Collectors.toSet());
-    boolean decidesAlone =
-        state
-            .shard(ShardDescriptor.META)
-            .filter(meta -> meta.votingNodes().equals(alone))
-            .isPresent();
-    keyspaces = decidesAlone ? Set.of() : found;
+    Predicate<ShardDescriptor> votesAlone = shard -> shard.votingNodes().equals(alone);
+    keyspaces =
+        state.shard(ShardDescriptor.META).filter(votesAlone).isPresent()
+            ? Set.of()
+            : state.shards().stream()
+                .filter(votesAlone)
+                .map(ShardDescriptor::keyspace)
+                .collect(Collectors.toSet());
   }
 
   public void tick(long now) {

@@ -1,31 +1,20 @@
 package dev.kvorum.kvnode.shard.hosting;
 
-import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.engine.transfer.KeyTransfer;
-import dev.kvorum.kvnode.engine.transfer.SourceEngine;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.RecoveredReplica;
-import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardPhase;
-import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.StartOptions;
+import dev.kvorum.kvnode.shard.hosting.OriginPlanner.Source;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener.Origin;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
-import dev.kvorum.kvnode.shard.machine.EngineKeys;
-import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
-import dev.kvorum.kvnode.shard.machine.ShardCommand;
-import dev.kvorum.kvnode.shard.machine.ShardLineage;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
-import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
 import java.util.Comparator;
@@ -36,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,16 +42,13 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>While a replica is needed, the keys that it has given away are not removed, it is not replaced
- * by a snapshot, and not closed (safety rule 20). Thread-safe, except the methods of {@link
- * ShardLineage}; replicas are opened by one task at a time.
+ * by a snapshot, and not closed (safety rule 20). It does no I/O, and is thread-safe; replicas are
+ * opened by one task at a time.
  */
-final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
+final class LocalLineage implements HostingPlanner.Dependencies {
 
   private final long self;
-  private final Wal wal;
-  private final EventLog events;
-  private final Runnable review;
-
+  private final LongPredicate hasTombstone;
   private final Map<Long, LocalReplica> byReplica = new ConcurrentHashMap<>();
 
   private final Map<Long, Ancestry> ancestries = new ConcurrentHashMap<>();
@@ -69,17 +56,9 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   /** Donors that are needed by a merge which is about to be applied, by the target's engine. */
   private final Map<Engine, Long> claims = new ConcurrentHashMap<>();
 
-  /**
-   * Created before anything is written to the log, as it reads what the log holds.
-   *
-   * @param review checks again which replicas may be opened or removed now
-   */
-  LocalLineage(long self, Wal wal, EventLog events, Runnable review) {
+  LocalLineage(long self, LongPredicate hasTombstone) {
     this.self = self;
-    this.wal = wal;
-    this.events = events;
-    this.review = review;
-    wal.recovered().forEach(this::recovered);
+    this.hasTombstone = hasTombstone;
   }
 
   /** A replica is in the log, and yet to be opened. */
@@ -87,11 +66,11 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
     change(log.replica(), known -> known.recoveredAt(log.base()));
   }
 
-  private Ancestry ancestry(long replica) {
+  Ancestry ancestry(long replica) {
     return ancestries.getOrDefault(replica, Ancestry.NONE);
   }
 
-  private void change(long replica, UnaryOperator<Ancestry> step) {
+  void change(long replica, UnaryOperator<Ancestry> step) {
     ancestries.compute(replica, (_, known) -> step.apply(known == null ? Ancestry.NONE : known));
     ancestries.remove(replica, Ancestry.NONE);
   }
@@ -157,31 +136,6 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   }
 
   /**
-   * Prepares an engine that depends on another one's. Returns nothing if the other replica isn't
-   * ready yet, or if this replica may still be made by a split.
-   *
-   * @param founds whether the replica is one of those that the cluster was formed with
-   */
-  Optional<Origin> prepare(LocalReplica localReplica, boolean founds) {
-    if (localReplica.isWithoutState()) {
-      return Optional.of(new Origin.WithoutState());
-    }
-    Optional<KeyTransfer> halfway = localReplica.engine().transfer();
-    if (halfway.isPresent()) {
-      return resume(localReplica, halfway.get());
-    }
-    Ancestry known = ancestry(localReplica.replica());
-    boolean isChild = known.sources().findAny().isPresent();
-    if (isChild && localReplica.engine().appliedIndex() == 0) { // otherwise it was made before
-      known.parentInLog().ifPresent(parent -> checkSource(parent.replica(), parent.index()));
-      return ancestry(localReplica.replica())
-          .split()
-          .map(split -> prepareChild(localReplica, split));
-    }
-    return Optional.of(founds ? new Origin.Founder() : new Origin.NewMember());
-  }
-
-  /**
    * Whether a replica that isn't in the log may still be made by a split, of a replica here that
    * has not applied the split yet. Otherwise it begins empty, and is sent keys over the network
    * that this node already has.
@@ -221,75 +175,25 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   }
 
   /**
-   * Continues a key transfer after a restart. A source that has lost applied entries still has them
-   * in its log, and they are committed. It has to be told so: it may be behind what its leader can
-   * send, and takes no snapshot while it is needed.
+   * A replica has lost the keys that it gave away at an index if it is gone, without state, or was
+   * replaced by a snapshot.
    */
-  private Optional<Origin> resume(LocalReplica localReplica, KeyTransfer halfway) {
-    checkSource(halfway.source(), halfway.sourceIndex());
-    Optional<LocalReplica> open =
-        find(halfway.source()).filter(other -> other.opened().isPresent());
-    open.flatMap(LocalReplica::raftReplica)
-        .ifPresent(replica -> replica.knowCommitted(halfway.sourceIndex()));
-    Optional<LocalReplica> source =
-        open.filter(other -> other.engine().appliedIndex() >= halfway.sourceIndex());
-    source
-        .filter(
-            _ -> localReplica.engine().awaitsSource()) // not after an attempt that found no room
-        .ifPresent(other -> localReplica.engine().resume(source(other, rangeOf(halfway))));
-    return source.map(_ -> new Origin.NewMember());
-  }
-
-  /**
-   * Throws if a replica has lost the keys that it gave away at an index: it is gone, without state,
-   * or was replaced by a snapshot. The one that was to take them over has then lost its state, too.
-   */
-  private void checkSource(long source, long index) {
-    Optional<LocalReplica> found = find(source);
-    Optional<ShardState> applied =
-        found.filter(other -> other.engine().appliedIndex() >= index).flatMap(LocalReplica::state);
-    boolean hasLostKeys =
+  Source source(long replica, long index) {
+    Optional<LocalReplica> found = find(replica);
+    Optional<LocalReplica> applied =
+        found.filter(other -> other.opened().isPresent() && other.engine().appliedIndex() >= index);
+    boolean wasReplaced =
         applied
+            .flatMap(LocalReplica::state)
             .filter(state -> state.frozen().filter(frozen -> frozen.index() == index).isEmpty())
             .filter(_ -> !found.orElseThrow().engine().sweeper().hasOrphanedPairsOf(index))
             .isPresent();
-    if (hasLostKeys
-        || hasTombstone(source)
+    if (wasReplaced
+        || hasTombstone.test(replica)
         || found.filter(LocalReplica::isWithoutState).isPresent()) {
-      throw new EngineException(
-          EngineException.Reason.DAMAGED,
-          "replica %d, from which it takes over keys, has lost them".formatted(source));
+      return Source.LOST;
     }
-    if (applied.isPresent()) {
-      expectChildren(found.orElseThrow());
-    }
-  }
-
-  private Origin prepareChild(LocalReplica localReplica, Ancestry.Split split) {
-    ChildOrigin childOrigin = split.origin();
-    LocalReplica parent = split.parent();
-    HashRange range = childOrigin.child().range();
-    change(localReplica.replica(), known -> known.begunIn(parent.replica()));
-    localReplica
-        .engine()
-        .begin(
-            childOrigin.firstBatch(LogPosition.FOUNDING.index(), parent.engine()),
-            transferFrom(parent, childOrigin.index(), range),
-            source(parent, range));
-    return new Origin.SplitChild(
-        new LogBase.Parent(parent.replica(), childOrigin.index()), childOrigin.child().members());
-  }
-
-  private static KeyTransfer transferFrom(LocalReplica source, long index, HashRange range) {
-    return new KeyTransfer(source.replica(), index, new WireBuffer().hashes(range).done());
-  }
-
-  private static HashRange rangeOf(KeyTransfer keyTransfer) {
-    return WireBuffer.hashes(WireBuffer.in(keyTransfer.range()));
-  }
-
-  private static SourceEngine source(LocalReplica localReplica, HashRange range) {
-    return new SourceEngine(localReplica.engine(), pair -> EngineKeys.isValueOf(range, pair.key()));
+    return applied.isPresent() ? Source.READY : Source.BEHIND;
   }
 
   /**
@@ -307,21 +211,16 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
         : StartOptions.FirstCampaign.AFTER_TIMEOUT;
   }
 
-  /** A replica was opened; others may have waited for it. */
-  void opened(LocalReplica localReplica, RaftReplica raftReplica, KeyValueMachine machine) {
-    LocalReplica opened = localReplica.with(raftReplica, machine);
-    byReplica.put(localReplica.replica(), opened);
-    change(localReplica.replica(), Ancestry::withoutSplit);
-    lastSplitIndex(localReplica.replica()).ifPresent(raftReplica::knowCommitted);
-    expectChildren(opened);
-    review.run();
+  void opened(LocalReplica opened) {
+    byReplica.put(opened.replica(), opened);
+    change(opened.replica(), Ancestry::withoutSplit);
   }
 
   /**
    * Only an engine that has applied the split itself still has the child's keys. One that was
    * replaced by a later snapshot doesn't, even if it has split again since.
    */
-  private void expectChildren(LocalReplica parent) {
+  void expectChildren(LocalReplica parent) {
     parent.state().stream()
         .flatMap(state -> state.children().stream())
         .filter(childOrigin -> parent.engine().sweeper().hasOrphanedPairsOf(childOrigin.index()))
@@ -332,7 +231,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
    * The index of the latest split whose child, recovered from the log, still depends on this
    * parent: the split is committed.
    */
-  private OptionalLong lastSplitIndex(long parent) {
+  OptionalLong lastSplitIndex(long parent) {
     return ancestries.values().stream()
         .flatMap(child -> child.parentInLog().stream())
         .filter(from -> from.replica() == parent)
@@ -418,8 +317,7 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
         .collect(Collectors.toSet());
   }
 
-  @Override
-  public boolean canSplit(ShardState parent) {
+  boolean canSplit(ShardState parent) {
     if (parent.children().size() < ShardState.CHILDREN_MAX) {
       return true;
     }
@@ -432,93 +330,29 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
         || find(replica).filter(this::dependsOnAnother).isPresent();
   }
 
-  @Override
-  public boolean canAbsorb(Engine target, HashRange range) {
-    return ((TransferringEngine) target).mayBegin();
-  }
-
-  @Override
-  public Optional<KeyValueMachine> machine(long shard) {
-    return ofShard(shard).flatMap(LocalReplica::machine);
-  }
-
-  @Override
-  public void noteFreezeCommitted(long shard, long frozenIndex) {
-    ofShard(shard)
-        .filter(localReplica -> localReplica.engine().appliedIndex() < frozenIndex)
-        .flatMap(LocalReplica::raftReplica)
-        .ifPresent(replica -> replica.knowCommitted(frozenIndex));
-  }
-
-  @Override
-  public void claim(Engine target, long donor) {
+  void claim(Engine target, long donor) {
     ofShard(donor).ifPresent(localReplica -> claims.put(target, localReplica.replica()));
   }
 
-  @Override
-  public void endClaim(Engine target) {
+  void endClaim(Engine target) {
     claims.remove(target);
   }
 
-  @Override
-  public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
-    LocalReplica donor = ofShard(absorb.donor()).orElseThrow();
-    var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range());
-    ((TransferringEngine) target).begin(batch, keyTransfer, source(donor, absorb.range()));
-    endClaim(target);
-    leaderOf(target)
-        .ifPresent(
-            leader -> events.shardMerged(leader.shard(), leader.status().term(), absorb.donor()));
-  }
-
-  @Override
-  public void split(Engine parent, Batch batch) {
-    ((TransferringEngine) parent).applyAndSweep(batch);
-  }
-
-  @Override
-  public void makeChild(ChildOrigin childOrigin, Engine parent) {
-    if (!wasMadeBefore(childOrigin)) {
-      leaderOf(parent)
-          .ifPresent(
-              leader ->
-                  events.shardSplit(
-                      leader.shard(), leader.status().term(), childOrigin.child().id()));
-    }
-    withEngine(parent).ifPresent(localReplica -> expect(childOrigin, localReplica));
-    review.run();
-  }
-
   /** Whether the split is applied again after a crash. */
-  private boolean wasMadeBefore(ChildOrigin childOrigin) {
+  boolean wasMadeBefore(ChildOrigin childOrigin) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
     return replica.isPresent()
         && (ancestry(replica.getAsLong()).recovered().isPresent() || hasLived(replica.getAsLong()));
   }
 
-  /** The replica with this engine, if it leads its shard. */
-  private Optional<RaftReplica> leaderOf(Engine engine) {
-    return withEngine(engine).flatMap(LocalReplica::raftReplica).filter(RaftReplica::leads);
-  }
-
-  private Optional<LocalReplica> withEngine(Engine engine) {
+  Optional<LocalReplica> withEngine(Engine engine) {
     return byReplica.values().stream()
         .filter(localReplica -> localReplica.engine() == engine)
         .findFirst();
   }
 
-  @Override
-  public boolean isNeeded(Engine engine) {
-    return withEngine(engine).filter(localReplica -> isNeeded(localReplica.replica())).isPresent();
-  }
-
-  @Override
-  public void settled(Engine engine, long index) {
-    ((TransferringEngine) engine).snapshotSaved(index);
-  }
-
   /** The child is to be made here, unless it ever was. */
-  private void expect(ChildOrigin childOrigin, LocalReplica parent) {
+  void expect(ChildOrigin childOrigin, LocalReplica parent) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
     if (replica.isPresent() && !hasLived(replica.getAsLong())) {
       change(replica.getAsLong(), known -> known.awaiting(new Ancestry.Split(childOrigin, parent)));
@@ -528,14 +362,10 @@ final class LocalLineage implements ShardLineage, HostingPlanner.Dependencies {
   private boolean hasLived(long replica) {
     return ancestry(replica).hasOwnLog()
         || find(replica).flatMap(LocalReplica::raftReplica).isPresent()
-        || hasTombstone(replica);
+        || hasTombstone.test(replica);
   }
 
-  private boolean hasTombstone(long replica) {
-    return wal.tombstones().contains(replica);
-  }
-
-  private Optional<LocalReplica> ofShard(long shard) {
+  Optional<LocalReplica> ofShard(long shard) {
     return byReplica.values().stream()
         .filter(localReplica -> localReplica.shard() == shard)
         .max(Comparator.comparingLong(LocalReplica::replica));

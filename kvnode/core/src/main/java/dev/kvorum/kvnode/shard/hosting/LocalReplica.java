@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.shard.hosting.OriginPlanner.Content;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -51,5 +52,16 @@ record LocalReplica(
 
   boolean isWithoutState() {
     return !hasFiles && raftReplica().map(RaftReplica::isStateMissing).orElse(true);
+  }
+
+  Content content(Ancestry ancestry) {
+    if (isWithoutState()) {
+      return Content.LOST;
+    }
+    if (engine.transfer().isPresent()) {
+      return Content.HALF_TRANSFERRED;
+    }
+    boolean isChild = ancestry.sources().findAny().isPresent();
+    return isChild && engine.appliedIndex() == 0 ? Content.UNMADE_CHILD : Content.COMPLETE;
   }
 }

@@ -146,7 +146,8 @@ public final class LocalReplicas {
     this.replicaScheduler = replicaScheduler;
     this.storage = storage;
     var opener = new ReplicaOpener(context, options);
-    lineage = new LocalLineage(self, wal, context.events(), this::review);
+    lineage = new LocalLineage(self, replica -> wal.tombstones().contains(replica));
+    wal.recovered().forEach(lineage::recovered);
     keyTransfers =
         new KeyTransferWork(
             lineage, backgroundQueues, context.movedBytes(), wal.space(), context.clock());
@@ -158,7 +159,9 @@ public final class LocalReplicas {
     nextRepair = nextReview;
     attempts = new EngineAttempts(context.clock());
     repair = new ReplicaRepair(self, context, repairPolicy, storage, replicas);
-    starter = new ReplicaStarter(context, storage, replicas, lineage, opener, journalMemory);
+    var reshaping = new LineageExecutor(lineage, events, this::review);
+    starter =
+        new ReplicaStarter(context, storage, replicas, lineage, reshaping, opener, journalMemory);
     restart =
         new ReplicaRestart(
             context,

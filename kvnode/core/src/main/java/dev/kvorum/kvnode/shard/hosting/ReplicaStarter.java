@@ -36,6 +36,7 @@ record ReplicaStarter(
     LocalReplicas.Storage storage,
     HostedReplicas replicas,
     LocalLineage lineage,
+    LineageExecutor reshaping,
     ReplicaOpener opener,
     JournalMemory journalMemory) {
 
@@ -166,7 +167,8 @@ record ReplicaStarter(
     }
     LocalReplica local =
         lineage.find(replica).orElseGet(() -> lineage.add(state, shard, replica, own));
-    return lineage.prepare(local, isFounding(state, shard));
+    return reshaping.prepare(
+        local, isFounding(state, shard) ? new Origin.Founder() : new Origin.NewMember());
   }
 
   /**
@@ -189,10 +191,10 @@ record ReplicaStarter(
             local.engine(),
             (engine, founds) -> {
               machines.add(
-                  new KeyValueMachine(engine, lineage, ShardState.founding(shard, founds)));
+                  new KeyValueMachine(engine, reshaping, ShardState.founding(shard, founds)));
               return storage.wrap(shard, opening.replica(), machines.getLast());
             });
     register.accept(opened);
-    lineage.opened(local, opened, machines.getFirst());
+    reshaping.opened(local.with(opened, machines.getFirst()));
   }
 }

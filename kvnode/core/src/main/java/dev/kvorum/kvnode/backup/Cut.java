@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The content of some keyspaces at one moment, without their rows. The HTTP API and manifests have
@@ -10,6 +11,7 @@ import java.util.List;
  * @param atMillis its moment by the wall clock
  * @param pauseMicros for how long the writes of a shard have waited at most
  * @param leftOut the keyspaces that were asked for with all others, and are not in it
+ * @param keyspaceIds of all keyspaces that served then, by name; empty if they are unknown
  */
 public record Cut(
     String id,
@@ -17,7 +19,18 @@ public record Cut(
     long atMillis,
     long pauseMicros,
     List<CutKeyspace> keyspaces,
-    List<LeftOut> leftOut) {
+    List<LeftOut> leftOut,
+    Map<String, String> keyspaceIds) {
+
+  public Cut(
+      String id,
+      String cluster,
+      long atMillis,
+      long pauseMicros,
+      List<CutKeyspace> keyspaces,
+      List<LeftOut> leftOut) {
+    this(id, cluster, atMillis, pauseMicros, keyspaces, leftOut, Map.of());
+  }
 
   /**
    * @param reason {@code leaderless}, {@code dropped}, {@code new} while it is made or restored, or

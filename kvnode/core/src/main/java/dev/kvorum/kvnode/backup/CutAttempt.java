@@ -96,7 +96,8 @@ final class CutAttempt {
           atMillis,
           pauseMicros,
           tiled,
-          selection.leftOut());
+          selection.leftOut(),
+          KeyspaceSelection.all(state, KeyspaceSelection.Modes.ALL).idsByName());
     } catch (CutRefusedException e) {
       release();
       throw e;

@@ -7,7 +7,9 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The keyspaces that a cut has, and those that it names as left out. */
@@ -49,6 +51,12 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
             .filter(keyspace -> !keyspace.hasPlainName())
             .map(each -> new Cut.LeftOut(each.name(), each.isDropped() ? "dropped" : "new"));
     return new KeyspaceSelection(all.taken, Stream.concat(all.leftOut.stream(), unnamed).toList());
+  }
+
+  Map<String, String> idsByName() {
+    Map<String, String> ids = new TreeMap<>();
+    taken.forEach(keyspace -> ids.put(keyspace.name(), Long.toString(keyspace.id())));
+    return ids;
   }
 
   /** A drop may wait for ever for a shard without a majority, and must not block backups. */

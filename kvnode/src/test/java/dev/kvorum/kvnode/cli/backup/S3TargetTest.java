@@ -45,13 +45,14 @@ class S3TargetTest {
       new FixedCut(FixedCut.CLUSTER, FixedCut.AT - 5_000, "default", rows, RowChecksum.ZERO)
           .backUp(repository);
       Manifest newest = FixedCut.of(rows).backUp(repository);
-      new Retention(repository, 1, FixedCut.SILENT).apply(newest);
+      repository.keep(1, newest, FixedCut.SILENT);
       for (int i = 0; i < 10; i++) { // so that listings meet each fault
-        assertEquals(1, repository.backups().size());
+        assertEquals(1, Points.backups(repository).size());
       }
-      assertEquals(List.of(), repository.unfinishedOf(FixedCut.CLUSTER));
+      assertEquals(1, Points.all(repository).size());
       assertEquals(
-          RowChecksum.of(rows), RowChecksum.of(BackupFilesTest.rows(repository.find("latest"))));
+          RowChecksum.of(rows),
+          RowChecksum.of(BackupFilesTest.rows(Points.find(repository, "latest"))));
       assertEquals(Set.of(faults), proxy.happened);
     }
   }

@@ -48,19 +48,12 @@ final class BackupCat implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return location.use(commandEnvironment, repository -> print(chain(repository)));
+    return location.use(commandEnvironment, this::print);
   }
 
-  private KeyspaceChain chain(BackupRepository repository)
-      throws IOException, DamagedBackupException {
-    BackupFolder backup = repository.find(id);
-    var manifests = new ManifestCache();
-    return backup.name().isIncrement()
-        ? new RestorePoints(repository, backup, commandEnvironment.err()).requireChainOf(keyspace)
-        : KeyspaceChain.of(manifests.open(backup), keyspace, manifests);
-  }
-
-  private void print(KeyspaceChain chain) throws IOException, DamagedBackupException {
+  private void print(BackupRepository repository) throws IOException, DamagedBackupException {
+    var choice = new PointChoice(repository.catalog(), commandEnvironment.err()::println);
+    KeyspaceChain chain = choice.named(id).requireChainOf(keyspace);
     PrintStream out = commandEnvironment.out();
     var printed = new AtomicLong();
     try (var lines = new PartFormat.LineWriter(out)) {

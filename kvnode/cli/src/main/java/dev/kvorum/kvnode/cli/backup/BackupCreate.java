@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.text.SizeText;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,9 +40,6 @@ import picocli.CommandLine.TypeConversionException;
     })
 final class BackupCreate implements Callable<Integer> {
 
-  /** As much as S3 allows between its clock and a client's. */
-  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(15);
-
   private final CommandEnvironment commandEnvironment;
   private final String version;
 
@@ -57,7 +55,7 @@ final class BackupCreate implements Callable<Integer> {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Afterwards delete all but the newest N verified backups of the same cluster and keyspaces. Among backups of all keyspaces, the last that has a keyspace stays.")
+          "Afterwards delete all but the newest N verified backups of the same cluster and keyspaces. The last copy of a keyspace stays.")
   private Optional<Integer> keep = Optional.empty();
 
   @Option(
@@ -98,58 +96,66 @@ final class BackupCreate implements Callable<Integer> {
       throw CommandFailedException.usage(
           "--keyspace takes a name", "A keyspace's name " + Keyspace.NAME_FORM);
     }
-    return location.use(commandEnvironment, isIncremental ? this::createIncrement : this::create);
+    return location.use(commandEnvironment, this::create);
   }
 
   private void create(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
+    var writer = new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err);
     repository.probe();
-    Manifest manifest;
-    try (var admin = new BackupClient(target, commandEnvironment)) {
-      manifest =
-          writer(repository)
-              .make(
-                  checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
-                  Manifest.CUT);
-    }
-    ObjectNode result = BackupSummary.verifiedJson(manifest);
-    try {
-      if (keep.isPresent()) {
-        new Retention(repository, keep.get(), err).apply(manifest);
-      }
-    } catch (IOException e) {
-      // The exit code is that of the verification: a Job that fails would make another backup.
-      String warning = "--keep has not deleted the older backups: " + BackupFailures.describe(e);
-      err.println(warning);
-      result.put("warning", warning);
-    }
-    BackupSummary.printVerified(manifest, output, commandEnvironment.out());
-    TerminationMessage.write(commandEnvironment, result);
-  }
-
-  private VerifiedBackupWriter writer(BackupRepository repository) {
-    return new VerifiedBackupWriter(
-        repository, version, BackupWriter.PART_BYTES, commandEnvironment.err());
-  }
-
-  private void createIncrement(BackupRepository repository)
-      throws IOException, DamagedBackupException {
     Optional<Manifest> made;
     try (var admin = new BackupClient(target, commandEnvironment)) {
-      made = new IncrementWriter(writer(repository), admin, bandwidth).make(keyspaces);
+      made =
+          isIncremental
+              ? new IncrementWriter(writer, admin, bandwidth).make(repository.catalog(), keyspaces)
+              : Optional.of(
+                  writer.make(
+                      checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
+                      Manifest.CUT));
     }
-    made.ifPresent(
-        manifest -> BackupSummary.printVerified(manifest, output, commandEnvironment.out()));
+    if (made.isPresent()) {
+      BackupSummary.printVerified(
+          made.get(), tidyUp(repository, made.get()), output, commandEnvironment);
+      return;
+    }
     String skipped = "another run is under way, or was killed less than a minute ago";
-    ObjectNode result =
-        made.map(BackupSummary::verifiedJson)
-            .orElseGet(() -> Manifest.JSON.createObjectNode().put("skipped", skipped));
-    if (made.isEmpty()) {
-      commandEnvironment
-          .out()
-          .println(output.isJson() ? result.toString() : "no increment was made: " + skipped);
-    }
+    ObjectNode result = Manifest.JSON.createObjectNode().put("skipped", skipped);
+    commandEnvironment
+        .out()
+        .println(output.isJson() ? result.toString() : "no increment was made: " + skipped);
     TerminationMessage.write(commandEnvironment, result);
+  }
+
+  /** A failure is only a warning: a Job that fails would make another backup. */
+  private ObjectNode tidyUp(BackupRepository repository, Manifest made) {
+    ObjectNode result = BackupSummary.verifiedJson(made);
+    var warnings = new Warnings(commandEnvironment.err());
+    try {
+      if (keep.isPresent()) {
+        repository.keep(keep.get(), made, commandEnvironment.err());
+      }
+    } catch (IOException | UncheckedIOException e) {
+      warnings.accept("--keep has not deleted the older backups: " + BackupFailures.describe(e));
+    }
+    try {
+      Catalog catalog = repository.catalog();
+      catalog
+          .fromTheFuture(made.cluster())
+          .ifPresent(
+              point ->
+                  warnings.accept(
+                      "%s is from the future: check the clocks, and delete %s if its date is wrong"
+                          .formatted(point.name().describe(), point.name().path(""))));
+      if (repository.key().isEmpty() && catalog.hasEncrypted(made.cluster())) {
+        warnings.accept(
+            "this %s is not encrypted, but others there are: is the key missing?"
+                .formatted(made.kind()));
+      }
+      warnings.addDamage(catalog.damaged(made.cluster()), result);
+    } catch (UncheckedIOException e) {
+      warnings.accept("the other backups can't be read: " + BackupFailures.describe(e));
+    }
+    return warnings.addTo(result);
   }
 
   /**
@@ -158,7 +164,10 @@ final class BackupCreate implements Callable<Integer> {
    */
   static CutSource checkDate(CutSource source, Instant now) {
     long atMillis = source.cut().atMillis();
-    if (Duration.between(Instant.ofEpochMilli(atMillis), now).abs().compareTo(CLOCK_SKEW_MAX) > 0) {
+    if (Duration.between(Instant.ofEpochMilli(atMillis), now)
+            .abs()
+            .compareTo(Catalog.CLOCK_SKEW_MAX)
+        > 0) {
       source.close();
       throw BackupFailures.failed(
           "the clock of the node says %s, and that of this machine %s"

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -50,8 +51,9 @@ final class BackupFailures {
   /**
    * The JDK's exceptions for files have the path as their message, and the cause as their class.
    */
-  static String describe(IOException e) {
+  static String describe(Exception e) {
     return switch (e) {
+      case UncheckedIOException _ when e.getCause() instanceof IOException cause -> describe(cause);
       case NoSuchFileException _ -> e.getMessage() + " doesn't exist";
       case AccessDeniedException _ -> e.getMessage() + ": permission denied";
       case FileAlreadyExistsException _, NotDirectoryException _ ->

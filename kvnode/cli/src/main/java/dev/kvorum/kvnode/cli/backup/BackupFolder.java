@@ -5,50 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
 /** The files of one backup. It encrypts and decrypts them, and checks each against its digest. */
-final class BackupFolder {
-
+record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName name) {
   static final String MANIFEST = "manifest.json";
   static final String VERIFIED = "verified.json";
-
-  private final BackupTarget target;
-  private final Optional<BackupKey> key;
-  private final BackupName name;
-
-  BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName name) {
-    this.target = target;
-    this.key = key;
-    this.name = name;
-  }
-
-  /**
-   * A manifest as the target has it.
-   *
-   * @param sha256 of its file
-   */
-  record StoredManifest(Manifest manifest, String sha256) {}
-
-  /** The result of the last time that all of the backup was read. */
-  enum State {
-    UNVERIFIED,
-    VERIFIED,
-    DAMAGED
-  }
-
-  BackupName name() {
-    return name;
-  }
-
-  /** The same full backup, or one of its increments. */
-  BackupFolder withId(String id) {
-    return new BackupFolder(target, key, name.withId(id));
-  }
 
   Manifest.Part write(String file, byte[] plain) throws IOException {
     byte[] stored = key.map(found -> found.encrypt(name.path(file), plain)).orElse(plain);
@@ -57,7 +22,8 @@ final class BackupFolder {
   }
 
   byte[] read(Manifest.Part part) throws IOException, DamagedBackupException {
-    byte[] stored = get(part.name());
+    byte[] stored =
+        target.get(name.path(part.name())).orElseThrow(() -> damaged(part.name() + " is missing"));
     if (stored.length != part.bytes()) {
       throw damaged(
           "%s has %d bytes, and was written with %d"
@@ -69,30 +35,24 @@ final class BackupFolder {
     return decrypt(part.name(), stored);
   }
 
-  /** Also checks that the manifest is the one that was verified, if it was. */
-  StoredManifest readManifest() throws IOException, DamagedBackupException {
-    byte[] stored = get(MANIFEST);
-    String sha256 = sha256(stored);
-    String verified = mark().path("manifestSha256").asText(sha256);
-    if (!verified.equals(sha256)) {
-      throw damaged(MANIFEST + " is not the one that " + VERIFIED + " names");
-    }
-    checkKey(BackupKey.fingerprintOf(stored));
-    return new StoredManifest(Manifest.decode(decrypt(MANIFEST, stored), name), sha256);
-  }
-
-  /** Empty if it is damaged, of a newer format, or needs another key. */
-  Optional<Manifest> readableManifest() throws IOException {
+  /** Reads the mark first, as it is written last. */
+  RestorePoint point() throws IOException {
+    ObjectNode mark = mark();
+    Optional<byte[]> file = target.get(name.path(MANIFEST));
+    String sha256 = file.map(BackupFolder::sha256).orElse("");
+    Optional<String> needed = file.flatMap(BackupKey::fingerprintOf);
     try {
-      return Optional.of(readManifest().manifest());
-    } catch (DamagedBackupException | CommandFailedException unreadable) {
-      return Optional.empty();
+      byte[] stored = file.orElseThrow(() -> damaged(MANIFEST + " is missing"));
+      if (!mark.path("manifestSha256").asText(sha256).equals(sha256)) {
+        throw damaged(MANIFEST + " is not the one that " + VERIFIED + " names");
+      }
+      checkKey(needed);
+      var manifest = Optional.of(Manifest.decode(decrypt(MANIFEST, stored), name));
+      return new RestorePoint(this, mark, sha256, needed.isPresent(), manifest, Optional.empty());
+    } catch (DamagedBackupException | CommandFailedException e) {
+      return new RestorePoint(
+          this, mark, sha256, needed.isPresent(), Optional.empty(), Optional.of(e));
     }
-  }
-
-  /** Also empty if it isn't verified. */
-  Optional<Manifest> verifiedManifest() throws IOException {
-    return isVerified() ? readableManifest() : Optional.empty();
   }
 
   private void checkKey(Optional<String> needed) {
@@ -112,13 +72,13 @@ final class BackupFolder {
   }
 
   /** The mark is never encrypted, so that a list needs no key. */
-  void markVerified(StoredManifest manifest, String version) throws IOException {
+  void markVerified(String manifestSha256, String version) throws IOException {
     writeMark(
         Manifest.JSON
             .createObjectNode()
             .put("at", BackupSummary.time(System.currentTimeMillis()))
             .put("by", version)
-            .put("manifestSha256", manifest.sha256()));
+            .put("manifestSha256", manifestSha256));
   }
 
   /**
@@ -126,27 +86,6 @@ final class BackupFolder {
    */
   void markDamaged() throws IOException {
     writeMark(mark().put("damaged", true));
-  }
-
-  State state() throws IOException {
-    JsonNode mark = mark();
-    if (mark.has("damaged")) {
-      return State.DAMAGED;
-    }
-    return mark.has("manifestSha256") ? State.VERIFIED : State.UNVERIFIED;
-  }
-
-  boolean isVerified() throws IOException {
-    return state() == State.VERIFIED;
-  }
-
-  /** For a search that goes on to an earlier point. It warns only of damage. */
-  boolean isVerifiedOrWarn(PrintStream err) throws IOException {
-    State state = state();
-    if (state == State.DAMAGED) {
-      err.println("%s is marked as damaged, so an earlier point is taken".formatted(name.id()));
-    }
-    return state == State.VERIFIED;
   }
 
   /** Without members if there is none, or it can't be read: a new verification replaces it. */
@@ -166,10 +105,11 @@ final class BackupFolder {
   }
 
   /**
-   * Deletes the manifest first, so that nobody takes the rest for a backup (safety rule B5). Files
-   * of others stay.
+   * Deletes mark and manifest first, so that nobody takes the rest for a backup (safety rule B5).
+   * Files of others stay.
    */
   void delete() throws IOException {
+    target.delete(name.path(VERIFIED));
     target.delete(name.path(MANIFEST));
     for (String path : ownFiles()) {
       target.delete(path);
@@ -181,7 +121,7 @@ final class BackupFolder {
     return ownFiles().stream().filter(target::isLink).findFirst();
   }
 
-  private List<String> ownFiles() throws IOException {
+  List<String> ownFiles() throws IOException {
     return target.list(name.path("")).stream()
         .filter(path -> BackupName.ofFile(path).isPresent())
         .toList();
@@ -189,10 +129,6 @@ final class BackupFolder {
 
   DamagedBackupException damaged(String what) {
     return new DamagedBackupException(name, what);
-  }
-
-  private byte[] get(String file) throws IOException, DamagedBackupException {
-    return target.get(name.path(file)).orElseThrow(() -> damaged(file + " is missing"));
   }
 
   private byte[] decrypt(String file, byte[] stored) throws DamagedBackupException {

@@ -8,9 +8,8 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.StatusTables;
-import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  kv backup list --in /backups",
       "  kv backup list --in s3://backups/demo --json | jq -r '.[-1].id'",
-      "  kv backup list --in /backups --increments",
+      "  kv backup list --in /backups --increments --since 2026-12-29T13:00Z --until 2026-12-29T14:00Z",
       "",
       "It needs no cluster. Without their key it shows only id and state of encrypted backups."
     })
@@ -51,11 +50,21 @@ final class BackupList implements Callable<Integer> {
       description = "Only the one that 'restore --before' begins with.")
   private Optional<String> before = Optional.empty();
 
+  @Option(names = "--since", paramLabel = "TIME", description = "Only those from this time on.")
+  private Optional<String> since = Optional.empty();
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Only those before this time.")
+  private Optional<String> until = Optional.empty();
+
   @Option(names = "--increments", description = "Also each increment.")
   private boolean hasIncrements;
 
   @Mixin private Output output;
   @Mixin private HelpOption help;
+
+  private final ArrayNode rows = Manifest.JSON.createArrayNode();
+  private final TextTable table =
+      new TextTable("ID", "CLUSTER", "STATE", "ROWS", "SIZE", "KEYSPACES", "LEFT OUT");
 
   BackupList(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
@@ -66,83 +75,114 @@ final class BackupList implements Callable<Integer> {
     return location.use(commandEnvironment, this::list);
   }
 
-  private void list(BackupRepository repository) throws IOException {
-    ArrayNode all = Manifest.JSON.createArrayNode();
-    var table = new TextTable("ID", "CLUSTER", "STATE", "ROWS", "SIZE", "KEYSPACES", "LEFT OUT");
-    List<BackupFolder> full = repository.backups();
-    List<BackupFolder> points = isOne() ? List.of() : repository.points(cluster, full);
-    List<BackupFolder> backups =
-        isOne()
-            ? List.of(one(repository, full))
-            : points.stream().filter(each -> hasIncrements || !each.name().isIncrement()).toList();
-    for (BackupFolder backup : backups) {
-      String state = backup.state().name().toLowerCase(Locale.ROOT);
-      try {
-        add(backup.readManifest().manifest(), state, all, table);
-      } catch (DamagedBackupException e) {
-        addUnreadable(backup.name(), "damaged", String.valueOf(e.getMessage()), all, table);
-      } catch (CommandFailedException e) {
-        addUnreadable(backup.name(), state, e.getMessage(), all, table);
-      }
+  private void list(BackupRepository repository) throws DamagedBackupException {
+    PrintStream err = commandEnvironment.err();
+    var warnings = new Warnings(err);
+    Catalog catalog = repository.catalog();
+    ObjectNode result = Manifest.JSON.createObjectNode().put("backups", 0);
+    if (isLatest || before.isPresent()) {
+      RestorePoint chosen = one(catalog, warnings);
+      add(chosen, chosen.state());
+      result.put("id", chosen.id());
+    } else {
+      addAll(catalog);
     }
-    repository.brokenLinks().forEach(link -> commandEnvironment.err().println(link.describe()));
-    if (all.isEmpty()) {
-      commandEnvironment
-          .err()
-          .println(
-              location.url()
-                  + (cluster.isEmpty() ? " has no backup. " : " has no backup of that cluster. ")
-                  + BackupRepository.LAYOUT);
+    catalog.index().brokenLinks().forEach(link -> err.println(link.describe()));
+    if (rows.isEmpty()) {
+      err.println(
+          location.url()
+              + " has no backup"
+              + (cluster.isEmpty() ? "" : " of that cluster")
+              + (hasRange() ? " in that time." : ". " + BackupRepository.LAYOUT));
     }
     commandEnvironment
         .out()
-        .print(output.isJson() ? all + "\n" : all.isEmpty() ? "" : table.toString());
-    List<BackupName> hidden =
-        points.stream()
-            .map(BackupFolder::name)
-            .filter(name -> name.isIncrement() && !hasIncrements)
-            .toList();
-    if (!hidden.isEmpty()) {
+        .print(output.isJson() ? rows + "\n" : rows.isEmpty() ? "" : table.toString());
+    warnings.addDamage(
+        catalog.clusters(cluster).stream().flatMap(id -> catalog.damaged(id).stream()).toList(),
+        result);
+    TerminationMessage.write(
+        commandEnvironment, warnings.addTo(result.put("backups", rows.size())));
+  }
+
+  private boolean hasRange() {
+    return since.isPresent() || until.isPresent();
+  }
+
+  private void addAll(Catalog catalog) {
+    String from = since.map(text -> moment("--since", text)).orElse("");
+    String to = until.map(text -> moment("--until", text)).orElse(BackupTarget.END);
+    List<BackupName> names =
+        Catalog.newestFirst(
+                catalog.clusters(cluster).stream()
+                    .flatMap(id -> catalog.between(id, from, to).stream()))
+            .reversed();
+    catalog.forEachWithState(
+        names.stream().filter(name -> hasIncrements || !name.isIncrement()).toList(), this::add);
+    List<BackupName> hidden = names.stream().filter(BackupName::isIncrement).toList();
+    if (!hasIncrements && !hidden.isEmpty()) {
       commandEnvironment
           .err()
           .println(
               "increments: %d, up to %s; --increments shows them"
                   .formatted(hidden.size(), hidden.getLast().time()));
     }
-    ObjectNode result = Manifest.JSON.createObjectNode().put("backups", all.size());
-    if (isOne()) {
-      BackupName chosen = backups.getFirst().name();
-      result.put("id", chosen.id());
-      BackupName newest = full.getLast().name();
-      if (!newest.cluster().equals(chosen.cluster())
-          && newest.id().compareTo(chosen.id()) > 0
-          && before.isEmpty()) {
-        String warning =
-            "cluster %s has the newer backup %s".formatted(newest.cluster(), newest.id());
-        commandEnvironment.err().println(warning);
-        result.put("warning", warning);
-      }
+  }
+
+  private static String moment(String option, String text) {
+    return PointInTime.parse(text)
+        .map(BackupName::moment)
+        .orElseThrow(() -> CommandFailedException.usage(option + " takes " + PointInTime.FORM, ""));
+  }
+
+  private RestorePoint one(Catalog catalog, Warnings warnings) throws DamagedBackupException {
+    if (hasRange()) {
+      throw CommandFailedException.usage(
+          "--since and --until don't go with --latest or --before", "");
     }
-    TerminationMessage.write(commandEnvironment, result);
+    var choice = new PointChoice(catalog, warnings);
+    if (before.isPresent()) {
+      return choice.before(before.get(), cluster, () -> "").chosen().opened();
+    }
+    RestorePoint found = choice.latest(cluster).chosen();
+    if (found.matches(Manifest::isSalvage)) {
+      throw CommandFailedException.usage(
+          "the latest backup, %s, is of a salvaged disk, which may lack writes"
+              .formatted(found.id()),
+          "Name the id of a backup.");
+    }
+    for (String other : catalog.clusters("")) {
+      catalog
+          .backups(other)
+          .findFirst()
+          .filter(each -> !other.startsWith(cluster) && each.id().compareTo(found.id()) > 0)
+          .ifPresent(
+              each ->
+                  warnings.accept(
+                      "cluster %s has the newer backup %s".formatted(other, each.id())));
+    }
+    return found;
   }
 
-  private boolean isOne() {
-    return isLatest || before.isPresent();
-  }
-
-  private BackupFolder one(BackupRepository repository, List<BackupFolder> full)
-      throws IOException {
-    return before.isPresent()
-        ? new PointInTime(repository, commandEnvironment.err())
-            .find(before.get(), repository.points(cluster, full), () -> "")
-        : repository.latestOf(cluster, full);
-  }
-
-  private static void add(Manifest manifest, String state, ArrayNode all, TextTable table) {
-    all.add(BackupSummary.json(manifest).put("state", state));
+  private void add(RestorePoint point, String state) {
+    String clusterId = point.name().cluster();
+    String shortCluster = clusterId.substring(0, clusterId.indexOf('-'));
+    if (point.problem().isPresent()) {
+      String why = point.problem().get().getMessage();
+      rows.addObject()
+          .put("id", point.id())
+          .put("cluster", clusterId)
+          .put("state", state)
+          .put("unreadable", why);
+      table.row(point.id(), shortCluster, state, "?", "?", "?", "?");
+      commandEnvironment.err().println(why);
+      return;
+    }
+    Manifest manifest = point.manifest();
+    rows.add(BackupSummary.json(manifest).put("state", state));
     table.row(
-        manifest.id(),
-        shortCluster(manifest.cluster()),
+        point.id(),
+        shortCluster,
         manifest.source().equals(Manifest.CUT) ? state : state + " " + manifest.source(),
         Long.toString(manifest.rows()),
         StatusTables.bytes(manifest.bytes()),
@@ -155,20 +195,5 @@ final class BackupList implements Callable<Integer> {
     return manifest.keyspaceNames().stream()
         .map(name -> notPointInTime.contains(name) ? name + " (not point-in-time)" : name)
         .collect(Collectors.joining(", "));
-  }
-
-  private void addUnreadable(
-      BackupName name, String state, String why, ArrayNode all, TextTable table) {
-    all.addObject()
-        .put("id", name.id())
-        .put("cluster", name.cluster())
-        .put("state", state)
-        .put("unreadable", why);
-    table.row(name.id(), shortCluster(name.cluster()), state, "?", "?", "?", "?");
-    commandEnvironment.err().println(why);
-  }
-
-  private static String shortCluster(String id) {
-    return id.substring(0, id.indexOf('-'));
   }
 }

@@ -1,7 +1,8 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.kvnode.backup.Cut;
 import java.security.SecureRandom;
+import java.text.ParsePosition;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,6 +20,9 @@ import java.util.regex.Pattern;
  * @param base the id of the full backup that an increment belongs to; for a full one its own
  */
 record BackupName(String cluster, String id, String base) {
+  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
+  static final String INCREMENTS = "increments/";
+
   private static final int IDS_PER_MILLI = 65;
   private static final String CLUSTER = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
@@ -29,29 +33,15 @@ record BackupName(String cluster, String id, String base) {
       "manifest\\.json|verified\\.json|[^/.]+/\\d{6,}\\.ndjson\\.gz|(?:[^/.]+/)?\\.\\d+\\.part";
 
   private static final Pattern FILE =
-      Pattern.compile("(" + CLUSTER + ")/(" + ID + ")/(?:" + OWN_FILE + ")");
-  private static final Pattern INCREMENT_FILE =
       Pattern.compile(
-          BackupTarget.INCREMENTS
-              + "/("
-              + CLUSTER
-              + ")/("
-              + ID
-              + ")/("
-              + ID
-              + ")/(?:"
-              + OWN_FILE
-              + ")");
+          "(?:%s)?(%s)/(%s)/(?:(%3$s)/)?(?:%s)".formatted(INCREMENTS, CLUSTER, ID, OWN_FILE));
+
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** That of a full backup. */
   BackupName(String cluster, String id) {
     this(cluster, id, id);
-  }
-
-  static BackupName of(Cut cut) {
-    return of(cut.cluster(), cut.atMillis());
   }
 
   /** The digits rise with the milliseconds, as the order of ids decides which is the latest. */
@@ -66,13 +56,11 @@ record BackupName(String cluster, String id, String base) {
   /** Empty for a file that is no part of a backup, also if it lies in one's folder. */
   static Optional<BackupName> ofFile(String path) {
     Matcher parts = FILE.matcher(path);
-    if (parts.matches()) {
-      return Optional.of(new BackupName(parts.group(1), parts.group(2)));
+    if (!parts.matches() || path.startsWith(INCREMENTS) == (parts.group(3) == null)) {
+      return Optional.empty();
     }
-    parts = INCREMENT_FILE.matcher(path);
-    return parts.matches()
-        ? Optional.of(new BackupName(parts.group(1), parts.group(3), parts.group(2)))
-        : Optional.empty();
+    var full = new BackupName(parts.group(1), parts.group(2));
+    return Optional.of(parts.group(3) == null ? full : full.withId(parts.group(3)));
   }
 
   static boolean isId(String text) {
@@ -92,15 +80,23 @@ record BackupName(String cluster, String id, String base) {
     return folder.matches(CLUSTER);
   }
 
-  /** Whether the path is that of the folder of a cluster or a backup, or of increments. */
+  /** Whether the path ends with the folder of a cluster, a backup or an increment. */
   static boolean isFolder(String path) {
-    return path.matches(CLUSTER + "(/" + ID + ")?")
-        || path.matches(BackupTarget.INCREMENTS + "(/" + CLUSTER + "(/" + ID + "){0,2})?");
+    String last = path.substring(path.lastIndexOf('/') + 1);
+    return last.contains("-") && (isCluster(last) || isId(last));
+  }
+
+  BackupName full() {
+    return withId(base);
   }
 
   /** To the second. */
   Instant time() {
-    return MOMENT.parse(id.substring(0, id.indexOf('-')), Instant::from);
+    return time(id);
+  }
+
+  static Instant time(String idOrMoment) {
+    return Instant.from(MOMENT.parse(idOrMoment, new ParsePosition(0)));
   }
 
   boolean isBefore(Instant time) {
@@ -113,14 +109,25 @@ record BackupName(String cluster, String id, String base) {
 
   /** The path of the folder with all increments of the full backup. */
   String incrementsFolder() {
-    return BackupTarget.INCREMENTS + "/" + cluster + "/" + base;
+    return INCREMENTS + cluster + "/" + base;
   }
 
   String path(String file) {
     return (isIncrement() ? incrementsFolder() : cluster) + "/" + id + "/" + file;
   }
 
-  private static String moment(Instant time) {
+  /** What the ids of that second begin with. */
+  static String moment(Instant time) {
     return MOMENT.format(time);
+  }
+
+  String describe() {
+    return (isIncrement() ? "increment " : "backup ") + id;
+  }
+
+  /** As {@code backup 20261226T020000Z-5f0c, which is 3h20m older}. */
+  String olderThan(BackupName other) {
+    String age = Duration.between(time(), other.time()).toString().substring("PT".length());
+    return "%s, which is %s older".formatted(describe(), age.toLowerCase(Locale.ROOT));
   }
 }

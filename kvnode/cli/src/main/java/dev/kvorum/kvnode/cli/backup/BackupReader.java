@@ -5,14 +5,19 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
 
-/** Reads the rows of a backup from its target, and checks them against the sums of its manifest. */
-record BackupReader(BackupFolder folder, PrintStream err) {
-
+/** Reads the rows of one keyspace of a point, and checks them against the sum in its manifest. */
+record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sink) {
   private static final int BATCH_BYTES = 64 << 10;
+
+  /** A small part may have large values, so the heap limits how many are unpacked at a time. */
+  private static final Semaphore UNPACKERS = new Semaphore(Workers.PROCESSORS);
 
   /** Takes some rows. */
   interface RowSink {
@@ -21,52 +26,73 @@ record BackupReader(BackupFolder folder, PrintStream err) {
 
   /** Begins the work on a part; the result ends it, and has the sum of its rows. */
   private interface PartStep {
-    Workers.Task<RowChecksum, DamagedBackupException> start(Manifest.Part part, Workers workers);
+    Workers.Task<RowChecksum, DamagedBackupException> start(
+        BackupReader reader, Manifest.Part part, Workers workers);
   }
 
-  /** Reads all of the backup (safety rule B3), several parts at a time. */
-  void verify(Manifest manifest) throws IOException, DamagedBackupException {
-    for (Manifest.Contents contents : manifest.keyspaces()) {
-      var progress =
-          new RowProgress(err, contents.keyspace().name() + ": read back")
-              .outOf(contents.rows(), contents.bytes());
-      RowSink counter = rows -> progress.add(rows.size());
-      read(
-          contents,
-          Workers.PROCESSORS,
-          (part, workers) -> workers.start(() -> unpack(part, folder.read(part), counter)));
+  /** Reads all of some points (safety rule B3), and unpacks several parts at a time. */
+  static void verify(List<RestorePoint> points, PrintStream err)
+      throws IOException, DamagedBackupException {
+    var progress =
+        new RowProgress(err, "read back")
+            .outOf(
+                points.stream().mapToLong(point -> point.manifest().rows()).sum(),
+                points.stream().mapToLong(point -> point.manifest().bytes()).sum());
+    List<BackupReader> readers = new ArrayList<>();
+    for (RestorePoint point : points) {
+      for (Manifest.Contents contents : point.manifest().keyspaces()) {
+        readers.add(new BackupReader(point.folder(), contents, rows -> progress.add(rows.size())));
+      }
     }
+    read(
+        readers,
+        Workers.PROCESSORS,
+        (reader, part, workers) ->
+            workers.start(() -> reader.unpack(part, reader.folder.read(part))));
   }
 
   /**
-   * The sink gets only rows of parts that have their digest, in order and on this thread. The sum
-   * is checked after the last.
+   * The sinks get only rows of parts that have their digest, in order and on this thread. Each sum
+   * is checked after its last part.
    */
-  void read(Manifest.Contents contents, RowSink sink) throws IOException, DamagedBackupException {
+  static void read(List<BackupReader> readers) throws IOException, DamagedBackupException {
     read(
-        contents,
-        1,
-        (part, workers) -> {
+        readers,
+        2,
+        (reader, part, workers) -> {
           Workers.Task<byte[], DamagedBackupException> stored =
-              workers.start(() -> folder.read(part));
-          return () -> unpack(part, stored.get(), sink);
+              workers.start(() -> reader.folder.read(part));
+          return () -> reader.unpack(part, stored.get());
         });
   }
 
-  private void read(Manifest.Contents contents, int threads, PartStep step)
+  /** Works ahead on a few full parts, or on many small ones. */
+  private static void read(List<BackupReader> readers, long fullParts, PartStep step)
       throws IOException, DamagedBackupException {
-    RowChecksum sum = RowChecksum.ZERO;
-    try (var workers = new Workers("read", threads)) {
-      Deque<Workers.Task<RowChecksum, DamagedBackupException>> begun = new ArrayDeque<>();
-      Iterator<Manifest.Part> parts = contents.parts().iterator();
-      while (parts.hasNext() || !begun.isEmpty()) {
-        if (parts.hasNext() && begun.size() <= threads) {
-          begun.add(step.start(parts.next(), workers));
-        } else {
+    Iterator<Map.Entry<BackupReader, Manifest.Part>> ahead =
+        readers.stream()
+            .flatMap(each -> each.contents.parts().stream().map(part -> Map.entry(each, part)))
+            .iterator();
+    Deque<Workers.Task<RowChecksum, DamagedBackupException>> begun = new ArrayDeque<>();
+    long room = fullParts * BackupWriter.PART_BYTES - BackupWriter.PART_BYTES / 2;
+    try (var workers = new Workers("read", BackupRepository.REQUESTS_MAX)) {
+      for (BackupReader reader : readers) {
+        RowChecksum sum = RowChecksum.ZERO;
+        for (Manifest.Part part : reader.contents.parts()) {
+          while (ahead.hasNext() && room > 0 && begun.size() < BackupRepository.REQUESTS_MAX) {
+            Map.Entry<BackupReader, Manifest.Part> next = ahead.next();
+            room -= next.getValue().bytes();
+            begun.add(step.start(next.getKey(), next.getValue(), workers));
+          }
           sum = sum.plus(begun.remove().get());
+          room += part.bytes();
         }
+        reader.check(sum);
       }
     }
+  }
+
+  private void check(RowChecksum sum) throws DamagedBackupException {
     if (!sum.equals(contents.rowSum())) {
       throw folder.damaged(
           "keyspace %s has %s, and the nodes had %s"
@@ -74,9 +100,10 @@ record BackupReader(BackupFolder folder, PrintStream err) {
     }
   }
 
-  private RowChecksum unpack(Manifest.Part part, byte[] bytes, RowSink sink)
+  private RowChecksum unpack(Manifest.Part part, byte[] bytes)
       throws IOException, DamagedBackupException {
     RowChecksum sum = RowChecksum.ZERO;
+    UNPACKERS.acquireUninterruptibly();
     try (var unpacker = new PartFormat.Unpacker(bytes)) {
       for (List<BackupRow> rows = unpacker.next(BATCH_BYTES);
           !rows.isEmpty();
@@ -86,6 +113,8 @@ record BackupReader(BackupFolder folder, PrintStream err) {
       }
     } catch (PartFormat.NoPartException e) {
       throw folder.damaged(part.name() + " can't be read: " + e.getMessage());
+    } finally {
+      UNPACKERS.release();
     }
     return sum;
   }

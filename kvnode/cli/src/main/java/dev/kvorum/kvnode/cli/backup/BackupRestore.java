@@ -126,10 +126,11 @@ final class BackupRestore implements Callable<Integer> {
 
   private RestorePlanner planner(BackupRepository repository) {
     return new RestorePlanner(
-        repository,
+        repository.catalog(),
         new RestorePlanner.Choice(ids, before, Optional.of(oneKeyspace()).filter(_ -> !isAll)),
         Optional.of(record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED)
             .filter(_ -> !isIncomplete),
+        commandEnvironment.err()::println,
         commandEnvironment.err());
   }
 

@@ -81,7 +81,7 @@ final class BackupSalvage implements Callable<Integer> {
     Manifest manifest =
         new VerifiedBackupWriter(repository, node.version(), BackupWriter.PART_BYTES, err)
             .make(disk, Manifest.SALVAGE);
-    BackupSummary.printVerified(manifest, output, commandEnvironment.out());
-    TerminationMessage.write(commandEnvironment, BackupSummary.verifiedJson(manifest));
+    BackupSummary.printVerified(
+        manifest, BackupSummary.verifiedJson(manifest), output, commandEnvironment);
   }
 }

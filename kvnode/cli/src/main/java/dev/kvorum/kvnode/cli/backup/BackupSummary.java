@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.io.PrintStream;
@@ -22,9 +23,13 @@ final class BackupSummary {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  static void printVerified(Manifest manifest, Output output, PrintStream out) {
+  /** Also leaves the result for programs. */
+  static void printVerified(
+      Manifest manifest, ObjectNode result, Output output, CommandEnvironment commandEnvironment) {
+    TerminationMessage.write(commandEnvironment, result);
+    PrintStream out = commandEnvironment.out();
     if (output.isJson()) {
-      out.println(verifiedJson(manifest));
+      out.println(result);
       return;
     }
     String pause =

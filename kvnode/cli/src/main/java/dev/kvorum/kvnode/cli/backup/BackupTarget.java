@@ -10,8 +10,8 @@ import java.util.Optional;
  * names. The message of an {@link IOException} says what the store has answered.
  */
 public interface BackupTarget extends AutoCloseable {
-  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
-  String INCREMENTS = "increments";
+  /** Follows all names that kv gives. */
+  String END = "~";
 
   /** When it returns, the whole file is durable. Before, a reader finds none, or the former one. */
   void put(String path, byte[] content) throws IOException;
@@ -20,12 +20,19 @@ public interface BackupTarget extends AutoCloseable {
   Optional<byte[]> get(String path) throws IOException;
 
   /**
-   * The paths of all files below a folder. The top one may leave out {@link #INCREMENTS}, which has
-   * many thousands.
+   * The paths of the files below a folder, in those of its entries whose names are in a range.
    *
-   * @param folder empty, or ends with {@code /}
+   * @param folder ends with {@code /}
+   * @param to the first name after the range
    */
-  List<String> list(String folder) throws IOException;
+  List<String> list(String folder, String from, String to) throws IOException;
+
+  default List<String> list(String folder) throws IOException {
+    return list(folder, "", END);
+  }
+
+  /** The names of the folders directly in a folder; it may add those of files. */
+  List<String> folders(String folder) throws IOException;
 
   /** Does nothing if there is no such file. */
   void delete(String path) throws IOException;
@@ -35,9 +42,9 @@ public interface BackupTarget extends AutoCloseable {
     return false;
   }
 
-  /** Those paths of {@link #list} that are links in the place of a folder, and lead to none. */
-  default List<String> brokenLinks(String folder) throws IOException {
-    return List.of();
+  /** Whether the path is a link that leads nowhere. */
+  default boolean isBrokenLink(String path) {
+    return false;
   }
 
   @Override

@@ -1,14 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  kv backup verify latest --in /backups",
       "",
-      "It needs no cluster. For an increment it also reads its full backup and its chain. A backup that is",
+      "It needs no cluster. For an increment it reads all that a restore needs. A backup that is",
       "damaged no longer counts as verified, nor do the increments that build on it."
     })
 final class BackupVerify implements Callable<Integer> {
@@ -45,72 +44,37 @@ final class BackupVerify implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return location.use(commandEnvironment, repository -> verify(repository.find(id), repository));
+    return location.use(commandEnvironment, this::verify);
   }
 
-  private void verify(BackupFolder backup, BackupRepository repository)
-      throws IOException, DamagedBackupException {
+  private void verify(BackupRepository repository) throws IOException, DamagedBackupException {
+    PrintStream err = commandEnvironment.err();
+    var warnings = new Warnings(err);
+    RestorePoints found = new PointChoice(repository.catalog(), warnings).named(id);
+    RestorePoint chosen = found.chosen();
     List<RestorePoint> points;
     try {
-      points = withAncestors(backup);
-      for (RestorePoint point : points) {
-        new BackupReader(point.folder(), commandEnvironment.err()).verify(point.manifest());
-      }
+      points = found.needed();
+      BackupReader.verify(points, err);
     } catch (DamagedBackupException e) {
-      markDamaged(backup.withId(e.id()), repository);
+      try {
+        repository.markDamaged(e.name());
+      } catch (IOException | UncheckedIOException failure) {
+        err.println("it can't be marked as damaged: " + BackupFailures.describe(failure));
+      }
       throw e;
     }
     for (RestorePoint point : points) {
-      if (!point.folder().isVerified()) {
-        point.folder().markVerified(point.folder().readManifest(), version);
+      if (!point.isVerified()) {
+        point.folder().markVerified(point.sha256(), version);
       }
     }
-    Manifest manifest = points.getFirst().manifest();
     if (points.size() > 1) {
-      commandEnvironment
-          .err()
-          .println(
-              "the %d earlier points that it builds on are whole".formatted(points.size() - 1));
+      err.println("the %d earlier points that it builds on are whole".formatted(points.size() - 1));
     }
-    BackupSummary.printVerified(manifest, output, commandEnvironment.out());
-    TerminationMessage.write(commandEnvironment, BackupSummary.verifiedJson(manifest));
-  }
-
-  /** The backup itself comes first. */
-  private static List<RestorePoint> withAncestors(BackupFolder backup)
-      throws IOException, DamagedBackupException {
-    var manifests = new ManifestCache();
-    RestorePoint newest = manifests.open(backup);
-    Map<String, RestorePoint> byId = new LinkedHashMap<>(Map.of(newest.manifest().id(), newest));
-    for (String keyspace : newest.manifest().keyspaceNames()) {
-      KeyspaceChain.of(newest, keyspace, manifests)
-          .links()
-          .forEach(link -> byId.put(link.manifest().id(), link));
-    }
-    // A restore takes the keyspaces that an increment leaves out from there.
-    byId.put(backup.name().base(), manifests.open(backup.withId(backup.name().base())));
-    return List.copyOf(byId.values());
-  }
-
-  /**
-   * Otherwise {@code --keep} counts it and deletes a good one, and further increments follow it.
-   */
-  private void markDamaged(BackupFolder backup, BackupRepository repository) {
-    try {
-      backup.markDamaged();
-      Set<String> damaged = new HashSet<>(Set.of(backup.name().id()));
-      for (BackupFolder increment : repository.incrementsOf(backup.name())) {
-        if (increment.readableManifest().stream()
-            .flatMap(manifest -> manifest.keyspaces().stream())
-            .anyMatch(contents -> damaged.contains(contents.chain().parent()))) {
-          increment.markDamaged();
-          damaged.add(increment.name().id());
-        }
-      }
-    } catch (IOException e) {
-      commandEnvironment
-          .err()
-          .println("it can't be marked as damaged: " + BackupFailures.describe(e));
-    }
+    ObjectNode result = BackupSummary.verifiedJson(chosen.manifest());
+    warnings.addDamage(repository.catalog().damaged(chosen.name().cluster()), result);
+    BackupSummary.printVerified(
+        chosen.manifest(), warnings.addTo(result), output, commandEnvironment);
   }
 }

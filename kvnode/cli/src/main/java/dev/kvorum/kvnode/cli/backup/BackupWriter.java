@@ -43,7 +43,8 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
               cut.pauseMicros(),
               keyspaces,
               cut.leftOut(),
-              source.isOfAllKeyspaces());
+              source.isOfAllKeyspaces(),
+              cut.keyspaceIds());
       folder.write(BackupFolder.MANIFEST, manifest.encode());
       return manifest;
     } catch (IOException | CommandFailedException e) {

@@ -132,6 +132,7 @@ final class ClusterCut implements CutSource {
                   new CutScope(scope.keyspaces(), Optional.empty(), Optional.empty())));
     }
     JsonNode json = BackupClient.json(answer, JsonNode.class);
+    Manifest.addDefault(json, "keyspaceIds", Map.of());
     json.path("keyspaces").forEach(Manifest::addDefaults);
     return BackupClient.json(json.toString().getBytes(StandardCharsets.UTF_8), Cut.class);
   }

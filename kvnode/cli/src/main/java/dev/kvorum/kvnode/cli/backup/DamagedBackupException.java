@@ -7,24 +7,22 @@ final class DamagedBackupException extends Exception {
 
   private static final long serialVersionUID = 1;
 
-  private final String id;
-  private final boolean isIncrement;
+  private final transient BackupName name;
 
-  DamagedBackupException(BackupName backup, String what) {
-    super((backup.isIncrement() ? "increment " : "backup ") + backup.id() + " is damaged: " + what);
-    id = backup.id();
-    isIncrement = backup.isIncrement();
+  DamagedBackupException(BackupName name, String what) {
+    super(name.describe() + " is damaged: " + what);
+    this.name = name;
   }
 
   /** Of the damaged backup, which may be one that the wanted increment builds on. */
-  String id() {
-    return id;
+  BackupName name() {
+    return name;
   }
 
   CommandFailedException asFailure() {
     return BackupFailures.failed(
         String.valueOf(getMessage()),
-        isIncrement
+        name.isIncrement()
             ? "Once 'kv backup verify latest' has marked it, 'latest', --before and the next increment go around it."
             : "Keep the older backups, and check them by 'kv backup verify'.");
   }

@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Stores backups in a folder of this machine. Only their owner may read the files. It follows
@@ -21,10 +21,8 @@ import java.util.Optional;
  */
 final class FolderTarget implements BackupTarget {
 
-  /** Of a backup's files, from the folder that has the clusters. */
-  private static final int DEPTH_MAX = 4;
-
-  private static final int INCREMENT_DEPTH_MAX = DEPTH_MAX + 2;
+  /** Of an increment's parts. It also ends a circle of links. */
+  private static final int DEPTH_MAX = 6;
 
   private final Path root;
 
@@ -69,16 +67,33 @@ final class FolderTarget implements BackupTarget {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public List<String> list(String folder, String from, String to) throws IOException {
+    List<String> paths = new ArrayList<>();
+    for (String name : folders(folder)) {
+      if (name.compareTo(from) < 0 || name.compareTo(to) >= 0) {
+        continue;
+      }
+      String path = folder + name;
+      if (!Files.isDirectory(root.resolve(path))) {
+        paths.add(path);
+      } else if (Path.of(path).getNameCount() < DEPTH_MAX && !name.equals("lost+found")) {
+        paths.addAll(list(path + "/"));
+      }
+    }
+    return paths;
+  }
+
+  @Override
+  public List<String> folders(String folder) throws IOException {
     refuseBrokenLink(root);
     if (Files.isRegularFile(root)) {
       throw new NotDirectoryException(root.toString());
     }
-    List<String> paths = new ArrayList<>();
-    if (Files.exists(root.resolve(folder))) {
-      collect(root.resolve(folder), paths);
+    try (Stream<Path> entries = Files.list(root.resolve(folder))) {
+      return entries.map(entry -> entry.getFileName().toString()).toList();
+    } catch (NoSuchFileException | NotDirectoryException e) {
+      return List.of();
     }
-    return paths;
   }
 
   /** As when its disk is not mounted. */
@@ -88,27 +103,6 @@ final class FolderTarget implements BackupTarget {
           "%s is a symbolic link to %s, which doesn't exist"
               .formatted(folder, Files.readSymbolicLink(folder)));
     }
-  }
-
-  /** Enters only the folders of clusters: others, such as {@code lost+found}, may be unreadable. */
-  private void collect(Path folder, List<String> paths) throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
-      for (Path entry : entries) {
-        Path relative = root.relativize(entry);
-        if (!Files.isDirectory(entry)) {
-          paths.add(relative.toString());
-        } else if (mayHaveFiles(relative)) {
-          collect(entry, paths);
-        }
-      }
-    }
-  }
-
-  private static boolean mayHaveFiles(Path folder) {
-    String top = folder.getName(0).toString();
-    return top.equals(INCREMENTS)
-        ? folder.getNameCount() > 1 && folder.getNameCount() < INCREMENT_DEPTH_MAX
-        : folder.getNameCount() < DEPTH_MAX && BackupName.isCluster(top);
   }
 
   @Override
@@ -131,11 +125,8 @@ final class FolderTarget implements BackupTarget {
   }
 
   @Override
-  public List<String> brokenLinks(String folder) throws IOException {
-    return list(folder).stream()
-        .filter(path -> BackupName.isFolder(path) && isLink(path))
-        .sorted()
-        .toList();
+  public boolean isBrokenLink(String path) {
+    return isLink(path) && !Files.isDirectory(root.resolve(path));
   }
 
   @Override

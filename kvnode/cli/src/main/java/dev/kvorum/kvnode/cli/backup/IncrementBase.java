@@ -1,32 +1,45 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.kvnode.backup.CutKeyspace;
-import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The full backup that the next increment belongs to, and its increments so far. They are listed
- * before the cut is made, so each of them is older than it, whatever the clocks say.
- *
- * @param increments the oldest first
+ * before the cut is made, so each of them is older than it, whatever the clocks say. Pure.
  */
-record IncrementBase(BackupFolder backup, List<BackupFolder> increments) {
+record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increments) {
   /**
    * The newest verified backup of a cluster that is of all keyspaces, or has the named ones.
    *
    * @param keyspaces none for all
+   * @param isBarred whether to fail at a backup that it can't read, and not go on to older ones
    */
   static Optional<IncrementBase> find(
-      BackupRepository repository, String cluster, List<String> keyspaces) throws IOException {
-    for (BackupFolder backup : repository.backupsOf(cluster).reversed()) {
-      if (backup.verifiedManifest().filter(manifest -> covers(manifest, keyspaces)).isPresent()) {
-        return Optional.of(new IncrementBase(backup, repository.incrementsOf(backup.name())));
-      }
+      Catalog catalog, String cluster, List<String> keyspaces, Predicate<RestorePoint> isBarred)
+      throws DamagedBackupException {
+    Optional<RestorePoint> found =
+        catalog
+            .backups(cluster)
+            .filter(
+                each ->
+                    isBarred.test(each)
+                        || each.isVerified()
+                            && !catalog.isFuture(each.name())
+                            && each.matches(manifest -> covers(manifest, keyspaces)))
+            .findFirst();
+    if (found.isEmpty()) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    BackupName backup = found.get().opened().name();
+    return Optional.of(
+        new IncrementBase(
+            catalog,
+            backup,
+            catalog.finishedIncrements(List.of(backup)).stream()
+                .filter(name -> !catalog.isFuture(name))
+                .toList()));
   }
 
   private static boolean covers(Manifest manifest, List<String> keyspaces) {
@@ -35,53 +48,24 @@ record IncrementBase(BackupFolder backup, List<BackupFolder> increments) {
             || !keyspaces.isEmpty() && manifest.keyspaceNames().containsAll(keyspaces));
   }
 
-  /** Gives each keyspace of a cut its parent, or says why it is written whole. */
-  void link(IncrementCut cut, PrintStream err) throws IOException {
-    for (CutKeyspace keyspace : cut.cut().keyspaces()) {
-      Optional<RestorePoint> parent = parentOf(keyspace.name());
-      Optional<String> obstacle =
-          parent.isEmpty()
-              ? Optional.of("backup %s doesn't have it".formatted(backup.name().id()))
-              : missingLink(parent.get(), keyspace.name())
-                  .or(() -> cut.follow(parent.get(), keyspace, increments.size()));
-      obstacle.ifPresent(
-          why -> err.println("keyspace %s is written whole: %s".formatted(keyspace.name(), why)));
-    }
-  }
-
-  /** The newest verified point that has a keyspace (safety rule H6). */
-  private Optional<RestorePoint> parentOf(String keyspace) throws IOException {
-    for (BackupFolder folder :
-        Stream.concat(increments.reversed().stream(), Stream.of(backup)).toList()) {
-      Optional<RestorePoint> point =
-          folder
-              .verifiedManifest()
-              .map(manifest -> new RestorePoint(folder, manifest))
-              .filter(each -> each.has(keyspace));
-      if (point.isPresent()) {
-        return point;
+  /**
+   * The newest verified point that has a keyspace (safety rule H6). Its chain is checked only if
+   * the number of increments before it has changed.
+   */
+  Optional<RestorePoint> parentOf(String keyspace) throws DamagedBackupException {
+    Optional<RestorePoint> found =
+        catalog
+            .points(Stream.concat(increments.stream(), Stream.of(backup)).toList())
+            .filter(each -> each.isVerified() && each.has(keyspace))
+            .findFirst();
+    if (found.isPresent()) {
+      RestorePoint parent = found.get();
+      long earlier =
+          increments.stream().filter(each -> each.id().compareTo(parent.id()) < 0).count();
+      if (earlier != parent.manifest().contents(keyspace).chain().earlier()) {
+        var _ = catalog.chain(parent, keyspace);
       }
     }
-    return Optional.empty();
-  }
-
-  /**
-   * Reads the manifests of the chain only if the number of increments before the parent has
-   * changed.
-   */
-  private Optional<String> missingLink(RestorePoint parent, String keyspace) throws IOException {
-    long earlier =
-        increments.stream()
-            .filter(each -> each.name().id().compareTo(parent.manifest().id()) < 0)
-            .count();
-    if (earlier == parent.manifest().contents(keyspace).chain().earlier()) {
-      return Optional.empty();
-    }
-    try {
-      KeyspaceChain.of(parent, keyspace, new ManifestCache());
-      return Optional.empty();
-    } catch (DamagedBackupException e) {
-      return Optional.ofNullable(e.getMessage());
-    }
+    return found;
   }
 }

@@ -3,13 +3,15 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.AdminBodies.CutScope;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutSource;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Makes the next increment in a target, or the full backup that increments can follow. */
 record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long bytesPerSecond) {
@@ -17,9 +19,12 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
    * @param keyspaces none for all that have increments
    * @return empty if another run is under way
    */
-  Optional<Manifest> make(List<String> keyspaces) throws IOException, DamagedBackupException {
+  Optional<Manifest> make(Catalog catalog, List<String> keyspaces)
+      throws IOException, DamagedBackupException {
     String cluster = admin.read(AdminRoutes.CLUSTER.of()).clusterId();
-    Optional<IncrementBase> base = IncrementBase.find(writer.repository(), cluster, keyspaces);
+    boolean lacksKey = writer.repository().key().isEmpty();
+    Optional<IncrementBase> base =
+        IncrementBase.find(catalog, cluster, keyspaces, backup -> lacksKey && backup.isEncrypted());
     if (base.isEmpty()) {
       writer.err().println("there is no verified backup to follow yet, so this one is a full one");
     }
@@ -40,8 +45,8 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
   private Manifest follow(IncrementBase base, IncrementCut cut)
       throws IOException, DamagedBackupException {
     try {
-      check(cut.cut(), base.backup().name());
-      base.link(cut, writer.err());
+      check(cut.cut(), base.backup());
+      link(base, cut);
     } catch (IOException | RuntimeException e) {
       cut.close();
       throw e;
@@ -52,20 +57,45 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
   }
 
   /**
+   * Gives each keyspace of a cut its parent, or says why it is written whole. After a missing link
+   * all are, as the parent of any may be marked as damaged now.
+   */
+  private void link(IncrementBase base, IncrementCut cut) throws IOException {
+    Map<CutKeyspace, Optional<RestorePoint>> parents = new LinkedHashMap<>();
+    String whyNone = base.backup().describe() + " doesn't have it";
+    try {
+      for (CutKeyspace keyspace : cut.cut().keyspaces()) {
+        parents.put(keyspace, base.parentOf(keyspace.name()));
+      }
+    } catch (DamagedBackupException e) {
+      writer.repository().markDamaged(e.name());
+      whyNone = String.valueOf(e.getMessage());
+      parents.clear();
+    }
+    for (CutKeyspace keyspace : cut.cut().keyspaces()) {
+      parents
+          .getOrDefault(keyspace, Optional.empty())
+          .map(parent -> cut.follow(parent, keyspace, base.increments().size()))
+          .orElse(Optional.of(whyNone))
+          .ifPresent(
+              why ->
+                  writer
+                      .err()
+                      .println("keyspace %s is written whole: %s".formatted(keyspace.name(), why)));
+    }
+  }
+
+  /**
    * Otherwise all later increments follow one whose parent was found damaged while it was written.
    */
-  private static void checkParents(Manifest written, BackupFolder base) throws IOException {
-    Set<String> parents = new TreeSet<>(Set.of(base.name().id()));
-    written.keyspaces().stream()
-        .map(Manifest.Contents::chain)
-        .filter(chain -> !chain.isWhole())
-        .forEach(chain -> parents.add(chain.parent()));
-    for (String parent : parents) {
-      if (base.withId(parent).verifiedManifest().isEmpty()) {
-        base.withId(written.id()).markDamaged();
+  private void checkParents(Manifest written, BackupName base) throws IOException {
+    for (String id : Stream.concat(Stream.of(base.id()), written.parents()).distinct().toList()) {
+      RestorePoint parent = writer.repository().folder(base.withId(id)).point();
+      if (!parent.isVerified() || parent.isDamaged()) {
+        writer.repository().markDamaged(base.withId(written.id()));
         throw BackupFailures.failed(
             "%s was deleted or found damaged meanwhile, and this increment builds on it"
-                .formatted(parent),
+                .formatted(id),
             "Run it again.");
       }
     }

@@ -18,6 +18,8 @@ import dev.kvorum.kvnode.meta.HashRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The description of a backup, as {@code manifest.json} has it with these names. Readers ignore
@@ -28,6 +30,7 @@ import java.util.List;
  * @param atMillis its moment by the wall clock
  * @param pauseMicros for how long writes have waited
  * @param allKeyspaces whether all keyspaces were asked for; false in backups of 0.2.0
+ * @param keyspaceIds as in the {@link Cut}; empty before 0.5.0
  */
 record Manifest(
     int format,
@@ -39,7 +42,8 @@ record Manifest(
     long pauseMicros,
     List<Contents> keyspaces,
     List<Cut.LeftOut> leftOut,
-    boolean allKeyspaces) {
+    boolean allKeyspaces,
+    Map<String, String> keyspaceIds) {
 
   static final int FORMAT = 1;
 
@@ -81,6 +85,12 @@ record Manifest(
 
     long bytes() {
       return parts.stream().mapToLong(Part::bytes).sum();
+    }
+
+    boolean follows(Contents parent) {
+      return parent.keyspace.id().equals(keyspace.id())
+          && parent.chain.length() + 1 == chain.length()
+          && parent.chain.rows() + rows == chain.rows();
     }
 
     private boolean isValid() {
@@ -132,6 +142,15 @@ record Manifest(
 
   boolean isIncrement() {
     return source.equals(INCREMENT);
+  }
+
+  boolean isCutOfAllKeyspaces() {
+    return source.equals(CUT) && allKeyspaces;
+  }
+
+  /** The ids of the points that it follows directly. */
+  Stream<String> parents() {
+    return keyspaces.stream().map(each -> each.chain().parent()).filter(each -> !each.isEmpty());
   }
 
   /** The word for it in messages. */
@@ -189,7 +208,7 @@ record Manifest(
     keyspace.path("shards").forEach(shard -> addDefault(shard, "wallAheadMillis", 0));
   }
 
-  private static void addDefault(JsonNode json, String member, Object value) {
+  static void addDefault(JsonNode json, String member, Object value) {
     if (json instanceof ObjectNode object && !object.has(member)) {
       object.set(member, JSON.valueToTree(value));
     }
@@ -204,6 +223,7 @@ record Manifest(
             "Use kv " + json.path("writtenBy").asText() + " or a later one.");
       }
       addDefault(json, "allKeyspaces", false);
+      addDefault(json, "keyspaceIds", Map.of());
       for (JsonNode contents : json.path("keyspaces")) {
         addDefault(contents, "chain", Chain.WHOLE);
         addDefaults(contents.path("keyspace"));

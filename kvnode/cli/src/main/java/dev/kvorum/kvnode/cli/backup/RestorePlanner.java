@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +18,11 @@ import java.util.function.Supplier;
  * @param gapExitCode of a restore whose salvaged disks lack shards; empty if they may
  */
 record RestorePlanner(
-    BackupRepository repository, Choice choice, Optional<ExitCode> gapExitCode, PrintStream err) {
+    Catalog catalog,
+    Choice choice,
+    Optional<ExitCode> gapExitCode,
+    Consumer<String> warn,
+    PrintStream err) {
   /**
    * @param ids none if there is a time
    * @param keyspace empty for all
@@ -32,46 +35,40 @@ record RestorePlanner(
    */
   List<RestorePlan> plans(Supplier<String> ownCluster, Consumer<String> leftOut)
       throws IOException, DamagedBackupException {
-    List<BackupFolder> folders = new ArrayList<>();
-    for (String id : choice.ids()) {
-      folders.add(repository.find(id));
-    }
+    var finder = new PointChoice(catalog, warn);
     if (choice.before().isPresent()) {
-      folders.add(
-          new PointInTime(repository, err)
-              .find(
-                  choice.before().get(), repository.points("", repository.backups()), ownCluster));
+      return ofPoint(finder.before(choice.before().get(), "", ownCluster), leftOut);
     }
-    return choice.before().isPresent()
-            || folders.size() == 1 && folders.getFirst().name().isIncrement()
-        ? ofPoints(new RestorePoints(repository, folders.getFirst(), err), leftOut)
-        : ofBackups(folders);
+    List<RestorePoints> named = choice.ids().stream().map(finder::named).toList();
+    return named.size() == 1 && !named.getFirst().chosen().matches(Manifest::isSalvage)
+        ? ofPoint(named.getFirst(), leftOut)
+        : ofDisks(named.stream().map(RestorePoints::chosen).toList());
   }
 
   /** The keyspaces of those backups of a completed restore that are still there. */
-  List<String> remainingKeyspaces(RestoreInfo completed)
-      throws IOException, DamagedBackupException {
+  List<String> remainingKeyspaces(RestoreInfo completed) throws DamagedBackupException {
     List<String> ids = choice.ids();
     if (choice.before().isPresent()) {
-      Instant moment =
-          Instant.ofEpochMilli(completed.backupAtMillis()).truncatedTo(ChronoUnit.SECONDS);
+      String moment = BackupName.moment(Instant.ofEpochMilli(completed.backupAtMillis()));
       ids =
           List.of(
-              repository.points("", repository.backups()).stream()
-                  .map(BackupFolder::name)
-                  .filter(name -> name.time().equals(moment))
+              catalog.clusters("").stream()
+                  .flatMap(
+                      cluster ->
+                          catalog.between(cluster, moment, moment + BackupTarget.END).stream())
                   .map(BackupName::id)
                   .findFirst()
-                  .orElse("of " + moment));
+                  .orElse("of " + BackupName.time(moment)));
     }
     List<RestorePoint> backups = new ArrayList<>();
     for (String id : ids) {
-      if (repository.has(id)) {
-        backups.add(open(repository.find(id)));
+      Optional<RestorePoint> found = catalog.withId(id);
+      if (found.isPresent()) {
+        backups.add(open(found.get()));
       } else {
         err.println(
             "%s has no backup %s, so it is unknown whether that had more keyspaces than were restored"
-                .formatted(repository.url(), id));
+                .formatted(catalog.url(), id));
       }
     }
     return keyspaceNames(backups);
@@ -81,36 +78,44 @@ record RestorePlanner(
     return choice.keyspace().isEmpty();
   }
 
-  private List<RestorePlan> ofPoints(RestorePoints points, Consumer<String> leftOut)
+  private List<RestorePlan> ofPoint(RestorePoints points, Consumer<String> leftOut)
       throws IOException, DamagedBackupException {
-    if (choice.keyspace().isPresent()) {
-      return List.of(planOf(points.requireChainOf(choice.keyspace().get())));
+    if (!points.takesEarlier()) {
+      open(points.chosen());
     }
     List<RestorePlan> plans = new ArrayList<>();
-    for (String name : points.keyspaceNames()) {
-      Optional<KeyspaceChain> chain = points.chainOf(name);
-      if (chain.isPresent()) {
-        plans.add(planOf(chain.get()));
-      } else {
-        leftOut.accept(name);
+    for (KeyspaceChain chain :
+        isAll()
+            ? points.chains(leftOut)
+            : List.of(points.requireChainOf(choice.keyspace().get()))) {
+      if (points.takesEarlier()) {
+        err.println(
+            "keyspace %s: %s".formatted(chain.keyspace(), chain.links().getFirst().describe()));
       }
+      plans.add(RestorePlan.of(List.of(chain.hasIncrements() ? chain.checked(err) : chain)));
     }
     return plans;
   }
 
-  private RestorePlan planOf(KeyspaceChain chain) throws IOException, DamagedBackupException {
-    return RestorePlan.of(List.of(chain.hasIncrements() ? chain.checked(err) : chain));
-  }
-
-  private List<RestorePlan> ofBackups(List<BackupFolder> folders)
-      throws IOException, DamagedBackupException {
-    List<RestorePoint> backups = new ArrayList<>();
-    for (BackupFolder folder : folders) {
-      backups.add(open(folder));
+  private List<RestorePlan> ofDisks(List<RestorePoint> backups) throws DamagedBackupException {
+    for (RestorePoint backup : backups) {
+      open(backup);
     }
     int latest = choice.ids().indexOf(BackupRepository.LATEST);
     if (latest >= 0 && backups.get(latest).manifest().isSalvage()) {
-      repository.checkOneSalvage();
+      // The disk that was salvaged last may be the furthest behind.
+      List<String> ids =
+          catalog
+              .backups(backups.get(latest).name().cluster())
+              .filter(each -> each.matches(Manifest::isSalvage))
+              .map(RestorePoint::id)
+              .sorted()
+              .toList();
+      if (ids.size() > 1) {
+        throw CommandFailedException.usage(
+            catalog.url() + " has several salvaged disks, and 'latest' would take only one of them",
+            "Name all in its place: " + String.join(" ", ids));
+      }
     }
     List<RestorePlan> plans = new ArrayList<>();
     for (String name : choice.keyspace().map(List::of).orElseGet(() -> keyspaceNames(backups))) {
@@ -127,9 +132,8 @@ record RestorePlanner(
         .toList();
   }
 
-  private RestorePoint open(BackupFolder backup) throws IOException, DamagedBackupException {
-    RestorePoint point = RestorePoint.open(backup);
-    Manifest manifest = point.manifest();
+  private RestorePoint open(RestorePoint point) throws DamagedBackupException {
+    Manifest manifest = point.opened().manifest();
     err.println(
         "%s, and has %s%s"
             .formatted(
@@ -141,14 +145,14 @@ record RestorePlanner(
     return point;
   }
 
-  private RestorePlan plan(String name, List<RestorePoint> backups) throws IOException {
-    // A salvaged disk may have had no replica of some keyspace.
-    RestorePlan plan =
-        RestorePlan.of(
-            backups.stream()
-                .filter(backup -> !isAll() || backup.has(name))
-                .map(backup -> new KeyspaceChain(name, backup))
-                .toList());
+  private RestorePlan plan(String name, List<RestorePoint> backups) throws DamagedBackupException {
+    List<KeyspaceChain> sources = new ArrayList<>();
+    for (RestorePoint backup : backups) {
+      if (!isAll() || backup.has(name)) { // a salvaged disk may have had no replica of it
+        sources.add(catalog.chain(backup, name));
+      }
+    }
+    RestorePlan plan = RestorePlan.of(sources);
     plan.describeSalvage().forEach(err::println);
     compareWithNewestCut(plan);
     if (!plan.gaps().isEmpty() && gapExitCode.isPresent()) {
@@ -161,15 +165,18 @@ record RestorePlanner(
   }
 
   /** A salvage has the date of its run, but its node may have been down for days before. */
-  private void compareWithNewestCut(RestorePlan plan) throws IOException {
+  private void compareWithNewestCut(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
     if (!first.isSalvage()) {
       return;
     }
     String name = plan.keyspace().name();
     Optional<Manifest> newer =
-        repository
-            .newestCut(first.cluster(), name)
+        catalog
+            .backups(first.cluster())
+            .filter(each -> each.isVerified() && each.has(name) && !each.manifest().isSalvage())
+            .map(RestorePoint::manifest)
+            .findFirst()
             .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
     if (newer.isEmpty()) {
       return;
@@ -182,6 +189,6 @@ record RestorePlanner(
           "In place of 'latest' name %s, or %s for the salvaged disk."
               .formatted(newer.get().id(), first.id()));
     }
-    err.println(warning);
+    warn.accept(warning);
   }
 }

@@ -1,20 +1,78 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import java.util.Optional;
+import java.util.function.Predicate;
 
-/** A backup or an increment whose manifest is read. */
-record RestorePoint(BackupFolder folder, Manifest manifest) {
-  static RestorePoint open(BackupFolder folder) throws IOException, DamagedBackupException {
-    return new RestorePoint(folder, folder.readManifest().manifest());
+/**
+ * What the manifest and the mark of a backup or an increment say.
+ *
+ * @param sha256 of the manifest's file; empty if there is none
+ * @param problem why the manifest isn't readable: damage, another key or a newer format
+ */
+record RestorePoint(
+    BackupFolder folder,
+    JsonNode mark,
+    String sha256,
+    boolean isEncrypted,
+    Optional<Manifest> readable,
+    Optional<Exception> problem) {
+
+  BackupName name() {
+    return folder.name();
+  }
+
+  String id() {
+    return name().id();
+  }
+
+  /** False for the parts of a run that is under way or was killed (safety rule B4). */
+  boolean exists() {
+    return !sha256.isEmpty() || !mark.isEmpty();
+  }
+
+  /** By its mark, so as of the last time that all of it was read. */
+  boolean isVerified() {
+    return mark.has("manifestSha256") && !mark.has("damaged");
+  }
+
+  boolean isDamaged() {
+    return mark.has("damaged") || exists() && isManifestLost();
+  }
+
+  boolean isManifestLost() {
+    return problem.filter(DamagedBackupException.class::isInstance).isPresent();
+  }
+
+  String state() {
+    return isDamaged() ? "damaged" : isVerified() ? "verified" : "unverified";
+  }
+
+  /** Fails unless it is readable. */
+  RestorePoint opened() throws DamagedBackupException {
+    if (problem.isEmpty()) {
+      return this;
+    }
+    if (problem.get() instanceof DamagedBackupException damage) {
+      throw damage;
+    }
+    throw (CommandFailedException) problem.get();
+  }
+
+  Manifest manifest() {
+    return readable.orElseThrow();
+  }
+
+  boolean matches(Predicate<Manifest> test) {
+    return readable.filter(test).isPresent();
   }
 
   boolean has(String keyspace) {
-    return manifest.keyspaceNames().contains(keyspace);
+    return matches(manifest -> manifest.keyspaceNames().contains(keyspace));
   }
 
-  /** As {@code increment 20261229T140200Z-5f0c is of 2026-12-29T14:02:00Z}. */
   String describe() {
-    return "%s %s is of %s"
-        .formatted(manifest.kind(), manifest.id(), BackupSummary.time(manifest.atMillis()));
+    return name().describe() + " is of " + name().time();
   }
 }

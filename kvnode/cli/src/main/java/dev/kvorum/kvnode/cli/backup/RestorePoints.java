@@ -1,114 +1,218 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import java.io.IOException;
-import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The points of one cluster up to a chosen one. An increment leaves some keyspaces out, so each
- * keyspace comes from the newest point that has it, back to the last full backup of all keyspaces:
- * an older one could only have a keyspace that was dropped since.
+ * Says which keyspaces a cluster had at a chosen point, and which points restore them. A keyspace
+ * that the chosen one lacks comes from the newest earlier point that has it with the same id
+ * (safety rule H9), back to the last full backup of all keyspaces. Pure.
+ *
+ * @param meant the newest readable point that was passed over for the chosen one, or else that one
+ * @param takesEarlier false for a full backup that stands for itself, and not for its time
  */
-final class RestorePoints {
+record RestorePoints(
+    PointChoice choice, RestorePoint chosen, RestorePoint meant, boolean takesEarlier) {
   /** The reasons for which an increment lacks a keyspace that a full backup may have. */
   private static final Set<String> IN_BACKUPS_ONLY = Set.of("leaderless", "no-renewals");
 
-  private final ManifestCache manifests = new ManifestCache();
-  private final RestorePoint newest;
-
-  /** The newest first. */
-  private final List<BackupFolder> older;
-
-  private final PrintStream err;
-
-  RestorePoints(BackupRepository repository, BackupFolder chosen, PrintStream err)
-      throws IOException, DamagedBackupException {
-    this.err = err;
-    newest = manifests.open(chosen);
-    BackupName name = chosen.name();
-    NavigableMap<String, BackupFolder> byId = new TreeMap<>();
-    for (BackupFolder point : repository.pointsOf(name.cluster())) {
-      if (point.name().id().compareTo(name.id()) < 0) {
-        byId.put(point.name().id(), point);
-        byId.put(point.name().base(), point.withId(point.name().base())); // it may be missing
-      }
+  /**
+   * @param leftOut gets each keyspace that no point has
+   */
+  List<KeyspaceChain> chains(Consumer<String> leftOut) throws DamagedBackupException {
+    List<KeyspaceChain> chains = new ArrayList<>();
+    List<String> own = chosen.opened().manifest().keyspaceNames();
+    for (String name : takesEarlier ? keyspaceNames() : own) {
+      chainOf(name).ifPresentOrElse(chains::add, () -> leftOut.accept(name));
     }
-    if (name.isIncrement()) {
-      byId.put(name.base(), chosen.withId(name.base()));
+    if (chains.isEmpty() && !own.isEmpty()) {
+      throw notFound(own.getFirst());
     }
-    older = List.copyOf(byId.reversed().values());
+    return chains;
   }
 
-  /** Those that the cluster had at the chosen point. */
-  List<String> keyspaceNames() throws IOException, DamagedBackupException {
+  /** All points that a restore may read, and its full backup; the oldest first. */
+  List<RestorePoint> needed() throws DamagedBackupException {
+    Map<String, RestorePoint> byId = new TreeMap<>(Map.of(chosen.id(), chosen.opened()));
+    byId.put(chosen.name().base(), catalog().index().point(chosen.name().full()).opened());
+    chains(name -> warn("no point has keyspace %s as of %s".formatted(name, meant.id())))
+        .forEach(chain -> chain.links().forEach(link -> byId.put(link.id(), link)));
+    return List.copyOf(byId.values());
+  }
+
+  KeyspaceChain requireChainOf(String keyspace) throws DamagedBackupException {
+    if (!takesEarlier) {
+      var _ = chosen.opened().manifest().contents(keyspace); // fails with the names that it has
+    }
+    return chainOf(keyspace).orElseThrow(() -> notFound(keyspace));
+  }
+
+  private CommandFailedException notFound(String keyspace) {
+    Set<String> names = keyspaceNames();
+    return new CommandFailedException(
+        ExitCode.NOT_FOUND,
+        "there is no keyspace %s as of %s, back to the last backup of all keyspaces"
+            .formatted(keyspace, meant.id()),
+        names.contains(keyspace)
+            ? "Name the id of a point that has it: 'kv backup list --increments' shows them."
+            : "--keyspace takes " + String.join(", ", names) + ".");
+  }
+
+  /** A point without ids names all keyspaces only if it is of all. */
+  private Set<String> keyspaceNames() {
     Set<String> names = new TreeSet<>();
-    first(
-        point -> {
-          names.addAll(point.manifest().keyspaceNames());
-          point.manifest().leftOut().stream()
-              .filter(
-                  each -> point.manifest().isIncrement() && IN_BACKUPS_ONLY.contains(each.reason()))
+    Predicate<Manifest> namesAll =
+        manifest -> {
+          names.addAll(manifest.keyspaceNames());
+          names.addAll(manifest.keyspaceIds().keySet());
+          manifest.leftOut().stream()
+              .filter(each -> manifest.isIncrement() && IN_BACKUPS_ONLY.contains(each.reason()))
               .forEach(each -> names.add(each.name()));
-          return point.manifest().allKeyspaces();
-        });
-    return List.copyOf(names);
+          return manifest.allKeyspaces() || !manifest.keyspaceIds().isEmpty();
+        };
+    if (!chosen.matches(namesAll)) {
+      var _ = earlier(_ -> true, point -> point.matches(namesAll));
+    }
+    return names;
   }
 
-  /** Empty if no point has the keyspace. */
-  Optional<KeyspaceChain> chainOf(String keyspace) throws IOException, DamagedBackupException {
-    Optional<RestorePoint> found = first(point -> point.has(keyspace));
+  private Optional<KeyspaceChain> chainOf(String keyspace) throws DamagedBackupException {
+    Set<String> identities = new HashSet<>();
+    Optional<RestorePoint> found =
+        chosen.opened().has(keyspace) ? Optional.of(chosen) : earlierWith(keyspace, identities);
     if (found.isEmpty()) {
       return Optional.empty();
     }
-    err.println("keyspace %s: %s".formatted(keyspace, found.get().describe()));
-    return Optional.of(KeyspaceChain.of(found.get(), keyspace, manifests));
+    RestorePoint source = found.get();
+    identities.add(identity(meant.manifest(), keyspace));
+    if (!identitiesOf(source.manifest().contents(keyspace).keyspace()).containsAll(identities)) {
+      warn(
+          "keyspace %s of %s %s dropped or replaced by %s; name that id to take it anyway"
+              .formatted(
+                  keyspace,
+                  source.name().describe(),
+                  hasIds() ? "was" : "may have been",
+                  meant.name().time()));
+      return Optional.empty();
+    }
+    if (!chosen.has(keyspace)) {
+      warn(
+          "keyspace %s is not in %s, and comes from %s"
+                  .formatted(keyspace, chosen.id(), source.name().olderThan(chosen.name()))
+              + (hasIds() ? "" : "; it is unknown whether it was replaced in between"));
+    }
+    return Optional.of(catalog().chain(source, keyspace));
   }
 
-  /** Fails with the names that there are. */
-  KeyspaceChain requireChainOf(String keyspace) throws IOException, DamagedBackupException {
-    Optional<KeyspaceChain> chain = chainOf(keyspace);
-    if (chain.isEmpty()) {
-      throw new CommandFailedException(
-          ExitCode.NOT_FOUND,
-          "there is no keyspace %2$s in %1$s, nor back to the last backup of all keyspaces"
-              .formatted(newest.manifest().id(), keyspace),
-          "--keyspace takes " + String.join(", ", keyspaceNames()) + ".");
-    }
-    return chain.get();
+  private boolean hasIds() {
+    return !meant.manifest().keyspaceIds().isEmpty();
   }
 
   /**
-   * Never passes over the backup of an increment that it has read. A missing one fails here, and a
-   * damaged one when its damaged keyspace is read.
+   * @param identities gets what the points on the way say, if the meant one has no ids
    */
-  private Optional<RestorePoint> first(Predicate<RestorePoint> isWanted)
-      throws IOException, DamagedBackupException {
-    if (isWanted.test(newest)) {
-      return Optional.of(newest);
+  private Optional<RestorePoint> earlierWith(String keyspace, Set<String> identities)
+      throws DamagedBackupException {
+    List<BackupName> skipped = new ArrayList<>();
+    Optional<RestorePoint> found =
+        earlier(
+            name -> mayHave(name, keyspace),
+            point -> {
+              boolean mayHaveIt = point.has(keyspace) || point.readable().isEmpty();
+              // The damage of its own backup may be in another keyspace. Unmarked damage is an
+              // error.
+              boolean counts =
+                  point.name().equals(chosen.name().full())
+                      || point.isVerified() && (point.readable().isPresent() || point.isDamaged());
+              if (mayHaveIt && !counts && point.exists()) {
+                skipped.add(point.name());
+              }
+              point
+                  .readable()
+                  .filter(_ -> !hasIds())
+                  .ifPresent(manifest -> identities.add(identity(manifest, keyspace)));
+              return counts && (mayHaveIt || point.matches(Manifest::isCutOfAllKeyspaces));
+            });
+    if (found.isPresent() && found.get().opened().has(keyspace)) {
+      choice.passOver(skipped, found.get());
+      return found;
     }
-    RestorePoint point = newest;
-    Set<String> bases = new HashSet<>();
-    for (BackupFolder folder : older) {
-      if (point.manifest().source().equals(Manifest.CUT) && point.manifest().allKeyspaces()) {
-        break;
-      }
-      bases.add(point.folder().name().base());
-      if (bases.contains(folder.name().id()) || folder.isVerifiedOrWarn(err)) {
-        point = manifests.open(folder);
-        if (!point.manifest().isSalvage() && isWanted.test(point)) {
-          return Optional.of(point);
-        }
-      }
+    if (!skipped.isEmpty()) {
+      warn(
+          "%s may have keyspace %s, but is damaged, unverified or unreadable"
+              .formatted(skipped.getFirst().describe(), keyspace));
     }
     return Optional.empty();
+  }
+
+  /**
+   * What a point says of the keyspace with a name: its id, or that there was none. Before 0.5.0 it
+   * may have only a reason for leaving it out, or say nothing.
+   */
+  private static String identity(Manifest manifest, String name) {
+    if (manifest.keyspaceNames().contains(name)) {
+      return manifest.contents(name).keyspace().id();
+    }
+    if (!manifest.keyspaceIds().isEmpty()) {
+      return manifest.keyspaceIds().getOrDefault(name, "none");
+    }
+    return manifest.leftOut().stream()
+        .filter(each -> each.name().equals(name))
+        .map(Cut.LeftOut::reason)
+        .findAny()
+        .orElse(manifest.allKeyspaces() ? "none" : "");
+  }
+
+  /** What later points may say of this very keyspace. */
+  private static List<String> identitiesOf(CutKeyspace keyspace) {
+    String reason = keyspace.keepsRenewals() ? "" : "no-renewals";
+    return List.of(keyspace.id(), "", keyspace.isLeaderless() ? "leaderless" : reason);
+  }
+
+  /** The increments of a backup of named keyspaces have no others. */
+  private boolean mayHave(BackupName name, String keyspace) {
+    RestorePoint full = catalog().index().point(name.full());
+    return full.has(keyspace) || !full.matches(manifest -> !manifest.allKeyspaces());
+  }
+
+  /** Its own backup is earlier whatever the clocks say. */
+  private Optional<RestorePoint> earlier(
+      Predicate<BackupName> isRead, Predicate<RestorePoint> test) {
+    BackupName name = chosen.name();
+    if (chosen.manifest().isCutOfAllKeyspaces()) {
+      return Optional.empty();
+    }
+    return Optional.of(name.full())
+        .filter(full -> full.id().compareTo(name.id()) > 0)
+        .map(catalog().index()::point)
+        .filter(test)
+        .or(
+            () ->
+                catalog()
+                    .search(
+                        name.cluster(),
+                        name.id(),
+                        isRead,
+                        point -> !point.matches(Manifest::isSalvage) && test.test(point)));
+  }
+
+  private Catalog catalog() {
+    return choice.catalog();
+  }
+
+  private void warn(String text) {
+    choice.warn().accept(text);
   }
 }

@@ -1,152 +1,158 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import dev.kvorum.kvnode.backup.CutKeyspace;
-import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Deletes the backups beyond {@code --keep} (safety rule B5). It counts only verified backups of
- * the same cluster that have the same keyspaces, or were also made of all keyspaces. It leaves all
- * other backups alone. Increments go with their backup.
+ * Says what {@code --keep} may delete (safety rule B5). It counts only verified backups of the same
+ * cluster that have the same keyspaces, or were also made of all keyspaces, and leaves all others
+ * alone. A backup and its increments stay or go together. Pure, and used once.
  */
-record Retention(BackupRepository repository, int keep, PrintStream err) {
-
+final class Retention {
   /** After this time no run still writes to a folder. */
   private static final Duration UNFINISHED_KEPT = Duration.ofDays(1);
 
+  private final Catalog catalog;
+  private final Manifest newest;
+  private final Consumer<String> say;
+
+  /** By the id of a keyspace, that of the newest verified backup that has it and stays. */
+  private final Map<String, String> copies = new HashMap<>();
+
   /**
-   * An unverified or damaged backup goes when it is older than all that are kept: some of its
-   * keyspaces may be whole.
-   *
    * @param newest was verified just now. It stays, and so do later ones: otherwise two runs at the
    *     same time could delete each other's backup
    */
-  void apply(Manifest newest) throws IOException {
-    var kept = new Kept(newest);
+  Retention(Catalog catalog, Manifest newest, Consumer<String> say) {
+    this.catalog = catalog;
+    this.newest = newest;
+    this.say = say;
+  }
+
+  /** Each list is deleted in its order, so that no point outlasts one that it needs. */
+  List<List<BackupName>> beyond(int keep) {
+    List<RestorePoint> older =
+        catalog
+            .index()
+            .points(catalog.index().backups(newest.cluster()))
+            .filter(each -> each.id().compareTo(newest.id()) < 0)
+            .toList();
+    List<List<BackupName>> deletions = new ArrayList<>(unfinishedIncrements(older));
+    List<String> kept = new ArrayList<>(List.of(newest.id()));
+    addCopies(newest);
     int others = 0;
-    for (BackupFolder backup : repository.backupsOf(newest.cluster()).reversed()) {
-      if (backup.name().id().compareTo(newest.id()) >= 0) {
-        continue;
-      }
-      Optional<Manifest> manifest = backup.readableManifest().filter(each -> isLike(newest, each));
-      if (manifest.isPresent()) {
-        keepOrDelete(backup, manifest.get(), kept);
-      } else {
+    for (RestorePoint backup : older) {
+      boolean isLike = backup.matches(this::isLike);
+      if (!isLike && !backup.sha256().isEmpty()) {
         others++;
+      } else if ((isLike ? kept.size() >= keep : isLeftOver(backup, older, keep - kept.size()))
+          && !isNeeded(backup, kept.getLast())) {
+        deletions.add(
+            Stream.concat(catalog.increments(backup.name()).stream(), Stream.of(backup.name()))
+                .toList());
+      } else if (isLike && backup.isVerified()) {
+        addCopies(backup.manifest());
+        if (kept.size() < keep) {
+          kept.add(backup.id());
+        }
       }
     }
     if (others > 0) {
-      err.println(
+      say.accept(
           "--keep leaves %d other backups alone: of other keyspaces, with another key, salvaged or unreadable"
               .formatted(others));
     }
-    Instant abandoned = Instant.ofEpochMilli(newest.atMillis()).minus(UNFINISHED_KEPT);
-    for (BackupFolder folder : repository.unfinishedOf(newest.cluster())) {
-      if (folder.name().isBefore(abandoned)) {
-        delete(folder, "unfinished backup");
-      }
-    }
-    deleteIncrements(newest.cluster(), abandoned);
+    return deletions;
   }
 
-  /**
-   * Deletes those whose backup is gone, and the parts of killed runs. The increments are listed
-   * first: otherwise those of a backup that is new meanwhile would go.
-   */
-  private void deleteIncrements(String cluster, Instant abandoned) throws IOException {
-    List<BackupRepository.ListedIncrement> increments = repository.allIncrementsOf(cluster);
-    Set<String> backups =
-        repository.backupsOf(cluster).stream()
-            .map(each -> each.name().id())
-            .collect(Collectors.toSet());
-    List<String> unmounted = repository.unmountedBackups();
-    int deleted = 0;
-    for (BackupRepository.ListedIncrement listed : increments.reversed()) {
-      BackupFolder increment = listed.folder();
-      BackupName name = increment.name();
-      boolean isUseless =
-          !backups.contains(name.base()) || !listed.isFinished() && name.isBefore(abandoned);
-      if (isUseless
-          && !unmounted.contains(cluster + "/" + name.base())
-          && increment.linkedFile().isEmpty()) {
-        increment.delete();
-        deleted++;
-      }
-    }
-    if (deleted > 0) {
-      err.println("deleted %d increments".formatted(deleted));
-    }
-  }
-
-  private static boolean isLike(Manifest newest, Manifest other) {
+  private boolean isLike(Manifest other) {
     return !other.isSalvage()
         && (newest.allKeyspaces() && other.allKeyspaces()
             || other.keyspaceNames().equals(newest.keyspaceNames()));
   }
 
-  private void keepOrDelete(BackupFolder backup, Manifest manifest, Kept kept) throws IOException {
-    if (kept.count >= keep) {
-      List<CutKeyspace> onlyHere = manifest.allKeyspaces() ? kept.lacking(manifest) : List.of();
-      if (onlyHere.isEmpty()) {
-        delete(backup, "backup");
-        return;
-      }
-      err.println(
-          "--keep leaves backup %s: no later backup of all keyspaces has %s"
-              .formatted(
-                  manifest.id(),
-                  onlyHere.stream()
-                      .map(each -> "keyspace %s with id %s".formatted(each.name(), each.id()))
-                      .collect(Collectors.joining(", "))));
-    }
-    if (backup.isVerified()) {
-      kept.add(manifest);
-    }
+  private void addCopies(Manifest stays) {
+    stays.keyspaces().forEach(each -> copies.putIfAbsent(each.keyspace().id(), stays.id()));
   }
 
-  private void delete(BackupFolder folder, String what) throws IOException {
-    Optional<String> link = folder.linkedFile();
-    if (link.isPresent()) {
-      err.println(
-          "--keep leaves %s %s: %s is a symbolic link"
-              .formatted(what, folder.name().id(), link.get()));
-      return;
+  /** Without a manifest a folder may be of any choice of keyspaces. */
+  private boolean isLeftOver(RestorePoint backup, List<RestorePoint> all, int stillToKeep) {
+    if (!backup.exists() && catalog.increments(backup.name()).isEmpty()) {
+      return backup.name().isBefore(abandonedAt(newest.id()))
+          && catalog.index().hasFiles(backup.name());
     }
-    folder.delete();
-    err.println("deleted " + what + " " + folder.name().id());
+    return stillToKeep == 0 && newest.allKeyspaces()
+        || all.stream().noneMatch(each -> each.id().compareTo(backup.id()) < 0 && each.exists());
   }
 
-  /** The verified backups that stay, and the keyspaces that are safe in them. */
-  private static final class Kept {
-    /** Not names: a keyspace that was replaced, or dropped and made again, had other data. */
-    private final Set<String> keyspaceIds = new HashSet<>();
+  private boolean isNeeded(RestorePoint backup, String oldestKept) {
+    List<BackupName> increments = catalog.increments(backup.name());
+    Optional<String> why =
+        catalog.index().brokenLinks().stream()
+            .filter(link -> link.path().contains(backup.id()))
+            .map(BrokenLink::describe)
+            .findAny()
+            .or(
+                () ->
+                    increments.stream()
+                        .findFirst()
+                        .filter(last -> last.id().compareTo(oldestKept) > 0)
+                        .map(
+                            last ->
+                                "its %s is newer than backup %s"
+                                    .formatted(last.describe(), oldestKept)))
+            .or(() -> lastCopyIn(backup, backup))
+            .or(
+                () ->
+                    catalog
+                        .points(increments)
+                        .flatMap(each -> lastCopyIn(each, backup).stream())
+                        .findFirst());
+    why.ifPresent(text -> say.accept("--keep leaves backup %s: %s".formatted(backup.id(), text)));
+    return why.isPresent();
+  }
 
-    private int count;
-
-    Kept(Manifest newest) {
-      add(newest);
+  /** Also in a damaged point, where some keyspaces may be whole. Changes alone are no copy. */
+  private Optional<String> lastCopyIn(RestorePoint point, RestorePoint backup) {
+    if (point.readable().isEmpty()) {
+      return point.problem().filter(_ -> !point.isManifestLost()).map(Exception::getMessage);
     }
+    return point.manifest().keyspaces().stream()
+        .filter(each -> each.chain().isWhole() || backup.readable().isPresent())
+        .map(Manifest.Contents::keyspace)
+        .filter(each -> copies.getOrDefault(each.id(), "").compareTo(point.id()) < 0)
+        .map(
+            each ->
+                "no later backup has keyspace %s with id %s".formatted(each.name(), each.id())
+                    + (point.name().isIncrement()
+                        ? ", which is in " + point.name().incrementsFolder()
+                        : ""))
+        .findFirst();
+  }
 
-    /** A backup of named keyspaces is no substitute: it is deleted whatever it has. */
-    void add(Manifest manifest) {
-      count++;
-      if (manifest.allKeyspaces()) {
-        manifest.keyspaces().forEach(contents -> keyspaceIds.add(contents.keyspace().id()));
-      }
-    }
+  /** Those that were too new at the run before. */
+  private List<List<BackupName>> unfinishedIncrements(List<RestorePoint> older) {
+    String from =
+        older.stream()
+            .filter(each -> each.matches(this::isLike))
+            .findFirst()
+            .map(each -> BackupName.moment(abandonedAt(each.id())))
+            .orElse("");
+    return catalog
+        .unfinishedIncrements(newest.cluster(), from, BackupName.moment(abandonedAt(newest.id())))
+        .stream()
+        .map(List::of)
+        .toList();
+  }
 
-    List<CutKeyspace> lacking(Manifest manifest) {
-      return manifest.keyspaces().stream()
-          .map(Manifest.Contents::keyspace)
-          .filter(keyspace -> !keyspaceIds.contains(keyspace.id()))
-          .toList();
-    }
+  private static Instant abandonedAt(String id) {
+    return BackupName.time(id).minus(UNFINISHED_KEPT);
   }
 }

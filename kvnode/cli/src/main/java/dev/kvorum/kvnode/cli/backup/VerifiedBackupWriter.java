@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.CutSource;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
 
 /** Writes a backup, reads it back, and only then marks it as verified (safety rule B3). */
@@ -14,12 +15,13 @@ record VerifiedBackupWriter(
    * @param kind {@link Manifest#CUT} or {@link Manifest#SALVAGE}
    */
   Manifest make(CutSource source, String kind) throws IOException, DamagedBackupException {
-    return make(source, kind, repository.folder(BackupName.of(source.cut())), Map.of());
+    return make(source, kind, repository.folder(nameOf(source)), Map.of());
   }
 
-  Manifest makeIncrement(CutSource source, BackupFolder base, Map<String, Manifest.Chain> chains)
+  Manifest makeIncrement(CutSource source, BackupName base, Map<String, Manifest.Chain> chains)
       throws IOException, DamagedBackupException {
-    return make(source, Manifest.INCREMENT, base.withId(BackupName.of(source.cut()).id()), chains);
+    return make(
+        source, Manifest.INCREMENT, repository.folder(base.withId(nameOf(source).id())), chains);
   }
 
   private Manifest make(
@@ -27,18 +29,20 @@ record VerifiedBackupWriter(
       throws IOException, DamagedBackupException {
     Manifest written;
     try (source) {
-      err.println(
-          (folder.name().isIncrement() ? "writing increment " : "writing backup ")
-              + folder.name().id());
+      err.println("writing " + folder.name().describe());
       written = new BackupWriter(folder, partBytes, err).write(source, kind, version, chains);
     }
     err.println("reading it back");
-    BackupFolder.StoredManifest stored = folder.readManifest();
+    RestorePoint stored = folder.point().opened();
     if (!stored.manifest().equals(written)) {
       throw folder.damaged(BackupFolder.MANIFEST + " is not the one that was written");
     }
-    new BackupReader(folder, err).verify(stored.manifest());
-    folder.markVerified(stored, version);
+    BackupReader.verify(List.of(stored), err);
+    folder.markVerified(stored.sha256(), version);
     return written;
+  }
+
+  private static BackupName nameOf(CutSource source) {
+    return BackupName.of(source.cut().cluster(), source.cut().atMillis());
   }
 }

@@ -53,7 +53,7 @@ class BackupFilesTest {
   void rowsOfAnyBytesComeBackInKeyOrder(boolean isEncrypted) throws Exception {
     BackupRepository repository = repository(isEncrypted);
     FixedCut.of(ODD_ROWS).backUp(repository);
-    assertEquals(texts(ODD_ROWS), texts(rows(repository.find("latest"))));
+    assertEquals(texts(ODD_ROWS), texts(rows(Points.find(repository, "latest"))));
     assertEquals(
         isEncrypted, !new String(target.files.get(path("manifest.json"))).contains("rocksdb"));
   }
@@ -67,7 +67,7 @@ class BackupFilesTest {
     if (Boolean.getBoolean("golden.record") && !Files.exists(stored)) {
       FixedCut.of(ODD_ROWS).backUp(repository);
     }
-    assertEquals(texts(ODD_ROWS), texts(rows(repository.find("latest"))));
+    assertEquals(texts(ODD_ROWS), texts(rows(Points.find(repository, "latest"))));
   }
 
   @ParameterizedTest
@@ -154,9 +154,9 @@ class BackupFilesTest {
       target.files.clear();
       target.changesLeft = done;
       assertThrows(IOException.class, () -> FixedCut.of(rows).backUp(repository));
-      assertEquals(done == writes - 1 ? 1 : 0, repository.backups().size());
-      for (BackupFolder backup : repository.backups()) {
-        assertFalse(backup.isVerified());
+      assertEquals(done == writes - 1 ? 1 : 0, Points.backups(repository).size());
+      for (BackupFolder backup : Points.backups(repository)) {
+        assertFalse(backup.point().isVerified());
         assertEquals(rows.size(), rows(backup).size());
       }
     }
@@ -170,8 +170,8 @@ class BackupFilesTest {
       Manifest made =
           new FixedCut(FixedCut.CLUSTER, FixedCut.AT, name, ODD_ROWS, RowChecksum.ZERO)
               .backUp(repository);
-      assertTrue(repository.find(made.id()).isVerified());
-      repository.find(made.id()).delete();
+      assertTrue(Points.find(repository, made.id()).point().isVerified());
+      Points.find(repository, made.id()).delete();
     }
     try (Stream<Path> left = Files.list(folder.resolve("a/b"))) {
       assertEquals(List.of(), left.toList());
@@ -248,7 +248,8 @@ class BackupFilesTest {
         .backUp(repository);
     assertEquals(
         ExitCode.USAGE,
-        assertThrows(CommandFailedException.class, () -> repository.find("latest")).exitCode());
+        assertThrows(CommandFailedException.class, () -> Points.find(repository, "latest"))
+            .exitCode());
   }
 
   @Test
@@ -298,7 +299,8 @@ class BackupFilesTest {
 
   private static void assertDamaged(BackupRepository repository, String words) {
     var failure =
-        assertThrows(DamagedBackupException.class, () -> rows(repository.backups().getFirst()));
+        assertThrows(
+            DamagedBackupException.class, () -> rows(Points.backups(repository).getFirst()));
     assertTrue(failure.getMessage().contains(words), failure.getMessage());
   }
 
@@ -320,8 +322,8 @@ class BackupFilesTest {
 
   static List<BackupRow> rows(BackupFolder backup) throws IOException, DamagedBackupException {
     List<BackupRow> rows = new ArrayList<>();
-    new BackupReader(backup, FixedCut.SILENT)
-        .read(backup.readManifest().manifest().contents("default"), rows::addAll);
+    Manifest.Contents contents = backup.point().opened().manifest().contents("default");
+    BackupReader.read(List.of(new BackupReader(backup, contents, rows::addAll)));
     return rows;
   }
 

@@ -49,7 +49,7 @@ class IncrementFilesTest {
     assertEquals(List.of("a=1", "b=1", "c=1"), rows(points.get(0).id()));
     assertEquals(List.of("a=2", "c=1", "d=1"), rows(points.get(1).id()));
     assertEquals(List.of("b=2", "c=1", "d=1"), rows("latest"));
-    assertEquals(1, repository.backups().size());
+    assertEquals(1, Points.backups(repository).size());
     assertEquals(3, chain("latest").checked(FixedCut.SILENT).rows());
   }
 
@@ -88,45 +88,44 @@ class IncrementFilesTest {
   void aMissingBackupIsNotReplacedByAnOlderOne() throws Exception {
     writeChain();
     cut(-60, List.of()).backUp(repository);
-    repository.find(points.getFirst().id()).delete();
+    Points.find(repository, points.getFirst().id()).delete();
 
     for (String id : List.of("latest", before(FULL.plusSeconds(100).toString()))) {
       assertEquals(
-          points.getFirst().id(), assertThrows(DamagedBackupException.class, () -> chain(id)).id());
+          points.getFirst().id(),
+          assertThrows(DamagedBackupException.class, () -> chain(id)).name().id());
     }
   }
 
   @Test
-  void theIncrementsOfADeletedOldestBackupAreNoPoints() throws Exception {
+  void theIncrementsOfADeletedOldestBackupGoAtTheNextRun() throws Exception {
     writeChain();
-    cut(60, List.of()).backUp(repository);
-    repository.find(points.getFirst().id()).delete();
+    Manifest next = cut(60, List.of()).backUp(repository);
+    Points.find(repository, points.getFirst().id()).delete();
 
-    assertEquals(1, repository.pointsOf(FixedCut.CLUSTER).size());
+    repository.keep(5, next, FixedCut.SILENT);
+
+    assertEquals(1, Points.all(repository).size());
   }
 
   @Test
   void aKeyspaceWithoutIncrementsComesFromTheirBackupOrFails() throws Exception {
-    Manifest base = backUpCarts(0);
-    BackupFolder chosen = repository.find(increment(1, Manifest.Chain.WHOLE).id());
-    backUpCarts(-60);
+    Manifest base = backUpUsers(0);
+    BackupFolder chosen = Points.find(repository, increment(1, Manifest.Chain.WHOLE).id());
+    backUpUsers(-60);
     Callable<String> source =
-        () ->
-            new RestorePoints(repository, chosen, FixedCut.SILENT)
-                .requireChainOf("carts")
-                .manifest()
-                .id();
+        () -> Points.at(repository, chosen).requireChainOf("users").manifest().id();
 
-    repository.find(base.id()).markDamaged();
+    Points.find(repository, base.id()).markDamaged();
     assertEquals(base.id(), source.call());
 
-    repository.find(base.id()).delete();
-    assertEquals(base.id(), assertThrows(DamagedBackupException.class, source::call).id());
+    Points.find(repository, base.id()).delete();
+    assertEquals(base.id(), assertThrows(DamagedBackupException.class, source::call).name().id());
   }
 
-  private Manifest backUpCarts(int minute) throws Exception {
+  private Manifest backUpUsers(int minute) throws Exception {
     return new FixedCut(
-            FixedCut.CLUSTER, FixedCut.AT + minute * MINUTE, "carts", List.of(), RowChecksum.ZERO)
+            FixedCut.CLUSTER, FixedCut.AT + minute * MINUTE, "users", List.of(), RowChecksum.ZERO)
         .backUp(repository);
   }
 
@@ -136,9 +135,9 @@ class IncrementFilesTest {
       throws Exception {
     repository = new BackupRepository("folder", new FolderTarget(root), Optional.empty());
     writeChain();
-    unmount(root, Path.of(repository.find("latest").name().path("")).subpath(0, depth));
+    unmount(root, Path.of(Points.find(repository, "latest").name().path("")).subpath(0, depth));
 
-    assertNamesLink(() -> repository.find("latest"));
+    assertNamesLink(() -> Points.find(repository, "latest"));
     assertNamesLink(() -> before(FULL.plusSeconds(600).toString()));
   }
 
@@ -180,10 +179,10 @@ class IncrementFilesTest {
   @Test
   void anUnfinishedIncrementIsNoPoint() throws Exception {
     writeChain();
-    BackupName last = repository.find("latest").name();
+    BackupName last = Points.find(repository, "latest").name();
     for (String file : List.of(BackupFolder.VERIFIED, BackupFolder.MANIFEST)) {
       target.files.remove(last.path(file));
-      assertEquals(points.get(1).id(), repository.find("latest").name().id());
+      assertEquals(points.get(1).id(), Points.find(repository, "latest").name().id());
       assertEquals(points.get(1).id(), before(FULL.plusSeconds(600).toString()));
     }
   }
@@ -199,10 +198,10 @@ class IncrementFilesTest {
     }
     target.changesLeft = Integer.MAX_VALUE;
 
-    new Retention(repository, 2, FixedCut.SILENT).apply(cut(25 * 60, List.of()).backUp(repository));
+    repository.keep(2, cut(25 * 60, List.of()).backUp(repository), FixedCut.SILENT);
     assertEquals(
-        repository.incrementsOf(repository.backups().getFirst().name()).size(),
-        repository.allIncrementsOf(FixedCut.CLUSTER).size());
+        List.of(),
+        repository.catalog().unfinishedIncrements(FixedCut.CLUSTER, "", BackupTarget.END));
   }
 
   @Test
@@ -210,8 +209,8 @@ class IncrementFilesTest {
     new FixedCut(FixedCut.CLUSTER, FixedCut.AT - MINUTE, "dropped", List.of(), RowChecksum.ZERO)
         .backUp(repository);
     Manifest all = cut(0, List.of()).backUp(repository);
-    BackupFolder last = repository.find(all.id());
-    assertTrue(new RestorePoints(repository, last, FixedCut.SILENT).chainOf("dropped").isPresent());
+    BackupFolder last = Points.find(repository, all.id());
+    assertEquals("dropped", Points.at(repository, last).requireChainOf("dropped").keyspace());
 
     target.files.compute(
         last.name().path(BackupFolder.MANIFEST),
@@ -220,7 +219,8 @@ class IncrementFilesTest {
                 .replace("\"allKeyspaces\" : false", "\"allKeyspaces\" : true")
                 .getBytes(UTF_8));
     target.files.remove(last.name().path(BackupFolder.VERIFIED));
-    assertTrue(new RestorePoints(repository, last, FixedCut.SILENT).chainOf("dropped").isEmpty());
+    assertThrows(
+        CommandFailedException.class, () -> Points.at(repository, last).requireChainOf("dropped"));
   }
 
   @Test
@@ -230,8 +230,7 @@ class IncrementFilesTest {
         .backUp(repository);
 
     var refusal =
-        assertThrows(
-            CommandFailedException.class, () -> repository.latestOf("", repository.backups()));
+        assertThrows(CommandFailedException.class, () -> Points.choice(repository).latest(""));
     assertTrue(
         refusal.advice().contains(FixedCut.CLUSTER + ", up to " + points.getLast().id()),
         refusal::advice);
@@ -244,15 +243,14 @@ class IncrementFilesTest {
     Manifest first =
         new FixedCut(own, FixedCut.AT + 10 * MINUTE, "default", List.of(), RowChecksum.ZERO)
             .backUp(repository);
-    List<BackupFolder> all = repository.points("", repository.backups());
-    var finder = new PointInTime(repository, FixedCut.SILENT);
+    PointChoice finder = Points.choice(repository);
 
     assertEquals(
-        first.id(), finder.find(FULL.plusSeconds(700).toString(), all, () -> own).name().id());
+        first.id(), finder.before(FULL.plusSeconds(700).toString(), "", () -> own).chosen().id());
     var refusal =
         assertThrows(
             CommandFailedException.class,
-            () -> finder.find(FULL.plusSeconds(100).toString(), all, () -> own));
+            () -> finder.before(FULL.plusSeconds(100).toString(), "", () -> own));
     assertTrue(
         refusal.advice().contains(points.get(1).id() + " of cluster " + FixedCut.CLUSTER),
         refusal::advice);
@@ -299,10 +297,10 @@ class IncrementFilesTest {
     writeChain();
     Manifest next = cut(10, List.of()).backUp(repository);
 
-    new Retention(repository, 2, FixedCut.SILENT).apply(next);
-    assertEquals(4, repository.pointsOf(FixedCut.CLUSTER).size());
+    repository.keep(2, next, FixedCut.SILENT);
+    assertEquals(4, Points.all(repository).size());
 
-    new Retention(repository, 1, FixedCut.SILENT).apply(next);
+    repository.keep(1, next, FixedCut.SILENT);
     assertEquals(
         List.of(),
         target.files.keySet().stream().filter(path -> !path.contains(next.id())).toList());
@@ -334,7 +332,9 @@ class IncrementFilesTest {
   private Manifest increment(int minute, Manifest.Chain chain, BackupRow... rows) throws Exception {
     return new VerifiedBackupWriter(repository, "1.2.3", 1_000, FixedCut.SILENT)
         .makeIncrement(
-            cut(minute, List.of(rows)), repository.backups().getFirst(), Map.of("default", chain));
+            cut(minute, List.of(rows)),
+            Points.backups(repository).getFirst().name(),
+            Map.of("default", chain));
   }
 
   private static BackupRow row(String key, String value) {
@@ -345,16 +345,12 @@ class IncrementFilesTest {
     return BackupRow.deletion(key.getBytes(UTF_8));
   }
 
-  private String before(String time) throws IOException {
-    return new PointInTime(repository, FixedCut.SILENT)
-        .find(time, repository.pointsOf(FixedCut.CLUSTER), () -> "")
-        .name()
-        .id();
+  private String before(String time) throws Exception {
+    return Points.choice(repository).before(time, "", () -> "").chosen().id();
   }
 
   private KeyspaceChain chain(String id) throws Exception {
-    return new RestorePoints(repository, repository.find(id), FixedCut.SILENT)
-        .requireChainOf("default");
+    return Points.at(repository, Points.find(repository, id)).requireChainOf("default");
   }
 
   private List<String> rows(String id) throws Exception {

@@ -76,8 +76,8 @@ class LeaderlessBackupTest {
     assertTrue(kv("list", "--json").contains("\"notPointInTime\":[\"carts\"]"));
     assertTrue(kv("cat", "latest", "--keyspace=carts").contains("\\\"" + VERSION + "\\\""));
 
-    BackupFolder backup = repository().find("latest");
-    Manifest manifest = backup.readManifest().manifest();
+    BackupFolder backup = Points.find(repository(), "latest");
+    Manifest manifest = backup.point().opened().manifest();
     assertTrue(manifest.allKeyspaces());
     assertEquals(VERSION, manifest.contents("carts").highestVersion());
     String text = Files.readString(folder.resolve(backup.name().path(BackupFolder.MANIFEST)));
@@ -90,13 +90,13 @@ class LeaderlessBackupTest {
         new LeaderlessPage(List.of(), RowChecksum.of(List.of(ADA)), Optional.of(new byte[1]));
     String said = create(3, cut(CARTS), binary(lossy.encode()), page(List.of(BOB), ""), RELEASED);
     assertTrue(said.contains("and the nodes had 2 rows"), said);
-    assertFalse(repository().backups().getFirst().isVerified());
+    assertFalse(Points.backups(repository()).getFirst().point().isVerified());
   }
 
   @Test
   void aKeyspaceThatIsDroppedMeanwhileLeavesNoBackup() throws Exception {
     create(3, cut(CARTS), page(List.of(ADA), "b"), problem(410, "cut-gone"), RELEASED);
-    assertEquals(List.of(), repository().backups());
+    assertEquals(List.of(), Points.backups(repository()));
   }
 
   @Test

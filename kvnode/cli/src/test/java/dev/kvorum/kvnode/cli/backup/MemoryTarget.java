@@ -1,18 +1,24 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /** A target in memory, which a test can break. */
 final class MemoryTarget implements BackupTarget {
 
-  final TreeMap<String, byte[]> files = new TreeMap<>();
+  final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
 
   /** Writes and deletions that succeed; after them the target is gone. */
   int changesLeft = Integer.MAX_VALUE;
+
+  /** Runs for each request that S3 would need to read or list. */
+  Runnable request = () -> {};
 
   /** The content that is stored in place of a file, by its path. */
   BiFunction<String, byte[], byte[]> stores = (_, content) -> content;
@@ -25,12 +31,23 @@ final class MemoryTarget implements BackupTarget {
 
   @Override
   public Optional<byte[]> get(String path) {
+    request.run();
     return Optional.ofNullable(files.get(path));
   }
 
   @Override
-  public List<String> list(String folder) {
-    return files.keySet().stream().filter(path -> path.startsWith(folder)).toList();
+  public List<String> list(String folder, String from, String to) {
+    return inPages(
+        files.subMap(folder + from, folder + (to.compareTo(from) < 0 ? from : to)).keySet());
+  }
+
+  @Override
+  public List<String> folders(String folder) {
+    return inPages(
+        files.subMap(folder, folder + END).keySet().stream()
+            .map(path -> path.substring(folder.length()).split("/")[0])
+            .distinct()
+            .toList());
   }
 
   @Override
@@ -42,9 +59,14 @@ final class MemoryTarget implements BackupTarget {
   @Override
   public void close() {}
 
-  private void change() throws IOException {
+  private synchronized void change() throws IOException {
     if (changesLeft-- <= 0) {
       throw new IOException("the target is gone");
     }
+  }
+
+  private List<String> inPages(Collection<String> names) {
+    IntStream.rangeClosed(0, names.size() / 1_000).forEach(_ -> request.run());
+    return List.copyOf(names);
   }
 }

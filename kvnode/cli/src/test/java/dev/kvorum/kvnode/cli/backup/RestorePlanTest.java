@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Each hash is restored from the salvaged disk that has its newest keys. */
@@ -106,8 +108,10 @@ class RestorePlanTest {
             0,
             List.of(contents),
             List.of(),
-            true);
-    return new KeyspaceChain("default", new RestorePoint(null, manifest));
+            true,
+            Map.of());
+    var point = new RestorePoint(null, null, "", false, Optional.of(manifest), Optional.empty());
+    return new KeyspaceChain("default", List.of(point), contents.rows());
   }
 
   private static List<String> parts(KeyspaceChain... disks) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -67,7 +68,7 @@ class RetentionTest {
   void aDeletionThatIsInterruptedLeavesNoHalfBackup() throws Exception {
     backUp(0);
     Manifest newest = backUp(48);
-    target.changesLeft = 1;
+    target.changesLeft = 2;
     assertThrows(IOException.class, () -> keep(1, newest));
     assertEquals(ids(newest), ids());
     target.changesLeft = Integer.MAX_VALUE;
@@ -95,13 +96,11 @@ class RetentionTest {
     keep(1, backUpAll(3, "default=0"));
     Manifest newest = backUpAll(4, "default=0");
     var said = new ByteArrayOutputStream();
-    new Retention(repository, 1, new PrintStream(said)).apply(newest);
+    repository.keep(1, newest, new PrintStream(said));
     assertEquals(ids(lastWithOrders, newest), ids());
     assertTrue(
         said.toString()
-            .contains(
-                lastWithOrders.id()
-                    + ": no later backup of all keyspaces has keyspace orders with id 1"),
+            .contains(lastWithOrders.id() + ": no later backup has keyspace orders with id 1"),
         said::toString);
   }
 
@@ -125,25 +124,14 @@ class RetentionTest {
   }
 
   @Test
-  void aBackupOfNamedKeyspacesIsNotTheLastOneOfAKeyspace() throws Exception {
-    Manifest ofAll = backUpAll(0, "orders=1");
+  void theLastCopyStaysInABackupOfNamedKeyspacesToo() throws Exception {
+    backUpAll(0, "orders=1");
     Manifest named = backUp(1, Asked.NAMED, "orders=1");
-    Manifest newest = backUpAll(2, "orders=2");
-    keep(2, newest);
-    assertEquals(ids(ofAll, named, newest), ids());
-    keep(1, newest);
-    assertEquals(ids(ofAll, newest), ids());
-  }
-
-  @Test
-  void theNewestBackupIsNoSubstituteEitherIfItsKeyspacesWereNamed() throws Exception {
-    Manifest ofAll = backUpAll(0, "orders=1");
-    keep(1, backUp(1, Asked.NAMED, "orders=1"));
     Manifest newest = backUp(2, Asked.NAMED, "orders=2");
 
     keep(1, newest);
 
-    assertEquals(ids(ofAll, newest), ids());
+    assertEquals(ids(named, newest), ids());
   }
 
   @Test
@@ -161,11 +149,11 @@ class RetentionTest {
     for (String path : stored.list("")) {
       target.put(path, stored.get(path).orElseThrow());
     }
-    Manifest released = repository.find("latest").readManifest().manifest();
+    Manifest released = Points.find(repository, "latest").point().opened().manifest();
     Manifest withMore = backUpAll(1, "default=0", "orders=1");
     keep(1, withMore);
     assertEquals(ids(released, withMore), ids());
-    Manifest newest = backUpAll(2, "default=5");
+    Manifest newest = backUpAll(2, "default=0");
     keep(1, newest);
     assertEquals(ids(withMore, newest), ids());
   }
@@ -210,14 +198,15 @@ class RetentionTest {
             0,
             contents,
             List.of(),
-            asked == Asked.ALL);
+            asked == Asked.ALL,
+            Map.of());
     String sha256 = folder.write(BackupFolder.MANIFEST, manifest.encode()).sha256();
-    folder.markVerified(new BackupFolder.StoredManifest(manifest, sha256), "1");
+    folder.markVerified(sha256, "1");
     return manifest;
   }
 
   private void keep(int count, Manifest newest) throws IOException {
-    new Retention(repository, count, FixedCut.SILENT).apply(newest);
+    repository.keep(count, newest, FixedCut.SILENT);
   }
 
   private Manifest backUp(long hour) throws Exception {
@@ -234,11 +223,11 @@ class RetentionTest {
   }
 
   private BackupFolder folder(Manifest manifest) throws IOException {
-    return repository.find(manifest.id());
+    return Points.find(repository, manifest.id());
   }
 
   private List<String> ids() throws IOException {
-    return repository.backups().stream().map(backup -> backup.name().id()).toList();
+    return Points.backups(repository).stream().map(backup -> backup.name().id()).toList();
   }
 
   private static List<String> ids(Manifest... manifests) {

@@ -25,8 +25,8 @@ import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /**
- * Sends the requests for S3 and STS, one at a time, with the CAs and the proxy that the environment
- * names. A refused certificate or proxy password fails at once, because no retry would help.
+ * Sends the requests for S3 and STS, with the CAs and the proxy that the environment names. A
+ * refused certificate or proxy password fails at once, because no retry would help.
  */
 final class S3HttpClient implements SdkHttpClient {
 
@@ -41,6 +41,7 @@ final class S3HttpClient implements SdkHttpClient {
     this.caBundle = CaBundle.of(variables);
     // By default the JDK refuses Basic authentication for tunnels. It reads this property once.
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+    System.getProperties().putIfAbsent("http.maxConnections", "64"); // idle ones that it keeps
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,7 +19,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -77,31 +75,40 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
-    return call("listing", () -> paths(folder));
+  public List<String> list(String folder, String from, String to) throws IOException {
+    return call(
+        "listing",
+        () ->
+            client
+                .listObjectsV2Paginator(
+                    request ->
+                        request
+                            .bucket(bucket)
+                            .prefix(prefix + folder)
+                            .startAfter(from.isEmpty() ? null : prefix + folder + from))
+                .stream()
+                .flatMap(page -> checked(page).contents().stream())
+                .map(object -> object.key().substring(prefix.length()))
+                .takeWhile(path -> path.compareTo(folder + to) < 0)
+                .toList());
   }
 
-  /** The top folder is listed folder by folder, which leaves the increments out. */
-  private List<String> paths(String folder) {
-    List<String> paths = new ArrayList<>();
-    for (ListObjectsV2Response page :
-        client.listObjectsV2Paginator(
-            request ->
-                request
-                    .bucket(bucket)
-                    .prefix(prefix + folder)
-                    .delimiter(folder.isEmpty() ? "/" : null))) {
-      objects(page).forEach(object -> paths.add(object.key().substring(prefix.length())));
-      page.commonPrefixes().stream()
-          .map(below -> below.prefix().substring(prefix.length()))
-          .filter(below -> !below.equals(INCREMENTS + "/"))
-          .forEach(below -> paths.addAll(paths(below)));
-    }
-    return paths;
+  @Override
+  public List<String> folders(String folder) throws IOException {
+    return call(
+        "listing",
+        () ->
+            client
+                .listObjectsV2Paginator(
+                    request -> request.bucket(bucket).prefix(prefix + folder).delimiter("/"))
+                .stream()
+                .flatMap(page -> checked(page).commonPrefixes().stream())
+                .map(below -> below.prefix().substring((prefix + folder).length()).replace("/", ""))
+                .toList());
   }
 
   /** The SDK reads any XML as an empty listing, also a login page or a list of buckets. */
-  private static List<S3Object> objects(ListObjectsV2Response page) {
+  private static ListObjectsV2Response checked(ListObjectsV2Response page) {
     if (page.contents().isEmpty()
         && page.name() == null
         && page.isTruncated() == null
@@ -109,7 +116,7 @@ record S3Target(S3Client client, String bucket, String prefix) implements Backup
       throw NonRetryableException.create(
           "the answer is no listing of a bucket; check AWS_ENDPOINT_URL, KV_S3_ADDRESSING_STYLE and the proxy");
     }
-    return page.contents();
+    return page;
   }
 
   /** For a missing object Amazon answers 204, and Google Cloud Storage 404. */

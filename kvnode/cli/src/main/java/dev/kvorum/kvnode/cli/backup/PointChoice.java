@@ -1,0 +1,201 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import static dev.kvorum.kvnode.cli.backup.BackupTarget.END;
+
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the point that an id, {@code latest} or a time means. Pure.
+ *
+ * @param warn is told of the points that it passes over
+ */
+record PointChoice(Catalog catalog, Consumer<String> warn) {
+  /** A cut takes its views within this time after its date. */
+  private static final Duration CUT_MAX = Duration.ofSeconds(1);
+
+  RestorePoints named(String id) {
+    if (id.equals(BackupRepository.LATEST)) {
+      return latest("");
+    }
+    RestorePoint point =
+        catalog.withId(id).orElseThrow(() -> notFound("backup " + id, whereToLook()));
+    return new RestorePoints(this, point, point, point.name().isIncrement());
+  }
+
+  /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
+  RestorePoints latest(String clusterPrefix) {
+    List<String> clusters = catalog.clusters(clusterPrefix);
+    if (clusters.size() > 1) {
+      throw severalClusters(
+          "Name the id of one: ", describe(clusters, END, RestorePoint::exists, "%s, up to %s"));
+    }
+    Optional<RestorePoints> found =
+        clusters.stream().findAny().flatMap(cluster -> last(cluster, END, _ -> true));
+    refuseBrokenLinks(
+        link -> found.stream().allMatch(each -> link.mayHidePointAfter(each.chosen().name())));
+    return found.orElseThrow(
+        () ->
+            notFound(
+                "verified backup" + (clusterPrefix.isEmpty() ? "" : " of cluster " + clusterPrefix),
+                whereToLook()));
+  }
+
+  /**
+   * The newest verified point of a running cluster whose cut was complete by then.
+   *
+   * @param own the cluster that counts if there are several
+   */
+  RestorePoints before(String text, String clusterPrefix, Supplier<String> own) {
+    List<String> clusters = catalog.clusters(clusterPrefix);
+    Instant time =
+        PointInTime.parse(text)
+            .orElseThrow(
+                () ->
+                    CommandFailedException.usage(
+                        "--before takes " + PointInTime.FORM, whatThereIs()));
+    if (time.isAfter(catalog.now())) {
+      throw CommandFailedException.usage(
+          "%s is in the future: it is %s now"
+              .formatted(time, BackupSummary.time(catalog.now().toEpochMilli())),
+          whatThereIs());
+    }
+    Instant begun = time.minus(CUT_MAX);
+    Predicate<RestorePoint> counts =
+        point -> !point.matches(each -> each.isSalvage() || each.atMillis() > begun.toEpochMilli());
+    Optional<RestorePoints> found =
+        (clusters.size() > 1 ? Optional.of(own.get()) : clusters.stream().findAny())
+            .filter(clusters::contains)
+            .flatMap(cluster -> last(cluster, BackupName.moment(time), counts));
+    if (found.isPresent()) {
+      refuseBrokenLinks(
+          link ->
+              link.mayHidePointAfter(found.get().chosen().name()) && link.mayHidePointBefore(time));
+      return found.get();
+    }
+    // By their ids alone, which have no milliseconds: another cluster may have another key.
+    String others =
+        describe(
+            clusters, BackupName.moment(begun), RestorePoint::isVerified, "%2$s of cluster %1$s");
+    throw clusters.size() > 1 && !others.isEmpty()
+        ? severalClusters("Name the last point of the right one in place of the time: ", others)
+        : notFound("verified backup from before " + time, whatThereIs());
+  }
+
+  /** One from the future counts only if there is no other. */
+  private Optional<RestorePoints> last(
+      String cluster, String before, Predicate<RestorePoint> counts) {
+    List<BackupName> future = new ArrayList<>();
+    List<BackupName> unsound = new ArrayList<>();
+    Optional<RestorePoint> found =
+        catalog.search(
+            cluster,
+            before,
+            _ -> true,
+            point -> {
+              if (!point.exists() || !counts.test(point)) {
+                return false;
+              }
+              if (point.isVerified() && !catalog.isFuture(point.name())) {
+                return true;
+              }
+              (catalog.isFuture(point.name()) ? future : unsound).add(point.name());
+              return false;
+            });
+    found.ifPresent(point -> passOver(future, point));
+    Optional<RestorePoint> taken =
+        found.or(() -> catalog.points(future).filter(RestorePoint::isVerified).findFirst());
+    taken.ifPresent(point -> passOver(unsound, point));
+    Optional<RestorePoint> meant =
+        catalog.points(unsound).filter(each -> each.readable().isPresent()).findFirst();
+    return taken.map(
+        point ->
+            new RestorePoints(
+                this,
+                point,
+                meant.orElse(point),
+                point.name().isIncrement() || !before.equals(END)));
+  }
+
+  /** Says why the newest of some points was not taken. */
+  void passOver(List<BackupName> skipped, RestorePoint taken) {
+    for (RestorePoint point : catalog.points(skipped).limit(1).toList()) {
+      String why =
+          point.isDamaged()
+              ? "is marked as damaged"
+              : !point.isVerified()
+                  ? "is not verified"
+                  : catalog.isFuture(point.name())
+                      ? "is from the future"
+                      : "needs another key or kv";
+      warn.accept(
+          "%s %s, so an earlier point is taken: %s"
+              .formatted(point.name().describe(), why, taken.name().olderThan(point.name())));
+    }
+  }
+
+  private void refuseBrokenLinks(Predicate<BrokenLink> mayHideWantedPoint) {
+    for (BrokenLink link : catalog.index().brokenLinks()) {
+      if (mayHideWantedPoint.test(link)) {
+        throw BackupFailures.failed(
+            catalog.url() + ": " + link.describe(),
+            "It may have a newer backup: mount its disk, remove the link, or name an id.");
+      }
+    }
+  }
+
+  /** The last point of each cluster. */
+  private Stream<BackupName> lastOf(
+      List<String> clusters, String before, Predicate<RestorePoint> counts) {
+    return clusters.stream()
+        .sorted()
+        .flatMap(cluster -> catalog.search(cluster, before, _ -> true, counts).stream())
+        .map(RestorePoint::name);
+  }
+
+  private String describe(
+      List<String> clusters, String before, Predicate<RestorePoint> counts, String format) {
+    return lastOf(clusters, before, counts)
+        .map(name -> format.formatted(name.cluster(), name.id()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private CommandFailedException severalClusters(String advice, String points) {
+    return CommandFailedException.usage(
+        catalog.url() + " has backups of several clusters", advice + points + ".");
+  }
+
+  private CommandFailedException notFound(String what, String advice) {
+    return new CommandFailedException(
+        ExitCode.NOT_FOUND, catalog.url() + " has no " + what, advice);
+  }
+
+  private String whereToLook() {
+    return catalog.clusters("").isEmpty()
+        ? BackupRepository.LAYOUT
+        : "'kv backup list' shows what it has.";
+  }
+
+  private String whatThereIs() {
+    List<String> clusters = catalog.clusters("");
+    List<BackupName> ends =
+        Catalog.newestFirst(
+            Stream.concat(
+                lastOf(clusters, END, RestorePoint::exists),
+                clusters.stream().flatMap(catalog::backups).map(RestorePoint::name)));
+    return ends.isEmpty()
+        ? BackupRepository.LAYOUT
+        : "Its points reach from %s to %s: 'kv backup list --increments' shows them."
+            .formatted(ends.getLast().time(), ends.getFirst().time());
+  }
+}

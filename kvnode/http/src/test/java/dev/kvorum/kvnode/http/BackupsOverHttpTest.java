@@ -69,7 +69,7 @@ class BackupsOverHttpTest {
         {"id":"5f0c2a9be1d47c01","cluster":"00000000-0000-0001-0000-000000000002","atMillis":1700000000000,"pauseMicros":1500,\
         "keyspaces":[{"name":"default","id":"0","mode":"raft","engine":"rocksdb","replicationFactor":3,"shardsWanted":1,"defaultTtlMillis":0,\
         "historyMillis":0,"historyKeeps":"keys","quotaBytes":0,"shards":[{"id":"1","node":"7","from":0,"to":4294967296,"term":2,"index":30,"version":17,\
-        "stampMillis":1700000000000,"wallAheadMillis":0}]}],"leftOut":[{"name":"carts","reason":"leaderless"}]}
+        "stampMillis":1700000000000,"wallAheadMillis":0}]}],"leftOut":[{"name":"carts","reason":"leaderless"}],"keyspaceIds":{}}
         """,
         "POST /admin/cuts",
         "");

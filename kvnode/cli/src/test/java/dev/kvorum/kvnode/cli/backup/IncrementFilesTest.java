@@ -123,6 +123,18 @@ class IncrementFilesTest {
     assertEquals(base.id(), assertThrows(DamagedBackupException.class, source::call).name().id());
   }
 
+  @Test
+  void withoutIdsAKeyspaceWhoseSettingsDoNotFitIsAnotherOne() throws Exception {
+    new FixedCut(FixedCut.CLUSTER, FixedCut.AT, "carts", List.of(), RowChecksum.ZERO)
+        .backUp(repository);
+    increment(1, Manifest.Chain.WHOLE); // it leaves a leaderless "carts" out
+    List<String> said = new ArrayList<>();
+    RestorePoints latest = new PointChoice(repository.catalog(), said::add).latest("");
+
+    assertThrows(CommandFailedException.class, () -> latest.requireChainOf("carts"));
+    assertTrue(said.toString().contains("may have been dropped or replaced"), said::toString);
+  }
+
   private Manifest backUpUsers(int minute) throws Exception {
     return new FixedCut(
             FixedCut.CLUSTER, FixedCut.AT + minute * MINUTE, "users", List.of(), RowChecksum.ZERO)

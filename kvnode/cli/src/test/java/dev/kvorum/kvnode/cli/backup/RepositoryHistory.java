@@ -83,6 +83,7 @@ final class RepositoryHistory implements AutoCloseable {
   private final Path root;
   private final String key;
   private final boolean losesFiles;
+  private final int namedIncrementsOfFour;
   private final List<ModelCluster> clusters = new ArrayList<>();
   private final List<Made> points = new CopyOnWriteArrayList<>();
   private final Set<Made> foundDamaged = new HashSet<>();
@@ -94,6 +95,7 @@ final class RepositoryHistory implements AutoCloseable {
     this.root = root;
     key = random.nextInt(3) == 0 ? KEY : "";
     losesFiles = random.nextBoolean();
+    namedIncrementsOfFour = random.nextInt(5);
     for (int number = random.nextInt(5) == 0 ? 2 : 1; number > 0; number--) {
       clusters.add(new ModelCluster(number, () -> clock.addAndGet(3_000)));
       clusters.getLast().create("a", true, Map.of());
@@ -108,9 +110,13 @@ final class RepositoryHistory implements AutoCloseable {
       case 0, 1, 2 -> create(cluster);
       case 3, 4, 5 -> keep(cluster, 1 + random.nextInt(2));
       case 6 -> kill(random.nextBoolean() ? create(cluster) : create(cluster, "--incremental"));
-      case 7, 8 -> loseFile();
+      case 7 -> loseFile();
       case 9 -> useWrongKeyOrClock(cluster);
-      case 10, 11, 12 -> verify();
+      case 8, 10, 11 -> {
+        loseFile();
+        verify();
+      }
+      case 12 -> verify();
       default -> create(cluster, "--incremental");
     }
     points.removeIf(point -> !Files.exists(point.folder));
@@ -161,7 +167,7 @@ final class RepositoryHistory implements AutoCloseable {
     if (possible.isEmpty()) {
       return Optional.empty();
     }
-    if (random.nextInt(4) == 0) {
+    if (random.nextInt(4) < (isIncremental ? namedIncrementsOfFour : 1)) {
       words.add("--keyspace=" + any(possible));
     }
     if (!isIncremental && random.nextInt(3) == 0) {

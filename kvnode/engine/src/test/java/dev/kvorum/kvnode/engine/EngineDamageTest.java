@@ -86,6 +86,29 @@ class EngineDamageTest {
     assertTrue(kept > 0, "some short manifests look whole");
   }
 
+  @Test
+  void rocksDbKeepsTheTablesOfARestoreWhoseEndTheManifestLacks() throws IOException {
+    Path intact = Files.createDirectory(scratch.resolve("intact"));
+    try (EngineStore store = EngineUnderTest.ROCKSDB.open(intact);
+        Engine engine = store.open(REPLICA)) {
+      engine.restore(List.of(new KeyValue(new byte[] {'k'}, new byte[] {'v'})).iterator(), 5);
+    }
+    Path manifest = intact.resolve(Files.readString(intact.resolve("CURRENT")).strip());
+    byte[] whole = Files.readAllBytes(manifest);
+    for (int length = whole.length; length > 0; length -= 23) {
+      Path copy = copy(intact, scratch.resolve("cut" + length));
+      Files.write(copy.resolve(manifest.getFileName()), Arrays.copyOf(whole, length));
+      for (int start = 0; start < 2; start++) {
+        try {
+          EngineUnderTest.ROCKSDB.open(copy).close();
+        } catch (EngineException e) {
+          e.throwUnlessDamage();
+        }
+      }
+      assertEquals(tables(intact), tables(copy), "cut to " + length);
+    }
+  }
+
   private static long tables(Path directory) throws IOException {
     return files(directory).stream().filter(file -> file.toString().contains(".sst")).count();
   }

@@ -40,6 +40,12 @@ public final class KeptFiles {
     }
   }
 
+  public static boolean existIn(Path store) throws IOException {
+    try (DirectoryStream<Path> kept = Files.newDirectoryStream(store, PREFIX + "*")) {
+      return kept.iterator().hasNext();
+    }
+  }
+
   /** The space of large ones becomes free afterwards. */
   public static void deleteAll(Path store) throws IOException {
     if (!Files.isDirectory(store)) {

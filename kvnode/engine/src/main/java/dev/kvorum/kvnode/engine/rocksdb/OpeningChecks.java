@@ -8,6 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.DBOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -72,6 +74,27 @@ final class OpeningChecks {
     }
   }
 
+  /**
+   * A manifest that ends inside a restore makes the family look unfinished, and the store drops it.
+   * The table with its applied index is unlisted then, and kept already. Without kept files the
+   * restore did fail, perhaps on a full disk, and its next attempt needs the room.
+   */
+  static void keepTablesOfUnfinished(ColumnFamily family) {
+    Path path = family.database().path();
+    try {
+      if (KeptFiles.existIn(path)) {
+        for (LiveFileMetaData table : family.database().db().getLiveFilesMetaData()) {
+          if (Arrays.equals(table.columnFamilyName(), family.name().bytes())) {
+            KeptFiles.link(path, Path.of(path.toString(), table.fileName()));
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw FileErrors.of("opening RocksDB in " + path, e);
+    }
+  }
+
+  /** Opens the database a first time, for reading: only that deletes nothing. */
   private static Set<Path> listedTables(
       Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
     try (RocksDB database =

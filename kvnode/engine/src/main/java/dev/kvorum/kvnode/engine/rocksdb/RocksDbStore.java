@@ -231,6 +231,7 @@ public final class RocksDbStore implements EngineStore {
    */
   private void keepNewest(ColumnFamily found) {
     if (found.isUnfinished()) {
+      OpeningChecks.keepTablesOfUnfinished(found);
       found.discard();
       return;
     }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import dev.kvorum.kvnode.engine.disk.Trash;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The directory of one generation of a replica, from its creation to its deletion. */
 final class GenerationDirectory {
@@ -122,6 +124,15 @@ final class GenerationDirectory {
     File[] files = path.toFile().listFiles();
     return files != null
         && Arrays.stream(files).mapToLong(File::length).sum() > LargeFiles.STEP_BYTES;
+  }
+
+  /** Turns its files into {@link KeptFiles}. */
+  void keepFiles() throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      for (Path file : files.toList()) {
+        KeptFiles.move(storeDirectory.root(), file);
+      }
+    }
   }
 
   /** Deletes the directory first and its void mark last. */

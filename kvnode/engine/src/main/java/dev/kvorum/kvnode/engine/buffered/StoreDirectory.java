@@ -106,8 +106,10 @@ final class StoreDirectory {
     Map<Long, GenerationDirectory> newest = currentGenerations();
     for (ReplicaName name : names()) {
       GenerationDirectory generationDirectory = new GenerationDirectory(this, name);
-      if (!generationDirectory.isValid()
-          || !Objects.requireNonNull(newest.get(name.replica())).name().equals(name)) {
+      if (!generationDirectory.isValid()) {
+        generationDirectory.delete();
+      } else if (!Objects.requireNonNull(newest.get(name.replica())).name().equals(name)) {
+        generationDirectory.keepFiles(); // the newer one may be unfinished, and have lost its mark
         generationDirectory.delete();
       }
     }

@@ -25,6 +25,9 @@ final class TableCopy implements AutoCloseable {
   private static final int SLICE_BYTES = 1 << 20;
   private static final int PAIR_OVERHEAD_BYTES = 64;
 
+  /** So a part of the keys never passes for the table, even if its void mark is lost. */
+  private static final AppliedPosition UNFINISHED = AppliedPosition.NEW;
+
   private final TableLibrary tableLibrary;
   private final GenerationDirectory directory;
 
@@ -59,8 +62,9 @@ final class TableCopy implements AutoCloseable {
         slice.add(new Batch.Put(pair.key(), pair.value()));
         bytes += PAIR_OVERHEAD_BYTES + pair.key().length + pair.value().length;
       }
-      copy.orElseThrow().commit(slice.iterator(), snapshot.position());
-      if (!pairs.hasNext()) {
+      boolean isLast = !pairs.hasNext();
+      copy.orElseThrow().commit(slice.iterator(), isLast ? snapshot.position() : UNFINISHED);
+      if (isLast) {
         return true;
       }
       nextKey = pairs.next().key();
@@ -76,8 +80,7 @@ final class TableCopy implements AutoCloseable {
       return;
     }
     try {
-      copy.orElseThrow()
-          .commit(committed.inOrder(new KeyRange(new byte[0], nextKey)), committed.position());
+      copy.orElseThrow().commit(committed.inOrder(new KeyRange(new byte[0], nextKey)), UNFINISHED);
     } catch (EngineException e) {
       failure = Optional.of(e);
     }

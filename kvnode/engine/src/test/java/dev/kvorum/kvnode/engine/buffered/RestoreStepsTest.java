@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.engine.disk.Trash;
 import dev.kvorum.kvnode.engine.leveldb.LevelDbUnderTest;
@@ -95,15 +96,42 @@ class RestoreStepsTest {
   }
 
   @Test
-  void unmarkedAndTheOldOneStillThere() {
+  void unmarkedAndTheOldOneStillThere() throws IOException {
     restoreTo(9, "key", "new");
+    deleteKeptFiles();
     assertState(9, "key", "new");
   }
 
   @Test
-  void restoreToALowerIndexCountsToo() {
+  void restoreToALowerIndexCountsToo() throws IOException {
     restoreTo(1);
+    deleteKeptFiles();
     assertState(1);
+  }
+
+  @Test
+  void aPartialCopyThatHasLostItsMarkClaimsNoIndex() throws IOException {
+    try (EngineStore store = open();
+        Engine engine = store.open(REPLICA)) {
+      engine.apply(new Batch(4).put(bytes("key"), new byte[1 << 20]));
+    }
+    StoreDirectory store = StoreDirectory.open(directory);
+    Generation source = store.currentGenerations().get(REPLICA).open(tableLibrary);
+    try (var copy = new TableCopy(tableLibrary, store.next(REPLICA))) {
+      assertEquals(false, copy.copySlice(source));
+      copy.finish().release(); // deletes the mark too early
+    }
+    source.release();
+    store.release();
+    deleteKeptFiles();
+    assertState(0, "key");
+  }
+
+  /** As a node does when its log has confirmed the newer generation. */
+  private void deleteKeptFiles() throws IOException {
+    open().close();
+    assertEquals(true, KeptFiles.existIn(directory), "a start keeps the older generation");
+    KeptFiles.deleteAll(directory);
   }
 
   @Test
@@ -126,6 +154,7 @@ class RestoreStepsTest {
       assertEquals(9, engine.durableIndex());
       Files.delete(inTheWay);
     }
+    deleteKeptFiles();
     assertState(9, "key", "new");
   }
 

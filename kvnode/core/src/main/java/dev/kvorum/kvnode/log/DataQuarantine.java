@@ -12,6 +12,7 @@ import java.util.Optional;
 final class DataQuarantine {
 
   private static final String NOTE = "setting-aside";
+  private static final String UNNAMED = "removed-unnamed-";
 
   /**
    * A file that marks the subdirectories with quarantined data; directories without it belong to
@@ -36,7 +37,7 @@ final class DataQuarantine {
     if (note.isEmpty()) {
       return;
     }
-    String name = note.get();
+    String name = note.get().matches("[\\w-]+") ? note.get() : beginAgain(disk);
     AtomicFile.write(
         disk, name + "/" + LABEL, "what the node had here before it joined as a new one\n");
     disk.forceDirectory(name);
@@ -50,6 +51,16 @@ final class DataQuarantine {
     disk.forceDirectory("");
     disk.delete(NOTE);
     disk.forceDirectory("");
+  }
+
+  /** Replaces a damaged note, whose text may be no path, or one outside the data directory. */
+  private static String beginAgain(Disk disk) throws IOException {
+    int number = 1;
+    while (isAside(disk, UNNAMED + number)) {
+      number++;
+    }
+    begin(disk, UNNAMED + number);
+    return UNNAMED + number;
   }
 
   private static boolean isAside(Disk disk, String entry) throws IOException {

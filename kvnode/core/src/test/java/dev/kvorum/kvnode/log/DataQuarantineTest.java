@@ -52,6 +52,17 @@ class DataQuarantineTest {
     }
   }
 
+  @Test
+  void aDamagedNoteGetsAFolderOfItsOwnEachTime() throws IOException {
+    for (int number = 1; number <= 2; number++) {
+      filled().close();
+      Files.write(data().resolve("setting-aside"), new byte[9]);
+      DataDirectory.open(data()).close();
+      assertEquals(
+          "log", Files.readString(data().resolve("removed-unnamed-" + number + "/wal/1.seg")));
+    }
+  }
+
   private DataDirectory filled() throws IOException {
     DataDirectory directory = DataDirectory.open(data());
     directory.home().recordLogCreated();

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -116,6 +117,7 @@ class LostShardProcessTest {
     Path file = folder.resolve("saved");
     assertHas(
         "saved to " + file, kv(0, "keyspaces recover emptied --lost --yes --save-to " + file));
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     kv(0, "keyspaces recover carts --lost --yes");
     kv(0, "backup restore latest --keyspace restored --replace --lost --in " + backups);
     kv(0, "keyspaces drop dropped --lost --yes --keep 0h");

@@ -119,7 +119,7 @@ record UndecidedFile(LossInfo loss, String name, CommandEnvironment commandEnvir
   }
 
   private NewFile create() throws IOException {
-    return NewFile.create(FileArguments.path(name, commandEnvironment.environment()), false);
+    return NewFile.createPrivate(FileArguments.path(name, commandEnvironment.environment()));
   }
 
   private String failure(IOException cause) {

@@ -31,8 +31,12 @@ public final class FileRights {
   /** Creates a missing file for its owner alone, unless everybody may read the source. */
   public static void protectLike(Path source, Path file) throws IOException {
     if (Files.notExists(file) && !Files.getPosixFilePermissions(source).contains(OTHERS_READ)) {
-      Files.createFile(NewFile.followLinks(file), PosixFilePermissions.asFileAttribute(PRIVATE));
+      createPrivate(NewFile.followLinks(file));
     }
+  }
+
+  static void createPrivate(Path file) throws IOException {
+    Files.createFile(file, PosixFilePermissions.asFileAttribute(PRIVATE));
   }
 
   /**

@@ -23,6 +23,12 @@ public final class NewFile implements Closeable {
   private static final Pattern DESCRIPTOR =
       Pattern.compile("/dev/std(out|err)|/(dev|proc/self)/fd/[0-9]+");
 
+  private enum Mode {
+    NEW,
+    PRIVATE,
+    REPLACING
+  }
+
   private final Path file;
 
   /** Empty for a device or a pipe, which is written directly. */
@@ -42,6 +48,11 @@ public final class NewFile implements Closeable {
    * @throws FileAlreadyExistsException unless it may be replaced
    */
   public static NewFile create(Path name, boolean replace) throws IOException {
+    return create(name, replace ? Mode.REPLACING : Mode.NEW);
+  }
+
+  private static NewFile create(Path name, Mode mode) throws IOException {
+    boolean replace = mode == Mode.REPLACING;
     boolean exists = Files.exists(name);
     if (exists && (!Files.isRegularFile(name) || DESCRIPTOR.matcher(name.toString()).matches())) {
       return new NewFile(name, Optional.empty(), replace);
@@ -56,8 +67,15 @@ public final class NewFile implements Closeable {
     part.toFile().deleteOnExit();
     if (exists) {
       FileRights.copyAccessList(file, part);
+    } else if (mode == Mode.PRIVATE) {
+      FileRights.createPrivate(part);
     }
     return new NewFile(file, Optional.of(part), replace);
+  }
+
+  /** As {@link #create}, for a file that replaces none, and that only its owner may read. */
+  public static NewFile createPrivate(Path name) throws IOException {
+    return create(name, Mode.PRIVATE);
   }
 
   /** Where a missing file will be: a symbolic link may point to it already. */

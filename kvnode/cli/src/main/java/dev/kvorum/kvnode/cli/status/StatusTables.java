@@ -142,13 +142,20 @@ public final class StatusTables {
           shard.keyspace().isEmpty()
               ? ""
               : String.format("%08x-%08x", shard.hashFrom(), shard.hashTo() - 1),
-          shard.isLeaderless() ? "-" : shard.leaderNode().map(view::nameOf).orElse("none"),
+          leader(shard, view),
           shard.nodes().stream().map(view::nameOf).sorted().collect(Collectors.joining(" ")),
           lag(shard, view),
           shard.local().map(StatusInfo.Replica::term).map(String::valueOf).orElse("-"),
           shard.local().map(StatusInfo.Replica::commit).map(String::valueOf).orElse("-"));
     }
     return textTable;
+  }
+
+  /** Only a replica can tell that its shard has no leader. */
+  private static String leader(StatusInfo.Shard shard, ClusterView view) {
+    return shard.isLeaderless()
+        ? "-"
+        : shard.leaderNode().map(view::nameOf).orElse(shard.local().isPresent() ? "none" : "?");
   }
 
   /**

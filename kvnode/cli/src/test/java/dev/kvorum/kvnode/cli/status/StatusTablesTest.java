@@ -49,6 +49,21 @@ class StatusTablesTest {
   }
 
   @Test
+  void theLeaderIsUnknownIfNoReplicaWasAsked() throws IOException {
+    JsonNode status =
+        new ObjectMapper()
+            .readTree(
+                """
+                {"nodeId":"1","name":"node1","phase":"ready","shards":[
+                  {"id":"5","keyspace":"cache","nodes":["2"]}]}
+                """);
+    var answer =
+        new AdminResponse.Success(new Endpoint("127.0.0.1", 9081), StatusInfo.of(status), status);
+    String row = StatusTables.of(List.of(answer), List.of()).lines().toList().getLast();
+    assertEquals("?", row.split(" +")[3]);
+  }
+
+  @Test
   void itNamesTheNodesWhoseLeaderlessReplicasMayLackWrites() throws IOException {
     List<AdminResponse> answers = List.of(sweeping(1, "true", 12), sweeping(2, "false", 14));
     String table = StatusTables.of(answers, List.of());

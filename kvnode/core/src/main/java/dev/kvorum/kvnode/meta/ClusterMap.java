@@ -56,6 +56,10 @@ public final class ClusterMap {
     }
   }
 
+  public Optional<Keyspace> keyspace(long id) {
+    return known.index().keyspace(id);
+  }
+
   /** Whether a keyspace is above its quota. */
   public boolean isFull(String keyspace) {
     return known.index().isFull(keyspace);

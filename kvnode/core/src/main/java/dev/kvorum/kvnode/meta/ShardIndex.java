@@ -17,7 +17,7 @@ final class ShardIndex {
   /** Those that serve. */
   private final Map<String, ShardTiles> keyspaces;
 
-  private final Map<Long, String> names;
+  private final Map<Long, Keyspace> keyspacesById;
   private final Set<String> full;
   private final Set<String> leaderless;
   private final Map<Long, ShardDescriptor> byId;
@@ -25,13 +25,13 @@ final class ShardIndex {
 
   private ShardIndex(
       Map<String, ShardTiles> keyspaces,
-      Map<Long, String> names,
+      Map<Long, Keyspace> keyspacesById,
       Set<String> full,
       Set<String> leaderless,
       Map<Long, ShardDescriptor> byId,
       Map<Long, Long> nodeOfReplica) {
     this.keyspaces = keyspaces;
-    this.names = names;
+    this.keyspacesById = keyspacesById;
     this.full = full;
     this.leaderless = leaderless;
     this.byId = byId;
@@ -47,21 +47,13 @@ final class ShardIndex {
     }
     return new ShardIndex(
         keyspaces,
-        namesById(state),
+        state.keyspaces().stream().collect(Collectors.toMap(Keyspace::id, keyspace -> keyspace)),
         names(state, Keyspace::full),
         names(state, Keyspace::isLeaderless),
         state.shards().stream().collect(Collectors.toMap(ShardDescriptor::id, shard -> shard)),
         state.shards().stream()
             .flatMap(shard -> shard.replicas().stream())
             .collect(Collectors.toMap(Placement::replica, Placement::node)));
-  }
-
-  private static Map<Long, String> namesById(ClusterState state) {
-    Map<Long, String> names = new HashMap<>();
-    for (Keyspace keyspace : state.keyspaces()) {
-      names.put(keyspace.id(), keyspace.name());
-    }
-    return names;
   }
 
   private static Set<String> names(ClusterState state, Predicate<Keyspace> wanted) {
@@ -84,7 +76,11 @@ final class ShardIndex {
   }
 
   Optional<ShardDescriptor> locate(long keyspace, int hash) {
-    return Optional.ofNullable(names.get(keyspace)).flatMap(name -> locate(name, hash));
+    return keyspace(keyspace).flatMap(found -> locate(found.name(), hash));
+  }
+
+  Optional<Keyspace> keyspace(long id) {
+    return Optional.ofNullable(keyspacesById.get(id));
   }
 
   List<ShardDescriptor> shardsOf(String keyspace) {

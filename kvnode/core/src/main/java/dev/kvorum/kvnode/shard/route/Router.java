@@ -267,9 +267,7 @@ public final class Router implements KeyValueStore {
   }
 
   private Optional<Long> versionsAbove(long keyspace) {
-    return map.state()
-        .flatMap(state -> state.keyspace(keyspace))
-        .map(found -> found.settings().versionsAbove());
+    return map.keyspace(keyspace).map(found -> found.settings().versionsAbove());
   }
 
   /** Changes the cluster's state, by the leader of meta. */

@@ -90,10 +90,11 @@ public final class RequestValidation {
     if (!state.node(node).get().state().isDead()) {
       return refuseAsConflict("it answers, or did a moment ago: to empty it, drain it");
     }
+    var byMapAlone = new ShardLoss.Evidence(state, _ -> true, _ -> NodeHealth.SOUND, _ -> false);
     Optional<ShardDescriptor> lost =
         dataShards(state)
             .filter(shard -> shard.memberOn(node).isPresent())
-            .filter(shard -> shard.spareVoters(voter -> !state.isDead(voter)) < 0)
+            .filter(byMapAlone::isLost)
             .findFirst();
     if (lost.isPresent()) {
       return refuseAsConflict(lostAdvice(lost.get()));

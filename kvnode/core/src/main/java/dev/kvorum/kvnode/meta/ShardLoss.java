@@ -66,7 +66,7 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
           .orElseGet(() -> Stream.of(shard));
     }
 
-    private boolean isLost(ShardDescriptor shard) {
+    boolean isLost(ShardDescriptor shard) {
       if (state.isLeaderless(shard)) {
         return !hasMajority(shard.voters(), this::isSound);
       }

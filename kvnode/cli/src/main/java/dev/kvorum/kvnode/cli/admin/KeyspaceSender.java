@@ -41,21 +41,31 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
 
   /** Sends the request, and waits while its keyspace is made, changed or closed. */
   AdminAnswer<KeyspaceInfo> settled(AdminRequest<KeyspaceInfo> request) {
-    return settled(client.send(request));
+    AdminAnswer<KeyspaceInfo> first = client.send(request);
+    return settled(first, awaitedLoss(first.value()));
   }
 
-  AdminAnswer<KeyspaceInfo> settled(AdminAnswer<KeyspaceInfo> first) {
+  /** The same, but it doesn't wait for lost shards. */
+  AdminAnswer<KeyspaceInfo> settledUnlessLost(AdminRequest<KeyspaceInfo> request) {
+    AdminAnswer<KeyspaceInfo> first = client.send(request);
+    Optional<String> loss = awaitedLoss(first.value());
+    loss.ifPresent(commandEnvironment.err()::println);
+    return loss.isPresent() ? first : settled(first, loss);
+  }
+
+  private AdminAnswer<KeyspaceInfo> settled(
+      AdminAnswer<KeyspaceInfo> first, Optional<String> loss) {
     var poller = new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL);
     if (isSettled(first.value(), poller)) {
       return first;
     }
-    awaitedLoss(first.value()).ifPresent(commandEnvironment.err()::println);
+    loss.ifPresent(commandEnvironment.err()::println);
     poller.pause(); // the next answer may come from a node that has yet to hear of the change
     return poller.until(_ -> onceSettled(first, poller));
   }
 
   /** A hint if a change waits for lost shards. Nodes before 0.5.0 can't tell. */
-  Optional<String> awaitedLoss(KeyspaceInfo keyspace) {
+  private Optional<String> awaitedLoss(KeyspaceInfo keyspace) {
     if (!Set.of("changing", "closing").contains(keyspace.phase())) {
       return Optional.empty();
     }

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,11 +49,8 @@ final class KeyspacesUndrop implements Callable<Integer> {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminRequest<KeyspaceInfo> request = AdminRoutes.UNDROP_KEYSPACE.of(KeyspaceSender.checked(id));
     var sender = new KeyspaceSender(client, commandEnvironment);
-    AdminAnswer<KeyspaceInfo> first =
-        client.send(replaces ? request.withParameter("replace", true) : request);
-    Optional<String> loss = sender.awaitedLoss(first.value());
-    loss.ifPresent(commandEnvironment.err()::println);
-    AdminAnswer<KeyspaceInfo> restored = loss.isPresent() ? first : sender.settled(first);
+    AdminAnswer<KeyspaceInfo> restored =
+        sender.settledUnlessLost(replaces ? request.withParameter("replace", true) : request);
     commandEnvironment
         .out()
         .println(

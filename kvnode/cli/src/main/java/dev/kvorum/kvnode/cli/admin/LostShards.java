@@ -17,6 +17,7 @@ public final class LostShards {
   private final LossOptions options;
   private final CommandEnvironment commandEnvironment;
   private final LossInfo loss;
+  private Optional<List<String>> givenUpIds = Optional.empty();
 
   public LostShards(
       AdminTarget target,
@@ -118,8 +119,16 @@ public final class LostShards {
     return new CommandFailedException(ExitCode.FAILED, "nothing was changed: " + why, advice);
   }
 
-  /** A repeated command may name nodes that are given up already. */
+  /** Resolved once, so that the fence names the nodes that were announced. */
   private List<String> givenUp() {
+    if (givenUpIds.isEmpty()) {
+      givenUpIds = Optional.of(resolveGivenUp());
+    }
+    return givenUpIds.get();
+  }
+
+  /** A repeated command may name nodes that are given up already. */
+  private List<String> resolveGivenUp() {
     if (options.nodes().isEmpty() || loss.nodes().stream().noneMatch(LossInfo.Node::mayReturn)) {
       return List.of();
     }

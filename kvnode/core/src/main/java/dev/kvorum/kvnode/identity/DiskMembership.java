@@ -171,8 +171,8 @@ public final class DiskMembership {
               + " node";
     } else if (relaxed.mayHaveLostWrites()) {
       exclusionReason =
-          "its machine stopped while sync was relaxed, so its log may lack what it acknowledged. It"
-              + " must not vote; it waits to be re-added as a new node";
+          "its machine stopped while sync was relaxed, so its log may lack what it acknowledged, or"
+              + " the file relaxed is damaged. It must not vote; it waits to be re-added as a new node";
     } else if (home.identity().clusterId().isPresent()) {
       adopt(record);
     } else if (record.isEmpty()) {

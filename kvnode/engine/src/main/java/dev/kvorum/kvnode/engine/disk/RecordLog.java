@@ -91,6 +91,10 @@ public final class RecordLog {
     return new RecordLog(path, Files.readAllBytes(path));
   }
 
+  public String name() {
+    return String.valueOf(path.getFileName());
+  }
+
   /**
    * Reads all records except a torn last one.
    *

@@ -16,7 +16,7 @@ import org.iq80.leveldb.util.Slice;
 /**
  * Gives compactions copies of the keys that they read. The library keeps the first and last key of
  * each new file, as slices of the blocks that they came from. With values of 500 kB that would keep
- * 40 % of all data on the heap.
+ * 40 % of all data on the heap. It also notes which file has failed a read.
  */
 final class KeyCopyingTableCache extends TableCache {
 
@@ -30,14 +30,23 @@ final class KeyCopyingTableCache extends TableCache {
 
   @Override
   public InternalTableIterator newIterator(long number, ReadOptions options) throws IOException {
-    InternalTableIterator entries = tables.newIterator(number, options);
+    InternalTableIterator entries;
+    try {
+      entries = tables.newIterator(number, options);
+    } catch (RuntimeException e) {
+      throw LevelDbErrors.inTable(number, e);
+    }
     boolean isCompaction = !options.fillCache();
     return isCompaction ? new KeyCopyingIterator(LevelDbInternals.sourceOf(entries)) : entries;
   }
 
   @Override
   public <T> T get(ReadOptions options, Slice key, FileMetaData file, KeyValueFunction<T> result) {
-    return tables.get(options, key, file, result);
+    try {
+      return tables.get(options, key, file, result);
+    } catch (RuntimeException e) {
+      throw LevelDbErrors.inTable(file.getNumber(), e);
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.disk.FileErrors;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.FileSystemException;
+import java.util.stream.Stream;
 
 /** Translates errors of LevelDB into {@link EngineException}s. */
 final class LevelDbErrors {
@@ -23,7 +24,23 @@ final class LevelDbErrors {
     if (FileErrors.isNoSpace(e) || isOfFileSystem(e)) {
       return FileErrors.of(deed, e);
     }
-    return new EngineException(Reason.DAMAGED, deed + ": " + FileErrors.firstCause(e), e);
+    return new EngineException(
+        Reason.DAMAGED, deed + ": " + tableOf(e) + FileErrors.firstCause(e), e);
+  }
+
+  /** Notes the file, which the library doesn't name. The failure keeps its type for the library. */
+  static RuntimeException inTable(long number, RuntimeException failure) {
+    failure.addSuppressed(new FileSystemException("%06d.ldb".formatted(number)));
+    return failure;
+  }
+
+  private static String tableOf(Throwable failure) {
+    return FileErrors.causes(failure)
+        .flatMap(cause -> Stream.of(cause.getSuppressed()))
+        .filter(FileSystemException.class::isInstance)
+        .map(note -> note.getMessage() + ": ")
+        .findFirst()
+        .orElse("");
   }
 
   private static boolean isOfFileSystem(Throwable failure) {

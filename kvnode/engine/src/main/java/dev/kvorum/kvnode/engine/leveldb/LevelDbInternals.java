@@ -18,7 +18,9 @@ import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.impl.DbConstants;
 import org.iq80.leveldb.impl.DbImpl;
 import org.iq80.leveldb.impl.FileMetaData;
+import org.iq80.leveldb.impl.Level;
 import org.iq80.leveldb.impl.TableCache;
+import org.iq80.leveldb.impl.Version;
 import org.iq80.leveldb.impl.VersionSet;
 import org.iq80.leveldb.iterator.InternalIterator;
 import org.iq80.leveldb.iterator.InternalTableIterator;
@@ -39,6 +41,8 @@ final class LevelDbInternals {
   private static final Field FAILURE = field(DbImpl.class, "backgroundException");
   private static final Field BLOCK_CACHE = field(TableCache.class, "blockCache");
   private static final Field TABLE_CACHE = field(VersionSet.class, "tableCache");
+  private static final Field LEVELS = field(Version.class, "levels");
+  private static final Field LEVEL_TABLE_CACHE = field(Level.class, "tableCache");
   private static final Field SOURCE = field(InternalTableIterator.class, "tableIterator");
   private static final Method ITERATOR = method("internalIterator", ReadOptions.class);
   private static final Method FLUSH = method("testCompactMemTable");
@@ -66,10 +70,11 @@ final class LevelDbInternals {
   /** Installs the shared block cache and a {@link KeyCopyingTableCache}. */
   void replaceCaches(ILRUCache<CacheKey, Slice> blocks) {
     set(BLOCK_CACHE, versions.getTableCache(), blocks);
-    set(
-        TABLE_CACHE,
-        versions,
-        new KeyCopyingTableCache(versions.getTableCache(), new SyncedFiles()));
+    var tables = new KeyCopyingTableCache(versions.getTableCache(), new SyncedFiles());
+    set(TABLE_CACHE, versions, tables);
+    for (Object level : (List<?>) locked(() -> LEVELS.get(versions.getCurrent()))) {
+      set(LEVEL_TABLE_CACHE, level, tables); // those of later versions get it from the set
+    }
   }
 
   static SliceIterator sourceOf(InternalTableIterator entries) {

@@ -56,25 +56,25 @@ final class LogVerifier {
     // missing that the manifest still needs, the manifest has lost its last records.
     if (oldest > 0 && !logs.containsKey(oldest)) {
       throw new IllegalStateException(
-          "the manifest lacks its end: it names log %d, which is gone".formatted(oldest));
+          "%06d.log is gone, or %s lacks its end".formatted(oldest, manifest.name()));
     }
     List<Path> torn = checkBatches(upToTheLastUsed(logs.tailMap(oldest, true).values()));
     var found = new Found(SplitKeys.levels(manifest), torn);
     found
         .levels()
         .values()
-        .forEach(level -> level.keySet().forEach(table -> checkTable(directory, table)));
+        .forEach(level -> level.keySet().forEach(table -> checkTable(directory, manifest, table)));
     return found;
   }
 
   /**
    * If the manifest has lost a compaction, LevelDB would delete the tables that replaced this one.
    */
-  private static void checkTable(Path directory, long number) {
+  private static void checkTable(Path directory, RecordLog manifest, long number) {
     if (Stream.of("%06d.ldb", "%06d.sst")
         .noneMatch(name -> Files.exists(directory.resolve(name.formatted(number))))) {
       throw new IllegalStateException(
-          "the manifest names table %d, which is gone".formatted(number));
+          "%06d.ldb is gone, or %s lacks its end".formatted(number, manifest.name()));
     }
   }
 
@@ -129,7 +129,8 @@ final class LogVerifier {
     return manifest.records(End.TORN, Integer.MAX_VALUE).stream()
         .map(record -> new VersionEdit(Slices.wrappedBuffer(record)).getLogNumber())
         .filter(Objects::nonNull)
-        .reduce(0L, (_, newer) -> newer);
+        .reduce((_, newer) -> newer)
+        .orElseThrow(() -> new IllegalStateException(manifest.name() + " lacks its records"));
   }
 
   private static TreeMap<Long, Path> logs(Path directory) throws IOException {

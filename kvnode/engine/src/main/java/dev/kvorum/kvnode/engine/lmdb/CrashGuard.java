@@ -28,6 +28,8 @@ record CrashGuard(Path directory) {
       // LMDB begins anew without content, and the node's log may still have all of it.
       if (data.toFile().length() > 0) {
         check(data);
+      } else {
+        LOG.log(System.Logger.Level.WARNING, data + " is empty or gone");
       }
       long sinceMillis =
           System.currentTimeMillis() - directory.resolve(OPEN).toFile().lastModified();

@@ -16,7 +16,10 @@ final class RocksDbErrors {
    */
   static EngineException of(String deed, RocksDBException e) {
     Reason reason = reason(e);
-    return new EngineException(reason, deed + ": " + e.getMessage() + reason.advice(), e);
+    // A warning has only the begin of a long message, so a second path would displace the file.
+    String text =
+        String.valueOf(e.getMessage()).replaceAll("\\S*/(\\d+\\.sst|MANIFEST-\\d+)", "./$1");
+    return new EngineException(reason, deed + ": " + text + reason.advice(), e);
   }
 
   /** For work that was ended or not begun because it would fill the disk. */

@@ -83,7 +83,7 @@ class LogVerifierTest {
   @Test
   void aMissingLogIsRefused() throws IOException {
     Files.delete(log);
-    refuses("which is gone");
+    refuses(".log is gone, or MANIFEST-");
   }
 
   @Test

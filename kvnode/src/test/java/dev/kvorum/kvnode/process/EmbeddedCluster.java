@@ -32,6 +32,8 @@ final class EmbeddedCluster implements AutoCloseable {
   private final int firstPort;
   private final Map<String, String> settings;
 
+  private final Map<String, Integer> replicasByKeyspace = new HashMap<>();
+
   /** What would have ended a process. */
   private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
 
@@ -135,12 +137,18 @@ final class EmbeddedCluster implements AutoCloseable {
             && cluster
                 .path("shards")
                 .valueStream()
-                .map(shard -> shard.path("replicas"))
                 .allMatch(
-                    replicas ->
-                        replicas.size() == nodes.length
-                            && replicas.valueStream().allMatch(EmbeddedCluster::isInPlace));
+                    shard ->
+                        shard.path("replicas").size() == replicasOf(shard)
+                            && shard
+                                .path("replicas")
+                                .valueStream()
+                                .allMatch(EmbeddedCluster::isInPlace));
     return rests ? "" : cluster.toString();
+  }
+
+  private int replicasOf(JsonNode shard) {
+    return replicasByKeyspace.getOrDefault(shard.path("keyspace").asText(), nodes.length);
   }
 
   private static boolean isInPlace(JsonNode replica) {
@@ -158,6 +166,14 @@ final class EmbeddedCluster implements AutoCloseable {
     try (var http = new RawHttp(port(0, 1), 60_000)) {
       return new ObjectMapper().readTree(http.send("GET", path, Map.of(), "").body());
     }
+  }
+
+  void createKeyspace(String name, int replicas, String options) {
+    boolean hasFewer = replicas < nodes.length;
+    kv(
+        "keyspaces create %s %s%s"
+            .formatted(name, options, hasFewer ? " --replicas " + replicas : ""));
+    replicasByKeyspace.put(name, replicas);
   }
 
   void kv(String command) {

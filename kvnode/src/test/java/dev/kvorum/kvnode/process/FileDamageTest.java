@@ -11,10 +11,12 @@ import dev.kvorum.kvnode.sim.Share;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -23,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -32,9 +36,9 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does each {@link FileDamage} to each kind of file that a data directory with all engines has.
- * {@code -Dsim.share=2/5} runs a share of the cases, and {@code -Ddamage.case=} those that match a
- * pattern.
+ * Does each {@link FileDamage} to each kind of file that a data directory with all engines has, and
+ * to each {@link MarkerFile}. {@code -Dsim.share=2/5} runs a share of the cases, and {@code
+ * -Ddamage.case=} those that match a pattern.
  */
 @Tag("process")
 @Tag("slow")
@@ -48,14 +52,54 @@ class FileDamageTest {
   /** A warning needs a moment to appear. */
   private static final Duration STEADY = Duration.ofMillis(1_200);
 
+  /** A share runs one in so many of its cases of {@link Layout#UNREPLICATED}. */
+  private static final int SAMPLE = 5;
+
   @TempDir private Path folder;
   private EmbeddedCluster cluster;
+  private Layout layout;
   private String nodeId;
 
-  private record Case(String kind, Path file, FileDamage damage) {
+  private enum Layout {
+    REPLICATED(3, 3),
+    SINGLE_NODE(1, 1),
+    /** Meta and the default keyspace still have three replicas. */
+    UNREPLICATED(3, 1);
+
+    private final int nodes;
+    private final int replicas;
+
+    Layout(int nodes, int replicas) {
+      this.nodes = nodes;
+      this.replicas = replicas;
+    }
+  }
+
+  private record Case(String kind, Path file, FileDamage damage, Optional<MarkerFile> marker) {
+    /** The node can't tell a changed boot id from a power cut. */
+    boolean looksLikePowerCut() {
+      return kind.equals("relaxed") && damage != FileDamage.DELETED;
+    }
+
+    boolean mayDamageLog() {
+      return toString()
+          .matches(
+              ".*\\.seg.*|node.json OLDER|wal/damaged (?!DELETED).*|(given-up|removed|setting-aside) .*");
+    }
+
     /** LMDB has no checksums: only a comparison of replicas finds a changed key or value. */
     boolean mayChange(String keyspace) {
       return keyspace.equals("lmdb") && file.endsWith("data.mdb") && damage == FileDamage.FLIPPED;
+    }
+
+    /**
+     * An engine that opens with an earlier state doesn't show which of its files lacks the rest.
+     */
+    boolean isNamedIn(String warning) {
+      return warning.contains(file.getFileName().toString())
+          || kind.endsWith(".ldb") && warning.contains("scanning") // of several files at once
+          || kind.matches("shards/.*(MANIFEST-N|\\.log|data\\.mdb|\\.void)")
+              && warning.contains("files in shards/ are missing, short or old");
     }
 
     @Override
@@ -66,12 +110,17 @@ class FileDamageTest {
 
   @TestFactory
   Stream<DynamicTest> aNodeHealsFromTheOthers() throws Exception {
-    return tests(3, this::checkHealing);
+    return tests(Layout.REPLICATED, this::checkHealing);
   }
 
   @TestFactory
   Stream<DynamicTest> aLastCopyStaysAndItsDamageIsNamed() throws Exception {
-    return tests(1, this::checkLastCopy);
+    return tests(Layout.SINGLE_NODE, this::checkLastCopy);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aLastCopyStaysWhileItsNodeRebuildsOtherReplicas() throws Exception {
+    return tests(Layout.UNREPLICATED, this::checkLastCopy);
   }
 
   private void checkHealing(Case tried) throws Exception {
@@ -83,7 +132,7 @@ class FileDamageTest {
           return trouble.isEmpty() ? read(tried, false) + warning() : trouble;
         });
     assertEquals(
-        tried.toString().matches(".*\\.seg.*|node.json OLDER"),
+        tried.mayDamageLog(),
         !nodeId.equals(nodeId()),
         "a node joins as a new one exactly if its log may be damaged");
     cluster.stop(1);
@@ -93,22 +142,45 @@ class FileDamageTest {
 
   private void checkLastCopy(Case tried) throws Exception {
     Path directory = cluster.data(0).resolve(tried.file()).getParent();
-    Map<ByteBuffer, Path> lost = contents(directory);
-    lost.values()
-        .removeIf(file -> !file.toString().matches(".*(\\.(sst|ldb|snap|seg)|data\\.mdb)"));
+    Map<ByteBuffer, Path> lost = dataFiles(directory);
     if (tried.kind().endsWith(".sst")) { // the sound replicas go on, and compact their tables
       lost.values().removeIf(file -> !file.endsWith(tried.file()));
     }
+    if (tried.kind().endsWith(".void")) {
+      String replica = tried.file().toString().split("\\.")[0];
+      lost.values().removeIf(file -> !file.toString().contains(replica));
+    }
     String warning = startAndRead(tried);
     if (!warning.isEmpty()) { // otherwise the damage was harmless
-      assertTrue(
-          warning.contains(tried.file().getName(0).toString()) && warning.contains("a backup"),
-          warning);
+      System.out.println("warning of " + tried + ": " + warning);
       assertNotEquals("", startAndRead(tried), "the second start finds it too");
-      lost.keySet().removeAll(contents(directory).keySet());
+      lost.keySet().removeIf(content -> isTableOfAnotherReplica(content, warning));
+      lost.keySet().removeAll(contents(cluster.data(0)).keySet());
       assertEquals(
           List.of(), List.copyOf(lost.values()), "deleted or overwritten after: " + warning);
+      assertTrue(tried.isNamedIn(warning) && warning.contains("a backup"), warning);
     }
+  }
+
+  /** If RocksDB opens, its sound replicas compact their tables. A table names its column family. */
+  private static boolean isTableOfAnotherReplica(ByteBuffer content, String warning) {
+    Matcher damaged = Pattern.compile("replica (\\d+): its log").matcher(warning);
+    Matcher family =
+        Pattern.compile("(?s)column\\.family\\.id.{1,12}namer(\\d+)")
+            .matcher(new String(content.array(), StandardCharsets.ISO_8859_1));
+    return damaged.find() && family.find() && !damaged.group(1).equals(family.group(1));
+  }
+
+  private void checkExclusion() throws Exception {
+    Map<ByteBuffer, Path> lost = dataFiles(cluster.data(0).resolve("shards"));
+    for (int start = 0; start < 2; start++) {
+      cluster.start(0);
+      String detail = cluster.admin("/admin/status").required("detail").asText();
+      assertTrue(detail.contains("the file relaxed") && detail.contains("must not vote"), detail);
+      cluster.stop(0);
+    }
+    lost.keySet().removeAll(contents(cluster.data(0)).keySet());
+    assertEquals(List.of(), List.copyOf(lost.values()), "deleted or overwritten");
   }
 
   /** Returns what the node says of its damage; nothing if all keys can be read. */
@@ -116,15 +188,30 @@ class FileDamageTest {
     try (var _ = cluster) {
       cluster.startAll();
       cluster.await(
-          Duration.ZERO,
+          layout == Layout.UNREPLICATED ? STEADY : Duration.ZERO,
           () -> {
             String failure = read(tried, false);
-            return warning().isEmpty() ? failure : "";
+            return warning().isEmpty() ? failure : pendingRepairs();
           });
       return warning();
     } catch (WalDamagedException refusal) {
       return refusal.getMessage();
     }
+  }
+
+  /** The damaged shards that have other replicas. Their repair must spare the last copies. */
+  private String pendingRepairs() throws IOException {
+    JsonNode overview = cluster.admin("/admin/overview");
+    List<JsonNode> damaged =
+        damageIn(overview).flatMap(each -> each.path("shards").valueStream()).toList();
+    return overview
+        .path("shards")
+        .valueStream()
+        .filter(
+            shard ->
+                damaged.contains(shard.required("id")) && shard.required("replicas").size() > 1)
+        .map(JsonNode::toString)
+        .collect(Collectors.joining());
   }
 
   /** Fails for a wrong answer, and returns the first refusal of each keyspace. */
@@ -149,37 +236,57 @@ class FileDamageTest {
   }
 
   private String warning() throws IOException {
-    return cluster
-        .admin("/admin/overview")
+    return damageIn(cluster.admin("/admin/overview"))
+        .map(JsonNode::toString)
+        .collect(Collectors.joining());
+  }
+
+  private static Stream<JsonNode> damageIn(JsonNode overview) {
+    return overview
         .path("warnings")
         .valueStream()
-        .map(JsonNode::toString)
-        .filter(each -> each.contains("KvorumDataDamaged"))
-        .collect(Collectors.joining());
+        .filter(each -> each.toString().contains("KvorumDataDamaged"));
   }
 
   private String nodeId() throws IOException {
     return cluster.admin("/admin/status").required("nodeId").asText();
   }
 
-  private Stream<DynamicTest> tests(int nodes, ThrowingConsumer<Case> check) throws Exception {
+  private Stream<DynamicTest> tests(Layout chosen, ThrowingConsumer<Case> check) throws Exception {
+    layout = chosen;
     Path live = Files.createDirectory(folder.resolve("live"));
-    cluster = new EmbeddedCluster(live, nodes, Map.of());
+    cluster = new EmbeddedCluster(live, layout.nodes, Map.of());
     fill();
     Path sound = Files.move(live, folder.resolve("sound"));
     return DynamicTest.stream(
-        Share.parse(Share.CHOSEN).of(cases(sound.resolve("node0"))).stream()
+        share(cases(sound.resolve("node0")))
             .filter(each -> each.toString().matches(System.getProperty("damage.case", ".*"))),
         Case::toString,
         each -> {
           Directories.delete(live);
           copy(sound, live);
-          each.damage().strike(cluster.data(0).resolve(each.file()), older(each.file()));
+          if (each.marker().isPresent()) {
+            each.marker().get().plant(cluster.data(0));
+          }
+          each.damage()
+              .strike(
+                  cluster.data(0).resolve(each.file()),
+                  each.marker().isPresent() ? Optional.empty() : older(each.file()));
           try (var _ = cluster) {
             System.out.println("case: " + each);
-            check.accept(each);
+            if (each.looksLikePowerCut()) {
+              checkExclusion();
+            } else {
+              check.accept(each);
+            }
           }
         });
+  }
+
+  private Stream<Case> share(List<Case> all) {
+    Share share = Share.parse(Share.CHOSEN);
+    boolean isSampled = layout == Layout.UNREPLICATED && share.count() > 1;
+    return share.of(all).stream().filter(each -> !isSampled || all.indexOf(each) % SAMPLE == 0);
   }
 
   /**
@@ -190,18 +297,18 @@ class FileDamageTest {
       cluster.startAll();
       cluster.await(Duration.ZERO, cluster::unrest);
       for (String name : KEYSPACES) {
-        cluster.kv(
-            "keyspaces create %s --shards 1 --%s %1$s"
-                .formatted(name, name.equals("leaderless") ? "mode" : "engine"));
+        String option = name.equals("leaderless") ? "mode" : "engine";
+        cluster.createKeyspace(
+            name, layout.replicas, "--shards %d --%s %s".formatted(firstShards(), option, name));
       }
-      writeAndSplit(0, 2);
+      writeAndSplit(0, 2 * firstShards());
     }
     copy(cluster.data(0), folder.resolve("older1"));
     try (var _ = cluster) {
       cluster.startAll();
       cluster.await(STEADY, cluster::unrest);
       copy(cluster.data(0), folder.resolve("older2"));
-      writeAndSplit(KEYS / 2, 4);
+      writeAndSplit(KEYS / 2, 4 * firstShards());
       copy(cluster.data(0), folder.resolve("older3"));
       write(0, 1);
       cluster.await(STEADY, cluster::unrest);
@@ -209,8 +316,15 @@ class FileDamageTest {
     }
   }
 
+  /** So many that each node has a replica of each keyspace. */
+  private int firstShards() {
+    return layout.nodes / layout.replicas;
+  }
+
   private void writeAndSplit(int firstKey, int shards) throws Exception {
-    write(firstKey, firstKey + KEYS / 2);
+    for (int round = 0; round < firstShards(); round++) { // as much log in each layout
+      write(firstKey, firstKey + KEYS / 2);
+    }
     KEYSPACES
         .subList(0, 4)
         .forEach(name -> cluster.kv("shards set %d --keyspace %s".formatted(shards, name)));
@@ -249,14 +363,36 @@ class FileDamageTest {
     Map<Path, String> ends = Map.of(segments.getFirst(), " first", segments.getLast(), " last");
     Map<String, Case> byName = new TreeMap<>();
     for (Path file : files) {
-      String kind = file.toString().replaceAll("\\d[0-9a-f]*", "N") + ends.getOrDefault(file, "");
+      String kind = kindOf(file) + ends.getOrDefault(file, "");
       for (FileDamage damage : FileDamage.values()) {
         if (damage.fits(data.resolve(file), older(file))) {
-          byName.put(damage + kind, new Case(kind, file, damage));
+          byName.put(damage + kind, new Case(kind, file, damage, Optional.empty()));
+        }
+      }
+    }
+    for (MarkerFile marker : markers(data)) {
+      Path file = Path.of(marker.path());
+      marker.plant(folder.resolve("markers"));
+      for (FileDamage damage : FileDamage.values()) {
+        if (damage.fits(folder.resolve("markers").resolve(file), Optional.empty())) {
+          byName.put(
+              damage + kindOf(file), new Case(kindOf(file), file, damage, Optional.of(marker)));
         }
       }
     }
     return List.copyOf(byName.values());
+  }
+
+  private List<MarkerFile> markers(Path data) throws IOException {
+    List<MarkerFile> all = new ArrayList<>(MarkerFile.ofAnyNode(data));
+    if (layout == Layout.REPLICATED) {
+      all.addAll(MarkerFile.ofClusterMember(data));
+    }
+    return all;
+  }
+
+  private static String kindOf(Path file) {
+    return file.toString().replaceAll("\\d[0-9a-f]*", "N");
   }
 
   /** Empty for a file that never changes. */
@@ -269,6 +405,12 @@ class FileDamageTest {
       }
     }
     return Optional.empty();
+  }
+
+  private static Map<ByteBuffer, Path> dataFiles(Path directory) throws IOException {
+    Map<ByteBuffer, Path> all = contents(directory);
+    all.values().removeIf(file -> !file.toString().matches(".*(\\.(sst|ldb|snap|seg)|data\\.mdb)"));
+    return all;
   }
 
   private static Map<ByteBuffer, Path> contents(Path directory) throws IOException {

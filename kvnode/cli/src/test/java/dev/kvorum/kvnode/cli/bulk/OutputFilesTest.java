@@ -48,6 +48,14 @@ class OutputFilesTest {
   }
 
   @Test
+  void aPrivateFileIsForItsOwnerAlone() throws IOException {
+    try (NewFile target = NewFile.createPrivate(folder.resolve("saved"))) {
+      target.complete();
+    }
+    assertEquals("rw-------", mode(folder.resolve("saved")));
+  }
+
+  @Test
   void nobodyElseCanReadAnUnfinishedExport() throws IOException {
     try (var _ = NewFile.create(file("all", "rw-------"), true);
         Stream<Path> files = Files.list(folder)) {

@@ -97,7 +97,7 @@ class FileDamageTest {
      */
     boolean isNamedIn(String warning) {
       return warning.contains(file.getFileName().toString())
-          || kind.endsWith(".ldb") && warning.contains("scanning") // of several files at once
+          || kind.endsWith(".ldb") && warning.contains("Block corrupted") // a view merges files
           || kind.matches("shards/.*(MANIFEST-N|\\.log|data\\.mdb|\\.void)")
               && warning.contains("files in shards/ are missing, short or old");
     }

@@ -8,8 +8,8 @@
  * dev.kvorum.kvnode.cli.shell.CommandFailedException}, which says what went wrong and what to do; a
  * stack trace is never shown. {@code cli.keys} reads and writes keys, {@code cli.admin} shows and
  * changes a cluster's nodes and shards, {@code cli.local} starts and watches a cluster of processes
- * on this machine, {@code cli.bench} measures one, {@code cli.bulk} writes and reads files, {@code
- * cli.console} serves a browser.
+ * on this machine, {@code cli.bench} measures one, {@code cli.bulk} writes many keys, {@code
+ * cli.export} reads them, {@code cli.console} serves a browser.
  *
  * <p>A client verb imports nothing of the node: it is a client like any other, and starts fast.
  * {@code kv serve} and {@code kv local} reach the node through {@link

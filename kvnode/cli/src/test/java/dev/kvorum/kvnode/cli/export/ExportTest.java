@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.bulk;
+package dev.kvorum.kvnode.cli.export;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

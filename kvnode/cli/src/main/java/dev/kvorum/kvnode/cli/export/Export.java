@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.bulk;
+package dev.kvorum.kvnode.cli.export;
 
 import dev.kvorum.client.Entry;
 import dev.kvorum.client.Keyspace;

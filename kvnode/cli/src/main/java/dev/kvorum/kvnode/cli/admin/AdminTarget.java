@@ -1,8 +1,11 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
+import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.EndpointSource;
 import java.time.Duration;
 import java.util.List;
@@ -64,5 +67,21 @@ public final class AdminTarget {
   public static List<Endpoint> endpoints(
       Optional<String> given, CommandEnvironment commandEnvironment) {
     return PORTS.endpoints(given, commandEnvironment);
+  }
+
+  public Endpoints endpointsForKeys(CommandEnvironment commandEnvironment) {
+    return new Endpoints(endpointsForKeys(admin, commandEnvironment), timeout);
+  }
+
+  /** For a verb that reads or writes keys: its user may expect it to follow KVORUM_ENDPOINTS. */
+  public static List<Endpoint> endpointsForKeys(
+      Optional<String> given, CommandEnvironment commandEnvironment) {
+    if (PORTS.isDefault(given, commandEnvironment)
+        && EndpointOptions.namesOtherNodes(commandEnvironment)) {
+      throw CommandFailedException.usage(
+          "this command uses admin ports, and the default ones may be of another cluster than KVORUM_ENDPOINTS",
+          "Name them with --admin or KVORUM_ADMIN.");
+    }
+    return endpoints(given, commandEnvironment);
   }
 }

@@ -140,7 +140,7 @@ public final class Export implements Callable<Integer> {
     long limit = rangeOptions.limit();
     var ports =
         new Endpoints(
-            AdminTarget.endpoints(admin, commandEnvironment), endpointOptions.callTimeout());
+            AdminTarget.endpointsForKeys(admin, commandEnvironment), endpointOptions.callTimeout());
     export(
         out ->
             SnapshotRows.read(

@@ -101,6 +101,17 @@ public final class EndpointOptions {
     return endpoints.isPresent();
   }
 
+  /** Whether the environment names other client ports than those of {@code kv local}. */
+  public static boolean namesOtherNodes(CommandEnvironment commandEnvironment) {
+    String urls = NODES.urls(Optional.empty(), commandEnvironment);
+    try {
+      return !Endpoint.parseList(Endpoint.LOCAL)
+          .containsAll(Endpoint.parseList(urls.replace("localhost", "127.0.0.1")));
+    } catch (IllegalArgumentException wrong) {
+      throw NODES.usage(wrong);
+    }
+  }
+
   public Endpoints endpoints(CommandEnvironment commandEnvironment) {
     return new Endpoints(NODES.endpoints(endpoints, commandEnvironment), timeout);
   }

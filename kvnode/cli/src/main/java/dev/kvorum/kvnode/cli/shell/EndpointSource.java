@@ -25,6 +25,11 @@ public record EndpointSource(String option, String variable, String local) {
     }
   }
 
+  /** Whether the user has named no endpoints. */
+  public boolean isDefault(Optional<String> given, CommandEnvironment commandEnvironment) {
+    return given.isEmpty() && commandEnvironment.environment().getOrDefault(variable, "").isBlank();
+  }
+
   String urls(Optional<String> given, CommandEnvironment commandEnvironment) {
     String environment = commandEnvironment.environment().getOrDefault(variable, "");
     return given.orElse(environment.isBlank() ? local : environment);

@@ -79,8 +79,9 @@ final class BatchAnswers {
     WriteOutcome outcome =
         type.equals("superseded") ? WriteOutcome.UNKNOWN : AnswerJudge.outcomeOf(status);
     return outcome == WriteOutcome.WRITTEN
-        ? LineAnswer.WRITTEN
-        : new LineAnswer(outcome, "status " + status + (detail.isEmpty() ? "" : ": " + detail));
+        ? new LineAnswer(outcome, "", status)
+        : new LineAnswer(
+            outcome, "status " + status + (detail.isEmpty() ? "" : ": " + detail), status);
   }
 
   private static List<LineAnswer> filled(List<LineAnswer> answers, int lines, LineAnswer missing) {

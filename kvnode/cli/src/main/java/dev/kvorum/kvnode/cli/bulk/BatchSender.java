@@ -21,15 +21,15 @@ final class BatchSender implements Runnable {
 
   private final BatchConnection connection;
   private final ImportState state;
-  private final Rejects rejects;
+  private final LineListener listener;
 
   private final BlockingQueue<ImportBatch> batches = new ArrayBlockingQueue<>(1);
   private volatile boolean ended;
 
-  BatchSender(BatchConnection connection, ImportState state, Rejects rejects) {
+  BatchSender(BatchConnection connection, ImportState state, LineListener listener) {
     this.connection = connection;
     this.state = state;
-    this.rejects = rejects;
+    this.listener = listener;
   }
 
   /** Waits while there is no room. A batch that comes after the import was stopped isn't sent. */
@@ -78,12 +78,18 @@ final class BatchSender implements Runnable {
 
   private void send(ImportBatch batch) {
     OpenLines open = new OpenLines(batch.keyHashes());
-    while (connection.hasWriter() && !open.isEmpty() && !state.isStopped()) {
-      sendWithWriter(batch, open);
-    }
-    ResendPolicy policy = new ResendPolicy(connection.requestTime());
-    while (!open.isEmpty() && !state.isStopped()) {
-      attempt(batch, open, open.fromFirst(), policy);
+    try {
+      while (connection.hasWriter() && !open.isEmpty() && !state.isStopped()) {
+        sendWithWriter(batch, open);
+      }
+      ResendPolicy policy = new ResendPolicy(connection.requestTime());
+      while (!open.isEmpty() && !state.isStopped()) {
+        attempt(batch, open, open.fromFirst(), policy);
+      }
+    } finally {
+      if (open.isAnyInDoubt()) {
+        state.leaveInDoubt();
+      }
     }
   }
 
@@ -103,12 +109,7 @@ final class BatchSender implements Runnable {
   /** Sends the lines once. Returns those that are still open, when they may be sent again. */
   private List<Integer> attempt(
       ImportBatch batch, OpenLines open, List<Integer> lines, ResendPolicy policy) {
-    List<LineAnswer> answers;
-    try {
-      answers = connection.send(batch.bodyOf(lines), lines.size());
-    } catch (CommandFailedException refused) {
-      throw open.isAnyInDoubt() ? afterUnknown(refused) : refused;
-    }
+    List<LineAnswer> answers = connection.send(batch.bodyOf(lines), lines.size());
     List<Integer> stillOpen = open.answer(lines, answers);
     finish(batch, open.first(), open.takeEnded());
     state.goesOn(this);
@@ -120,8 +121,7 @@ final class BatchSender implements Runnable {
     List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
     Optional<Duration> pause = policy.pauseAfter(outcomes);
     if (pause.isEmpty()) {
-      CommandFailedException failure = givenUp(batch.number(stillOpen.getFirst()), obstacle);
-      throw open.isAnyInDoubt() ? afterUnknown(failure) : failure;
+      throw givenUp(batch.number(stillOpen.getFirst()), obstacle);
     }
     if (outcomes.contains(WriteOutcome.UNKNOWN)) {
       ImportState.waitFor(pause.get()); // also at an early end: the user may go on at once
@@ -137,10 +137,9 @@ final class BatchSender implements Runnable {
     int written = 0;
     try {
       for (LineAnswer answer : answers) {
+        listener.ended(batch, line, answer);
         if (answer.outcome() == WriteOutcome.WRITTEN) {
           written++;
-        } else {
-          rejects.add(batch.number(line), answer.reason(), batch.text(line));
         }
         line++;
       }
@@ -150,22 +149,11 @@ final class BatchSender implements Runnable {
     }
   }
 
-  /** The refusal of a later attempt says nothing about an earlier one whose answer was lost. */
-  private static CommandFailedException afterUnknown(CommandFailedException failure) {
-    return failure.exitCode() == ExitCode.UNKNOWN
-        ? failure
-        : new CommandFailedException(
-            ExitCode.UNKNOWN,
-            failure.getMessage(),
-            (failure.advice() + "\n" + BatchConnection.MAY_BE_WRITTEN).strip());
-  }
-
-  private static CommandFailedException givenUp(long line, LineAnswer answer) {
+  private CommandFailedException givenUp(long line, LineAnswer answer) {
     boolean unknown = answer.outcome() == WriteOutcome.UNKNOWN;
     return new CommandFailedException(
         unknown ? ExitCode.UNKNOWN : ExitCode.FAILED,
-        "line "
-            + line
+        listener.name(line)
             + (unknown ? " may be written or not" : " could not be written")
             + " after "
             + ResendPolicy.FRUITLESS_TRIES_MAX

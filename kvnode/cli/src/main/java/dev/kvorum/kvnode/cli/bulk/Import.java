@@ -177,7 +177,11 @@ public final class Import implements Callable<Integer> {
     Endpoints endpoints = endpointOptions.reachableEndpoints(commandEnvironment);
     ImportRun run =
         new ImportRun(
-            endpoints, endpointOptions.keyspace(), ttlMillis, connections, commandEnvironment);
+            endpoints,
+            endpointOptions.keyspace(),
+            new MissingTtls(ttlMillis),
+            connections,
+            commandEnvironment);
     Optional<Path> source = input.size().isPresent() ? Optional.of(path()) : Optional.empty();
     try (Rejects rejects = Rejects.open(rejectsFile, source);
         RowReader rows = input.open()) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Collects lines until a request is full. */
 final class ImportBatchBuilder {
@@ -26,13 +25,10 @@ final class ImportBatchBuilder {
   private final List<Integer> offsets = new ArrayList<>();
   private final List<Long> numbers = new ArrayList<>();
   private final List<Integer> keyHashes = new ArrayList<>();
-  private final OptionalLong ttlMillis;
+  private final LineKind kind;
 
-  /**
-   * @param ttlMillis of rows that have none; 0: for ever
-   */
-  ImportBatchBuilder(OptionalLong ttlMillis) {
-    this.ttlMillis = ttlMillis;
+  ImportBatchBuilder(LineKind kind) {
+    this.kind = kind;
   }
 
   /** Adds a line, and returns the batch before it where that is full. */
@@ -40,14 +36,7 @@ final class ImportBatchBuilder {
     line.reset();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
-      pair.key().write(json, "key");
-      pair.value().write(json, "value");
-      OptionalLong millis = pair.ttlMillis().isPresent() ? pair.ttlMillis() : ttlMillis;
-      if (millis.isPresent() && millis.getAsLong() == 0) {
-        json.writeStringField("ttl", "none");
-      } else if (millis.isPresent()) {
-        json.writeNumberField("ttlMs", millis.getAsLong()); // as a file of rejects may have it
-      }
+      kind.write(json, pair);
       json.writeEndObject();
       json.writeRaw('\n');
     }

@@ -1,20 +1,21 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.format.RowReader;
 import dev.kvorum.kvnode.cli.format.UnreadableFileException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Writes rows, shows the progress, and says at an early end where to go on. */
 record ImportRun(
     Endpoints endpoints,
     String keyspace,
-    OptionalLong ttlMillis,
+    MissingTtls ttls,
     int connections,
     CommandEnvironment commandEnvironment) {
 
@@ -33,50 +34,47 @@ record ImportRun(
     ImportState state = new ImportState(firstLine);
     ImportProgress progress = new ImportProgress(state, lines, commandEnvironment.err());
     RowDistributor distributor =
-        new RowDistributor(endpoints, keyspace, ttlMillis, connections, state, rejects);
+        new RowDistributor(endpoints, keyspace, LineKind.PUT, connections, state, rejects);
     if (commandEnvironment.outIsScreen()) {
       Thread.ofPlatform().daemon().name("kv-import-progress").start(progress);
     }
-    try (StopAtSignal signal = new StopAtSignal(() -> interrupt(state, distributor))) {
-      distributor.write(rows, firstLine);
-      signal.awaitEndIfSignalled();
+    distributor.run(
+        () -> read(rows, firstLine, distributor, state, rejects),
+        () ->
+            state.written()
+                + " lines were written. To go on, add: --from-line "
+                + state.checkpoint().first(),
+        commandEnvironment.err());
+    var result = new Result(state.written(), rejects.count(), progress.seconds());
+    ttls.warning(endpoints, keyspace).ifPresent(commandEnvironment.err()::println);
+    return result;
+  }
+
+  private void read(
+      RowReader rows,
+      long firstLine,
+      RowDistributor distributor,
+      ImportState state,
+      Rejects rejects) {
+    try {
+      for (Optional<Row> next = rows.next();
+          next.isPresent() && !state.isStopped();
+          next = rows.next()) {
+        if (next.get().line() >= firstLine) {
+          state.checkpoint().readTo(next.get().line());
+          switch (next.get()) {
+            case Row.Malformed(long line, String reason, String content) ->
+                rejects.add(line, reason, content);
+            case Row.Pair pair -> distributor.add(ttls.apply(pair));
+          }
+          state.checkpoint().readTo(rows.resumeLine());
+        }
+      }
     } catch (UnreadableFileException wrong) {
-      state.fail(new CommandFailedException(ExitCode.FAILED, wrong.getMessage(), wrong.advice()));
+      throw new CommandFailedException(ExitCode.FAILED, wrong.getMessage(), wrong.advice());
     } catch (IOException broken) {
-      state.fail(
-          new CommandFailedException(
-              ExitCode.FAILED, "the file can't be read on: " + broken.getMessage(), ""));
-    } catch (RuntimeException failed) {
-      state.fail(failed);
-    } finally {
-      state.stop();
+      throw new CommandFailedException(
+          ExitCode.FAILED, "the file can't be read on: " + broken.getMessage(), "");
     }
-    if (state.failure().isPresent()) {
-      throw resumable(state.failure().get(), state);
-    }
-    return new Result(state.written(), rejects.count(), progress.seconds());
-  }
-
-  private void interrupt(ImportState state, RowDistributor distributor) {
-    commandEnvironment.err().println("\nending when the requests under way are answered ...");
-    state.stop();
-    distributor.awaitAnswers();
-    commandEnvironment.err().println("interrupted; " + progress(state));
-  }
-
-  private static RuntimeException resumable(RuntimeException failure, ImportState state) {
-    if (!(failure instanceof CommandFailedException known)) {
-      return failure; // a bug, which is reported as one
-    }
-    String advice = known.advice().isEmpty() ? "" : known.advice() + "\n";
-    return new CommandFailedException(
-        known.exitCode(), known.getMessage(), advice + progress(state));
-  }
-
-  private static String progress(ImportState state) {
-    return state.waitsFor().map(reason -> "It waited: " + reason + "\n").orElse("")
-        + state.written()
-        + " lines were written. To go on, add: --from-line "
-        + state.checkpoint().first();
   }
 }

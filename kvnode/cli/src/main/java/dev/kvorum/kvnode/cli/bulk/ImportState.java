@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ final class ImportState {
   private final Map<Object, String> waitsFor = new ConcurrentHashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+  private volatile boolean isInDoubt;
 
   /**
    * @param firstLine that is to be written
@@ -63,8 +66,30 @@ final class ImportState {
     stop();
   }
 
-  Optional<RuntimeException> failure() {
-    return Optional.ofNullable(failure.get());
+  /** A sender has ended with lines that may be written or not. */
+  void leaveInDoubt() {
+    isInDoubt = true;
+  }
+
+  /**
+   * Throws the failure, if there is one. A refusal says nothing about a request whose answer was
+   * lost, on the same connection or on another.
+   *
+   * @param progress ends the advice
+   */
+  void throwIfFailed(String progress) {
+    RuntimeException first = failure.get();
+    if (first instanceof CommandFailedException known) {
+      boolean addsDoubt = isInDoubt && known.exitCode() != ExitCode.UNKNOWN;
+      String advice = known.advice() + (addsDoubt ? "\n" + BatchConnection.MAY_BE_WRITTEN : "");
+      throw new CommandFailedException(
+          addsDoubt ? ExitCode.UNKNOWN : known.exitCode(),
+          known.getMessage(),
+          (advice + "\n" + progress).strip());
+    }
+    if (first != null) {
+      throw first; // a bug, which is reported as one
+    }
   }
 
   boolean isStopped() {

@@ -7,14 +7,17 @@ import dev.kvorum.client.http.WriteOutcome;
  * The answer to one line of a request.
  *
  * @param reason why it wasn't written, for people
+ * @param status 0 if no node has answered this line
  */
-record LineAnswer(WriteOutcome outcome, String reason) {
-
-  static final LineAnswer WRITTEN = new LineAnswer(WriteOutcome.WRITTEN, "");
+record LineAnswer(WriteOutcome outcome, String reason, int status) {
 
   /** Nothing was done, and without the writer it may be. */
   static final LineAnswer WRITER_REFUSED =
       new LineAnswer(WriteOutcome.REFUSED, "the keyspace takes no writer");
+
+  LineAnswer(WriteOutcome outcome, String reason) {
+    this(outcome, reason, 0);
+  }
 
   /** Whether the writer of a request can be the cause of a node's answer. */
   static boolean refusesWriter(int status, String problemType) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileFailures;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * Collects lines that can't be written, each with the reason. The file can be imported itself when
  * the reason is gone. Without a file the first such line ends the import.
  */
-final class Rejects implements Closeable {
+final class Rejects implements LineListener, Closeable {
 
   private final Optional<Path> file;
   private final Optional<Writer> out;
@@ -56,6 +57,18 @@ final class Rejects implements Closeable {
     }
   }
 
+  @Override
+  public void ended(ImportBatch batch, int index, LineAnswer answer) {
+    if (answer.outcome() != WriteOutcome.WRITTEN) {
+      add(batch.number(index), answer.reason(), batch.text(index));
+    }
+  }
+
+  @Override
+  public String name(long line) {
+    return "line " + line;
+  }
+
   synchronized long count() {
     return count;
   }
@@ -67,7 +80,7 @@ final class Rejects implements Closeable {
     if (out.isEmpty()) {
       throw new CommandFailedException(
           ExitCode.FAILED,
-          "line " + line + " was refused: " + reason,
+          name(line) + " was refused: " + reason,
           file.isPresent()
               ? "--rejects names the file that is imported. Name another one."
               : "With --rejects FILE such lines are collected there, and the others are written.");

@@ -2,98 +2,105 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.format.Row;
-import dev.kvorum.kvnode.cli.format.RowReader;
+import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
- * Reads rows on the calling thread, and sends them over several connections. It keeps only a few
+ * Takes rows on the calling thread, and sends them over several connections. It keeps only a few
  * requests in memory for each connection, whatever the size of the file.
  */
 final class RowDistributor {
 
   private final ImportState state;
-  private final Rejects rejects;
   private final KeyPartition partition;
   private final List<ImportBatchBuilder> builders = new ArrayList<>();
   private final List<BatchSender> senders = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 
-  /**
-   * @param ttlMillis of rows that have none; 0: for ever
-   */
   RowDistributor(
       Endpoints endpoints,
       String keyspace,
-      OptionalLong ttlMillis,
+      LineKind kind,
       int connections,
       ImportState state,
-      Rejects rejects) {
+      LineListener listener) {
     this.state = state;
-    this.rejects = rejects;
     this.partition = new KeyPartition(connections);
     for (int i = 0; i < connections; i++) {
       BatchSender sender =
-          new BatchSender(new BatchConnection(endpoints, keyspace, i), state, rejects);
-      builders.add(new ImportBatchBuilder(ttlMillis));
+          new BatchSender(new BatchConnection(endpoints, keyspace, i), state, listener);
+      builders.add(new ImportBatchBuilder(kind));
       senders.add(sender);
       threads.add(Thread.ofPlatform().daemon().name("kv-import-" + i).start(sender));
     }
   }
 
   /**
-   * Returns when each line is written or rejected, or the import was stopped.
+   * Returns when each line has its answer. If the producer fails, the lines before are still sent.
    *
-   * @throws IOException where the file can't be read; all lines before are written
+   * @param producer calls {@link #add} until the state is stopped
+   * @param progress says at an early end what is done, and how to go on
    */
-  void write(RowReader rows, long firstLine) throws IOException {
-    try {
-      for (Optional<Row> next = rows.next();
-          next.isPresent() && !state.isStopped();
-          next = rows.next()) {
-        if (next.get().line() >= firstLine) {
-          write(next.get());
-          state.checkpoint().readTo(rows.resumeLine());
-        }
+  void run(Runnable producer, Supplier<String> progress, PrintStream err) {
+    try (var signal = new StopAtSignal(() -> interrupt(progress, err))) {
+      try {
+        producer.run();
+      } finally {
+        flush();
+        senders.forEach(BatchSender::end);
+        awaitAnswers();
       }
+      signal.awaitEndIfSignalled();
+    } catch (RuntimeException failed) {
+      state.fail(failed);
     } finally {
-      for (int i = 0; i < senders.size(); i++) {
-        builders.get(i).take().ifPresent(senders.get(i)::offer);
-        senders.get(i).end();
-      }
-      awaitAnswers();
+      state.stop();
+    }
+    state.throwIfFailed(describe(progress));
+  }
+
+  void add(Row.Pair pair) throws IOException {
+    int keyHash = KeyPartition.hash(pair.key());
+    int connection = partition.of(keyHash);
+    ImportBatchBuilder builder = builders.get(connection);
+    Optional<ImportBatch> full = builder.add(pair, keyHash);
+    if (builder.size() == 1) {
+      state.checkpoint().begin(pair.line());
+    }
+    full.ifPresent(senders.get(connection)::offer);
+  }
+
+  /** Sends the requests that aren't full yet. */
+  void flush() {
+    for (int i = 0; i < senders.size(); i++) {
+      builders.get(i).take().ifPresent(senders.get(i)::offer);
     }
   }
 
-  /** Waits for the threads that send. */
-  void awaitAnswers() {
+  private void interrupt(Supplier<String> progress, PrintStream err) {
+    err.println("\nending when the requests under way are answered ...");
+    state.stop();
+    awaitAnswers();
+    err.println("interrupted; " + describe(progress));
+  }
+
+  private String describe(Supplier<String> progress) {
+    return state.waitsFor().map(reason -> "It waited: " + reason + "\n").orElse("")
+        + progress.get();
+  }
+
+  private void awaitAnswers() {
     try {
       for (Thread thread : threads) {
         thread.join();
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("nobody interrupts the threads of an import", e);
-    }
-  }
-
-  private void write(Row row) throws IOException {
-    state.checkpoint().readTo(row.line());
-    switch (row) {
-      case Row.Malformed(long line, String reason, String content) ->
-          rejects.add(line, reason, content);
-      case Row.Pair pair -> {
-        int keyHash = KeyPartition.hash(pair.key());
-        int connection = partition.of(keyHash);
-        ImportBatchBuilder builder = builders.get(connection);
-        Optional<ImportBatch> full = builder.add(pair, keyHash);
-        if (builder.size() == 1) {
-          state.checkpoint().begin(pair.line());
-        }
-        full.ifPresent(senders.get(connection)::offer);
-      }
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * {@code kv import}.
+ * {@code kv import}, and the writes of {@code kv backup restore --prefix}.
  *
  * <p>An import reads rows ({@code cli.format}) on the calling thread and gives each to a connection
  * by the hash of its key. Each connection has a thread, {@code kv-import-N}, that sends requests

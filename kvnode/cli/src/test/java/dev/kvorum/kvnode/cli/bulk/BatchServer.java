@@ -54,6 +54,10 @@ final class BatchServer implements AutoCloseable {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      reply(exchange, 200, "");
+      return;
+    }
     byte[] body = exchange.getRequestBody().readAllBytes();
     bodies.add(body.length);
     List<String> answers = new ArrayList<>();

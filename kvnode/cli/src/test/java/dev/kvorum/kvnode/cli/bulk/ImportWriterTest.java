@@ -43,6 +43,9 @@ class ImportWriterTest {
         new ScriptedServer(
             0,
             head -> {
+              if (head.startsWith("HEAD ")) {
+                return response(200, "");
+              }
               int bytes = Integer.parseInt(head.replaceAll("(?s).*Length: (\\d+).*", "$1"));
               String number = head.replaceAll("(?s).*&writer=[\\w-]{22}\\.(\\d+) .*|.+", "$1");
               requests.add((number.isEmpty() ? "-" : number) + " " + bytes / LINE_BYTES);

@@ -1,0 +1,33 @@
+package dev.kvorum.kvnode.cli.bulk;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.kvnode.cli.format.Row;
+import java.io.IOException;
+import java.util.OptionalLong;
+
+/** What the line of a batch does with a row. */
+enum LineKind {
+  PUT,
+  PUT_IF_ABSENT,
+  /** Writes nothing. */
+  CHECK_ABSENT;
+
+  /** Writes the members of the JSON object that is open. */
+  void write(JsonGenerator json, Row.Pair pair) throws IOException {
+    pair.key().write(json, "key");
+    if (this != PUT) {
+      json.writeStringField("ifNoneMatch", "*");
+    }
+    if (this == CHECK_ABSENT) {
+      json.writeStringField("op", "check");
+      return;
+    }
+    pair.value().write(json, "value");
+    OptionalLong millis = pair.ttlMillis();
+    if (millis.isPresent() && millis.getAsLong() == 0) {
+      json.writeStringField("ttl", "none");
+    } else if (millis.isPresent()) {
+      json.writeNumberField("ttlMs", millis.getAsLong()); // as a file of rejects may have it
+    }
+  }
+}

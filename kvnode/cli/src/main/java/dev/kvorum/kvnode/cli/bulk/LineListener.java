@@ -1,0 +1,11 @@
+package dev.kvorum.kvnode.cli.bulk;
+
+/** Gets the last answer to each line, on the threads that send. */
+interface LineListener {
+
+  /** Throws to end the run. */
+  void ended(ImportBatch batch, int index, LineAnswer answer);
+
+  /** What a message calls the line of this number. */
+  String name(long line);
+}

@@ -37,6 +37,13 @@ class RestoreRequestsTest {
           latest --all --as orders                  | are for one keyspace
           latest --record drill                     | which mean something else each time
           b-1 --record drill --replace              | which mean something else each time
+          b-1 --prefix a --all                      | into one keyspace that exists
+          b-1 --prefix a --replace                  | into one keyspace that exists
+          b-1 --prefix a --record drill             | into one keyspace that exists
+          b-1 --prefix=                             | --prefix is empty
+          b-1 --prefix a --prefix64 YQ              | are both given
+          b-1 --dry-run                             | need --prefix
+          b-1 --overwrite                           | need --prefix
           b-1 --record Drill                        | 1 to 253 characters
           b-1 --replace-keyspace default=0          | needs --cluster
           b-1 --replace --cluster 1-1-1-1-1         | Use --replace-keyspace

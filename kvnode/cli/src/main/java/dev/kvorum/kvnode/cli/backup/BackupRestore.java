@@ -2,9 +2,12 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.admin.LossOptions;
 import dev.kvorum.kvnode.cli.admin.LostShards;
+import dev.kvorum.kvnode.cli.bulk.PrefixCopy;
+import dev.kvorum.kvnode.cli.bulk.PrefixOptions;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -27,13 +30,14 @@ import picocli.CommandLine.Parameters;
 /** {@code kv backup restore}. */
 @Command(
     name = "restore",
-    description = "Make new keyspaces from one keyspace of a backup, or from all.",
+    description = "Make new keyspaces from a backup, or copy a prefix into a live one.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv backup restore latest --in /backups --keyspace orders --as orders-old",
       "  kv backup restore 20261226T020000Z-5f0c --in /backups --replace",
       "  kv backup restore latest --in /backups --all",
       "  kv backup restore --before 2026-12-29T14:03:00Z --in /backups --keyspace orders --as orders-1402",
+      "  kv backup restore latest --in /backups --keyspace orders --prefix open/ --dry-run",
       "",
       "The name must be free, or that of a keyspace that was never written. With --replace the new",
       "keyspace takes the name in one step at the end; the old one counts as dropped and is kept for",
@@ -78,6 +82,7 @@ final class BackupRestore implements Callable<Integer> {
   private Optional<String> record = Optional.empty();
 
   @Mixin private RestoreOptions options;
+  @Mixin private PrefixOptions prefix;
   @Mixin private LossOptions loss;
 
   @Option(
@@ -97,7 +102,12 @@ final class BackupRestore implements Callable<Integer> {
   public Integer call() {
     checkUsage();
     var report = new RestoreReport(commandEnvironment, output);
-    try (var admin = new BackupClient(target, commandEnvironment)) {
+    Optional<PrefixCopy> copy = prefix.copy();
+    Endpoints ports =
+        copy.isPresent()
+            ? target.endpointsForKeys(commandEnvironment)
+            : new Endpoints(target.endpoints(commandEnvironment), target.timeout());
+    try (var admin = new BackupClient(ports, commandEnvironment)) {
       Optional<RestoreRecorder> recorder =
           record.flatMap(
               name -> recordedBackup().map(backup -> new RestoreRecorder(admin, name, backup)));
@@ -108,13 +118,18 @@ final class BackupRestore implements Callable<Integer> {
         report.completedEarlier(completed.get(), ids);
         return ExitCode.OK.number();
       }
-      var sequence = new RestoreSequence(admin, options, recorder, commandEnvironment.err());
+      var sequence =
+          new RestoreSequence(admin, options, recorder, report, commandEnvironment.err());
       return location.use(
           commandEnvironment,
           repository -> {
             List<RestorePlan> plans =
                 planner(repository)
                     .plans(() -> admin.read(AdminRoutes.CLUSTER.of()).clusterId(), report::leftOut);
+            if (copy.isPresent()) {
+              sequence.prefix(plans.getFirst(), copy.get(), ports);
+              return;
+            }
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
@@ -167,6 +182,11 @@ final class BackupRestore implements Callable<Integer> {
       throw CommandFailedException.usage(
           "'" + name + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
     }
+    if (prefix.copy().isPresent() && (isAll || record.isPresent() || options.isForNewKeyspace())) {
+      throw CommandFailedException.usage(
+          "--prefix copies keys into one keyspace that exists",
+          "Leave out --all, --record, --replace, --replace-keyspace, --shards, --engine and --replicas.");
+    }
     if (isAll && (keyspace.isPresent() || options.isForOneKeyspace())) {
       throw CommandFailedException.usage(
           "--keyspace, --as and --shards are for one keyspace", "Leave them out, or --all.");
@@ -193,7 +213,7 @@ final class BackupRestore implements Callable<Integer> {
   private void restore(List<RestorePlan> plans, RestoreSequence sequence, RestoreReport report)
       throws IOException, DamagedBackupException {
     if (isAll || record.isPresent()) {
-      sequence.all(plans, report::add);
+      sequence.all(plans);
       report.all(plans.stream().flatMap(plan -> plan.ids().stream()).distinct().toList());
     } else {
       Optional<LostShards> lost =

@@ -132,27 +132,32 @@ record Restore(
   }
 
   private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
-    RowProgress progress = progress("loaded", plan);
     try (var sender = new RowSender(admin, id, plan.progress())) {
-      for (KeyspaceChain source : plan.needed()) {
-        Predicate<BackupRow> isTaken = plan.rowsOf(source);
-        source.read(
-            rows -> {
-              List<BackupRow> taken = rows.stream().filter(isTaken).toList();
-              for (BackupRow row : taken) {
-                sender.add(row);
-              }
-              progress.add(taken.size());
-              recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
-            },
-            err);
-      }
+      read(
+          plan,
+          "loaded",
+          err,
+          rows -> {
+            sender.add(rows);
+            recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
+          });
       return sender.finish();
     }
   }
 
-  private RowProgress progress(String step, RestorePlan plan) {
-    return new RowProgress(err, step).withBytes(plan.progress());
+  static void read(RestorePlan plan, String step, PrintStream err, BackupReader.RowSink sink)
+      throws IOException, DamagedBackupException {
+    RowProgress progress = new RowProgress(err, step).withBytes(plan.progress());
+    for (KeyspaceChain source : plan.needed()) {
+      Predicate<BackupRow> isTaken = plan.rowsOf(source);
+      source.read(
+          rows -> {
+            List<BackupRow> taken = rows.stream().filter(isTaken).toList();
+            sink.accept(taken);
+            progress.add(taken.size());
+          },
+          err);
+    }
   }
 
   private void checkSum(RestorePlan plan, String id, RowChecksum loaded) throws IOException {
@@ -169,7 +174,7 @@ record Restore(
   private RowChecksum sum(RestorePlan plan, String id) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
-        return cut.sum(progress("compared", plan));
+        return cut.sum(new RowProgress(err, "compared").withBytes(plan.progress()));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
           throw e;
@@ -186,12 +191,11 @@ record Restore(
       admin.repeatOrFail(AdminRoutes.FINISH_RESTORE.of(id));
       awaitPhase(id, "active");
     } catch (CommandFailedException e) {
-      throw new CommandFailedException(
-          ExitCode.UNKNOWN,
-          mayNotBeOpen(id, e),
-          e.advice()
-              + "\n'kv keyspaces list' shows its phase; if that is still 'restoring', open it by POST %s,\nor delete it by 'kv keyspaces drop %s --yes'."
-                  .formatted(AdminRoutes.FINISH_RESTORE.of(id).http().target(), id));
+      throw mayNotBeOpen(
+          id,
+          e,
+          "; if that is still 'restoring', open it by POST %s,\nor delete it by 'kv keyspaces drop %s --yes'."
+              .formatted(AdminRoutes.FINISH_RESTORE.of(id).http().target(), id));
     }
   }
 
@@ -208,16 +212,17 @@ record Restore(
     } catch (CommandFailedException e) {
       throw cancel(id)
           ? BackupFailures.failed("the new keyspace was not opened: " + e.getMessage(), e.advice())
-          : new CommandFailedException(
-              ExitCode.UNKNOWN,
-              mayNotBeOpen(id, e),
-              e.advice() + "\n'kv keyspaces list' shows its phase.");
+          : mayNotBeOpen(id, e, ".");
     }
   }
 
-  private static String mayNotBeOpen(String id, CommandFailedException cause) {
-    return "the keyspace with id %s has all rows, and may not be open yet: %s"
-        .formatted(id, cause.getMessage());
+  private static CommandFailedException mayNotBeOpen(
+      String id, CommandFailedException cause, String adviceEnd) {
+    return new CommandFailedException(
+        ExitCode.UNKNOWN,
+        "the keyspace with id %s has all rows, and may not be open yet: %s"
+            .formatted(id, cause.getMessage()),
+        cause.advice() + "\n'kv keyspaces list' shows its phase" + adviceEnd);
   }
 
   /** Returns whether the keyspace is gone. */

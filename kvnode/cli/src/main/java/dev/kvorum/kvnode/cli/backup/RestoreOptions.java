@@ -5,6 +5,7 @@ import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.cli.admin.KeyspaceHistory;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that say which keyspaces a restore creates, and which ones it may replace. */
@@ -20,7 +22,7 @@ final class RestoreOptions {
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "The name of the new keyspace. Default: that in the backup.")
+      description = "The keyspace that gets the keys. Default: the name in the backup.")
   private Optional<String> name = Optional.empty();
 
   @Option(
@@ -91,6 +93,12 @@ final class RestoreOptions {
     return name.isPresent() || shards.isPresent();
   }
 
+  boolean isForNewKeyspace() {
+    return replaces
+        || !replacedIds.isEmpty()
+        || Stream.of(shards, engine, replicas).anyMatch(Optional::isPresent);
+  }
+
   boolean replacesAny() {
     return replaces;
   }
@@ -114,7 +122,7 @@ final class RestoreOptions {
   Restore.Destination plain(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
     return new Restore.Destination(
         name(saved.name()),
-        settings(saved, Optional.empty()),
+        settings(saved, Optional.empty(), KeyspaceHistory.restored(saved, holder)),
         holder.map(KeyspaceInfo::id),
         Optional.empty());
   }
@@ -127,22 +135,26 @@ final class RestoreOptions {
     Optional<String> replaced = Optional.ofNullable(replacedIds.get(name(saved.name())));
     var conditions = new AdminBodies.Conditions(cluster.map(UUID::toString), replaced, run);
     return new Restore.Destination(
-        name(saved.name()), settings(saved, holder), replaced, Optional.of(conditions));
+        name(saved.name()),
+        settings(saved, holder, KeyspaceHistory.restored(saved, holder)),
+        replaced,
+        Optional.of(conditions));
   }
 
   /**
    * @param holder was created for this cluster, so it gives the settings that are fixed or depend
    *     on the nodes
    */
-  private KeyspaceSettings settings(CutKeyspace saved, Optional<KeyspaceInfo> holder) {
+  private KeyspaceSettings settings(
+      CutKeyspace saved, Optional<KeyspaceInfo> holder, KeyspaceHistory history) {
     Optional<Integer> fixedShards =
         holder.filter(_ -> saved.isLeaderless()).map(KeyspaceInfo::shardsWanted);
     String newEngine = engine.or(() -> holder.map(KeyspaceInfo::engine)).orElse(saved.engine());
     return new KeyspaceSettings(
         Optional.of(shards.or(() -> fixedShards).orElse(saved.shardsWanted())),
         Optional.of(DurationText.of(Duration.ofMillis(saved.defaultTtlMillis()))),
-        Optional.of(DurationText.of(Duration.ofMillis(saved.historyMillis()))),
-        historyKeeps(saved, newEngine),
+        Optional.of(DurationText.of(history.length())),
+        history.keepsSetting(newEngine),
         Optional.of(saved.quotaBytes()),
         Optional.of(saved.mode()).filter(_ -> saved.isLeaderless()),
         Optional.of(newEngine),
@@ -150,12 +162,5 @@ final class RestoreOptions {
             replicas
                 .or(() -> holder.map(KeyspaceInfo::replicationFactor))
                 .orElse(saved.replicationFactor())));
-  }
-
-  /** Nodes of earlier releases refuse the member, and the engine memory keeps no values. */
-  private static Optional<String> historyKeeps(CutKeyspace saved, String engine) {
-    return saved.keepsRenewals()
-        ? Optional.of(engine.equalsIgnoreCase("memory") ? "renewals" : saved.historyKeeps())
-        : Optional.empty();
   }
 }

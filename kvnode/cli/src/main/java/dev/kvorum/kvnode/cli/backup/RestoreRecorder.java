@@ -37,19 +37,18 @@ final class RestoreRecorder {
 
   /** The record, if earlier runs have left nothing to do. */
   Optional<RestoreInfo> completed() {
-    return admin
-        .read(AdminRoutes.RESTORES.of())
-        .find(run.name(), run.backup())
-        .filter(record -> record.phase().equals("completed"));
+    return find().filter(record -> record.phase().equals("completed"));
+  }
+
+  private Optional<RestoreInfo> find() {
+    return admin.read(AdminRoutes.RESTORES.of()).find(run.name(), run.backup());
   }
 
   /**
    * A time may mean another point in a later run, whose keyspaces would not fit those of the first.
    */
   void checkSamePoint(List<RestorePlan> plans) {
-    admin
-        .read(AdminRoutes.RESTORES.of())
-        .find(run.name(), run.backup())
+    find()
         .filter(
             record -> record.keyspaces().stream().anyMatch(each -> each.phase().equals("restored")))
         .filter(record -> record.backupAtMillis() != newestMillis(plans))

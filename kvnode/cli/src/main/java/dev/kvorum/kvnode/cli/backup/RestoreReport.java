@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.kvnode.cli.bulk.PrefixResult;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.List;
@@ -14,8 +15,9 @@ final class RestoreReport {
   private final CommandEnvironment commandEnvironment;
   private final Output output;
   private final ArrayNode keyspaces = Manifest.JSON.createArrayNode();
-  private final ArrayNode leftOut = Manifest.JSON.createArrayNode();
-  private final ArrayNode fewerReplicas = Manifest.JSON.createArrayNode();
+
+  /** Lists that the JSON has only if they have members. */
+  private final ObjectNode remarks = Manifest.JSON.createObjectNode();
 
   RestoreReport(CommandEnvironment commandEnvironment, Output output) {
     this.commandEnvironment = commandEnvironment;
@@ -24,7 +26,20 @@ final class RestoreReport {
 
   void only(Restore.Result result) {
     print(result);
-    end(json(result).set("backups", Manifest.JSON.valueToTree(result.plan().ids())));
+    end(json(result), result.plan().ids());
+  }
+
+  void prefix(PrefixResult result, RestorePlan plan) {
+    if (result.isEmpty()) {
+      warn("no key had this prefix at that point");
+    }
+    println(result.text(point(plan)));
+    end(result.json().put("atMillis", plan.atMillis()), plan.ids());
+  }
+
+  void warn(String text) {
+    commandEnvironment.err().println(text);
+    remarks.withArrayProperty("warnings").add(text);
   }
 
   void add(Restore.Result result) {
@@ -36,7 +51,7 @@ final class RestoreReport {
     println(
         "keyspace %s is left out: it has no increments, and is newer than the last full backup"
             .formatted(keyspace));
-    leftOut.add(keyspace);
+    remarks.withArrayProperty("leftOut").add(keyspace);
   }
 
   void fewerReplicas(List<String> names, int factor) {
@@ -45,16 +60,12 @@ final class RestoreReport {
         .println(
             "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup"
                 .formatted(String.join(", ", names), factor));
-    names.forEach(fewerReplicas::add);
+    names.forEach(remarks.withArrayProperty("fewerReplicas")::add);
   }
 
   /** Has the keyspaces that this run has restored. */
   void all(List<String> backups) {
-    ObjectNode json = Manifest.JSON.createObjectNode().set("keyspaces", keyspaces);
-    if (!leftOut.isEmpty()) {
-      json.set("leftOut", leftOut);
-    }
-    end(json.set("backups", Manifest.JSON.valueToTree(backups)));
+    end(Manifest.JSON.createObjectNode().set("keyspaces", keyspaces), backups);
   }
 
   void completedEarlier(RestoreInfo record, List<String> backups) {
@@ -71,18 +82,9 @@ final class RestoreReport {
   }
 
   private void print(Restore.Result result) {
-    RestorePlan plan = result.plan();
     println(
-        "keyspace %s is restored: %s from %s %s%s%s"
-            .formatted(
-                result.name(),
-                BackupSummary.rows(result.rows()),
-                plan.sources().getFirst().manifest().kind(),
-                String.join(", ", plan.ids()),
-                plan.sources().getFirst().manifest().isIncrement()
-                    ? " of " + BackupSummary.time(plan.atMillis())
-                    : "",
-                plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps()));
+        "keyspace %s is restored: %s from %s"
+            .formatted(result.name(), BackupSummary.rows(result.rows()), point(result.plan())));
     result
         .replaced()
         .ifPresent(
@@ -90,6 +92,13 @@ final class RestoreReport {
                 println(
                     "the former one is kept for 7 days: 'kv keyspaces undrop %s --replace' brings it back"
                         .formatted(old)));
+  }
+
+  private static String point(RestorePlan plan) {
+    Manifest first = plan.sources().getFirst().manifest();
+    return "%s %s".formatted(first.kind(), String.join(", ", plan.ids()))
+        + (first.isIncrement() ? " of " + BackupSummary.time(plan.atMillis()) : "")
+        + (plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps());
   }
 
   private static ObjectNode json(Restore.Result result) {
@@ -110,10 +119,9 @@ final class RestoreReport {
     }
   }
 
-  private void end(ObjectNode json) {
-    if (!fewerReplicas.isEmpty()) {
-      json.set("fewerReplicas", fewerReplicas);
-    }
+  private void end(ObjectNode json, List<String> backups) {
+    backups.forEach(json.putArray("backups")::add);
+    json.setAll(remarks);
     if (output.isJson()) {
       commandEnvironment.out().println(json);
     }

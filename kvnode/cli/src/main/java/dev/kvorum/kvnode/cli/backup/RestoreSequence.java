@@ -7,18 +7,22 @@ import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.admin.ResourceId;
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.kvnode.cli.admin.KeyspaceHistory;
+import dev.kvorum.kvnode.cli.bulk.LiveKeyspace;
+import dev.kvorum.kvnode.cli.bulk.PrefixCopy;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Restores keyspaces one after the other, after it has checked all of them.
@@ -29,6 +33,7 @@ record RestoreSequence(
     BackupClient admin,
     RestoreOptions options,
     Optional<RestoreRecorder> recorder,
+    RestoreReport report,
     PrintStream err) {
 
   /** Of nodes that don't know the check yet, or may not use it. */
@@ -43,7 +48,7 @@ record RestoreSequence(
     Restore.refuseSecondRestore(keyspaces, name);
     Optional<KeyspaceInfo> holder = holder(keyspaces, name);
     if (options.cluster().isEmpty() && (holder.isEmpty() || options.replacesAny())) {
-      return restore.run(plan, options.plain(plan.keyspace(), holder));
+      return withRemark(restore.run(plan, options.plain(plan.keyspace(), holder)), keyspaces);
     }
     try {
       admin.repeat(check(List.of(plan), keyspaces));
@@ -55,16 +60,39 @@ record RestoreSequence(
               "--as gives the new keyspace another name; --replace lets it take this one at the end.")
           : refusal(failed);
     }
-    return restore.run(plan, destination(plan, keyspaces));
+    return withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces);
   }
 
-  /**
-   * Leaves out the keyspaces that earlier runs of a recorded restore have restored.
-   *
-   * @param restored gets each result at once
-   */
-  void all(List<RestorePlan> plans, Consumer<Restore.Result> restored)
+  private Restore.Result withRemark(Restore.Result result, KeyspaceList before) {
+    holder(before, result.name())
+        .flatMap(holder -> KeyspaceHistory.remark(result.plan().keyspace(), holder))
+        .ifPresent(report::warn);
+    return result;
+  }
+
+  /** Keys are live as soon as they are written, so all files are checked before the first. */
+  void prefix(RestorePlan plan, PrefixCopy copy, Endpoints ports)
       throws IOException, DamagedBackupException {
+    verify(plan);
+    String name = options.name(plan.keyspace().name());
+    var live =
+        LiveKeyspace.find(ports, admin.read(AdminRoutes.CLUSTER.of()), options.cluster(), name);
+    report.prefix(
+        copy.run(sink -> search(plan, sink::accept), live, InstantSource.system(), err), plan);
+  }
+
+  private void search(RestorePlan plan, BackupReader.RowSink sink) {
+    try {
+      Restore.read(plan, "searched", err, sink);
+    } catch (IOException e) {
+      throw BackupFailures.failed(BackupFailures.describe(e), "");
+    } catch (DamagedBackupException e) {
+      throw e.asFailure();
+    }
+  }
+
+  /** Leaves out the keyspaces that earlier runs of a recorded restore have restored. */
+  void all(List<RestorePlan> plans) throws IOException, DamagedBackupException {
     Map<String, RestorePlan> left = new LinkedHashMap<>();
     plans.forEach(plan -> left.put(options.name(plan.keyspace().name()), plan));
     if (recorder.isPresent()) {
@@ -80,7 +108,7 @@ record RestoreSequence(
       left.keySet().retainAll(due);
     }
     try {
-      checkAndRestore(List.copyOf(left.values()), restored);
+      checkAndRestore(List.copyOf(left.values()));
     } catch (IOException e) {
       recordFailure(BackupFailures.describe(e));
       throw e;
@@ -97,8 +125,7 @@ record RestoreSequence(
     recorder.ifPresent(record -> record.failed(why, err));
   }
 
-  private void checkAndRestore(List<RestorePlan> plans, Consumer<Restore.Result> restored)
-      throws IOException, DamagedBackupException {
+  private void checkAndRestore(List<RestorePlan> plans) throws IOException, DamagedBackupException {
     var restore = new Restore(admin, recorder, () -> {}, err);
     try {
       admin.repeat(check(plans, restore.keyspaces()));
@@ -115,7 +142,8 @@ record RestoreSequence(
           "keyspace %d of %d: %s, %s"
               .formatted(
                   i + 1, plans.size(), plan.keyspace().name(), BackupSummary.rows(plan.rows())));
-      restored.accept(restore.run(plan, destination(plan, restore.keyspaces())));
+      KeyspaceList keyspaces = restore.keyspaces();
+      report.add(withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces));
     }
   }
 

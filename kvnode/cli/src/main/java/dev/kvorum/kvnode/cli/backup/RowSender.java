@@ -48,12 +48,14 @@ final class RowSender implements AutoCloseable {
     this.keyspaceId = keyspaceId;
   }
 
-  void add(BackupRow row) throws IOException {
-    if (gatheredBytes + row.bytes() > requestBytes(quickestMillis.get())) {
-      send();
+  void add(List<BackupRow> rows) throws IOException {
+    for (BackupRow row : rows) {
+      if (gatheredBytes + row.bytes() > requestBytes(quickestMillis.get())) {
+        send();
+      }
+      gathered.add(row);
+      gatheredBytes += row.bytes();
     }
-    gathered.add(row);
-    gatheredBytes += row.bytes();
   }
 
   /** Requests are large only if even the quickest one is slow, as between distant zones. */

@@ -36,7 +36,7 @@ public final class KeyEncoding {
   /**
    * Takes both alphabets, with or without padding, and the line ends that {@code base64} inserts.
    */
-  static byte[] ofBase64(String base64) {
+  public static byte[] ofBase64(String base64) {
     String url = base64.replaceAll("[=\\s]", "").replace('+', '-').replace('/', '_');
     try {
       byte[] key = Base64.getUrlDecoder().decode(url);

@@ -1313,6 +1313,12 @@ spec:
                   cronJob:
                     description: "The name of the CronJob; absent while there is none."
                     type: "string"
+                  damaged:
+                    description: "The ids of the damaged backups and increments that\
+                      \ the last run has found in the target, ten at most."
+                    items:
+                      type: "string"
+                    type: "array"
                   enabledTime:
                     description: "When the operator first saw spec.backup."
                     type: "string"
@@ -1376,6 +1382,10 @@ spec:
                     description: "The moment of the newest verified backup or increment:\
                       \ a lost cluster lacks later writes, and more in keyspaces without\
                       \ increments."
+                    type: "string"
+                  warning:
+                    description: "What the last run has warned of, such as a backup\
+                      \ from the future."
                     type: "string"
                 type: "object"
               clusterId:

@@ -61,8 +61,12 @@ spec:
                 maxLength: 63
                 pattern: "^[a-z]([-a-z0-9]*[a-z0-9])?$"
                 type: "string"
+              dryRun:
+                description: "With prefix: count the keys, and write nothing."
+                type: "boolean"
               into:
-                description: "The name that this keyspace gets; without: its own."
+                description: "The name that this keyspace gets, or the keyspace that\
+                  \ gets the prefix; without: its own."
                 maxLength: 63
                 pattern: "^[a-z][a-z0-9-]*$"
                 type: "string"
@@ -70,6 +74,17 @@ spec:
                 description: "Only this keyspace of the backup; without: all."
                 maxLength: 63
                 pattern: "^[a-z][a-z0-9-]*$"
+                type: "string"
+              overwrite:
+                description: "With prefix: also write the keys that exist. A leaderless\
+                  \ keyspace needs it."
+                type: "boolean"
+              prefix:
+                description: "Make no keyspace: copy the keys that begin with this\
+                  \ into the live one, each with its own TTL. Keys that exist are\
+                  \ left alone."
+                maxLength: 1024
+                minLength: 1
                 type: "string"
               replace:
                 description: "The data that goes. Without it, only keyspaces that\
@@ -179,6 +194,11 @@ spec:
               rule: "!has(self.salvage) || has(self.backup)"
             - message: "into needs keyspace: only one keyspace can get another name"
               rule: "!has(self.into) || has(self.keyspace)"
+            - message: "prefix needs keyspace, and takes no replace: it is copied\
+                \ into one that exists"
+              rule: "!has(self.prefix) || (has(self.keyspace) && !has(self.replace))"
+            - message: "overwrite and dryRun need prefix"
+              rule: "has(self.prefix) || !(has(self.overwrite) || has(self.dryRun))"
           status:
             default:
               observedGeneration: -1
@@ -246,6 +266,26 @@ spec:
               phase:
                 description: "Waiting, Running, Completed, Refused or Failed."
                 type: "string"
+              prefixKeys:
+                description: "For spec.prefix: the counts of the Job's last attempt,\
+                  \ at its end."
+                properties:
+                  existing:
+                    description: "How many existed: left alone, or with overwrite\
+                      \ among the written. Of a leaderless keyspace only a dry run\
+                      \ knows it."
+                    format: "int64"
+                    type: "integer"
+                  expired:
+                    description: "How many have expired since the backup, and are\
+                      \ not written."
+                    format: "int64"
+                    type: "integer"
+                  written:
+                    description: "How many were written, or would be without dryRun."
+                    format: "int64"
+                    type: "integer"
+                type: "object"
               replace:
                 description: "If it was refused: the spec.replace that would let it\
                   \ go ahead."
@@ -280,6 +320,12 @@ spec:
                 - "clusterId"
                 - "keyspaces"
                 type: "object"
+              warnings:
+                description: "What the Job has warned of, such as an older point than\
+                  \ was asked for."
+                items:
+                  type: "string"
+                type: "array"
             type: "object"
         required:
         - "spec"

@@ -22,10 +22,15 @@ public record BackupStatus(
             "The moment of the newest verified backup or increment: a lost cluster lacks later writes, and more in keyspaces without increments.")
         String newestPointTime,
     @JsonPropertyDescription("Absent until the first run of spec.backup.incrementSchedule is due.")
-        Increments increments) {
+        Increments increments,
+    @JsonPropertyDescription(
+            "The ids of the damaged backups and increments that the last run has found in the target, ten at most.")
+        List<String> damaged,
+    @JsonPropertyDescription("What the last run has warned of, such as a backup from the future.")
+        String warning) {
 
   public static BackupStatus enabledAt(String time) {
-    return new BackupStatus(time, null, null, null, null, null, null, null, null);
+    return new BackupStatus(time, null, null, null, null, null, null, null, null, null, null);
   }
 
   /** The state of scheduled increments. */

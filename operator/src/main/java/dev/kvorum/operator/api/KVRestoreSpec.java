@@ -29,6 +29,12 @@ import java.util.List;
 @ValidationRule(
     value = "!has(self.into) || has(self.keyspace)",
     message = "into needs keyspace: only one keyspace can get another name")
+@ValidationRule(
+    value = "!has(self.prefix) || (has(self.keyspace) && !has(self.replace))",
+    message = "prefix needs keyspace, and takes no replace: it is copied into one that exists")
+@ValidationRule(
+    value = "has(self.prefix) || !(has(self.overwrite) || has(self.dryRun))",
+    message = "overwrite and dryRun need prefix")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVRestoreSpec(
     @JsonPropertyDescription("The KVCluster in the same namespace that gets the data.")
@@ -51,7 +57,8 @@ public record KVRestoreSpec(
         @Pattern(KVRestoreSpec.KEYSPACE)
         @Size(max = 63)
         String keyspace,
-    @JsonPropertyDescription("The name that this keyspace gets; without: its own.")
+    @JsonPropertyDescription(
+            "The name that this keyspace gets, or the keyspace that gets the prefix; without: its own.")
         @Pattern(KVRestoreSpec.KEYSPACE)
         @Size(max = 63)
         String into,
@@ -59,7 +66,15 @@ public record KVRestoreSpec(
             "The data that goes. Without it, only keyspaces that are absent or were never written"
                 + " are filled. The status of a refused KVRestore has the ids.")
         Replacement replace,
-    @JsonPropertyDescription("For backups that were salvaged from volumes.") Salvage salvage) {
+    @JsonPropertyDescription("For backups that were salvaged from volumes.") Salvage salvage,
+    @JsonPropertyDescription(
+            "Make no keyspace: copy the keys that begin with this into the live one, each with its own TTL. Keys that exist are left alone.")
+        @Size(min = 1, max = 1024)
+        String prefix,
+    @JsonPropertyDescription(
+            "With prefix: also write the keys that exist. A leaderless keyspace needs it.")
+        Boolean overwrite,
+    @JsonPropertyDescription("With prefix: count the keys, and write nothing.") Boolean dryRun) {
 
   static final String BACKUP_ID = "[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}";
   static final String TIME_FORM = "a time with seconds and zone, as 2026-12-29T14:03:00Z";
@@ -69,6 +84,11 @@ public record KVRestoreSpec(
       "!has(self.before) || (self.before.matches('^[-0-9]{10}T[:0-9]{8}(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$') && int(timestamp(self.before)) > 0)";
 
   static final String KEYSPACE = "^[a-z][a-z0-9-]*$";
+
+  public static KVRestoreSpec ofAllKeyspaces(String cluster, String backup, BackupLocation target) {
+    return new KVRestoreSpec(
+        cluster, backup, null, target, null, null, null, null, null, null, null);
+  }
 
   /** Keyspaces of one cluster, by ids that are never used again. */
   @JsonIgnoreProperties(ignoreUnknown = true)

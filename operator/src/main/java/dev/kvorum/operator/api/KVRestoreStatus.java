@@ -23,13 +23,28 @@ public record KVRestoreStatus(
     @JsonPropertyDescription("Of those in the backup: 41000/90000.") String keysLoaded,
     @JsonPropertyDescription("The progress of each keyspace.") List<KeyspaceProgress> keyspaces,
     @JsonPropertyDescription("If it was refused: the spec.replace that would let it go ahead.")
-        KVRestoreSpec.Replacement replace)
+        KVRestoreSpec.Replacement replace,
+    @JsonPropertyDescription("For spec.prefix: the counts of the Job's last attempt, at its end.")
+        PrefixKeys prefixKeys,
+    @JsonPropertyDescription(
+            "What the Job has warned of, such as an older point than was asked for.")
+        List<String> warnings)
     implements HasConditions {
   /** The reasons of a restore that hasn't ended, but may need a person. */
   public static final String STUCK = "Stuck";
 
   public static final String RETRYING = "Retrying";
   public static final String TARGET_MISSING = "TargetMissing";
+
+  /** The keys of a prefix. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record PrefixKeys(
+      @JsonPropertyDescription("How many were written, or would be without dryRun.") Long written,
+      @JsonPropertyDescription(
+              "How many existed: left alone, or with overwrite among the written. Of a leaderless keyspace only a dry run knows it.")
+          Long existing,
+      @JsonPropertyDescription("How many have expired since the backup, and are not written.")
+          Long expired) {}
 
   /** A keyspace of the backup. */
   @JsonIgnoreProperties(ignoreUnknown = true)

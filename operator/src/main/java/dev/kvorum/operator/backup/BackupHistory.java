@@ -39,6 +39,10 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
     Optional<String> failure =
         jobs.failureAfter(verified)
             .or(() -> Optional.ofNullable(before.lastFailure()).filter(_ -> news.isEmpty()));
+    List<JobState.Complete> points =
+        Stream.concat(news.stream(), increments.flatMap(IncrementHistory::newlyVerified).stream())
+            .toList();
+    Optional<JsonNode> findings = newestFindings(points);
     return new BackupStatus(
         before.enabledTime(),
         cronJob.map(found -> found.getMetadata().getName()).orElse(null),
@@ -47,10 +51,29 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
         news.isPresent() ? target(news.get()).orElse(null) : before.lastVerifiedTarget(),
         failure.orElse(null),
         latest(news, Math.min(keep, LATEST_MAX)),
-        newestPoint(
-            Stream.concat(
-                news.stream(), increments.flatMap(IncrementHistory::newlyVerified).stream())),
-        increments.map(IncrementHistory::status).orElse(null));
+        newestPoint(points.stream()),
+        increments.map(IncrementHistory::status).orElse(null),
+        findings.isPresent() ? damaged(findings.get()) : before.damaged(),
+        findings.isPresent() ? findings.get().path("warning").textValue() : before.warning());
+  }
+
+  /** A run whose pod is lost, or whose image is old, says nothing about the target. */
+  private Optional<JsonNode> newestFindings(List<JobState.Complete> points) {
+    List<Instant> known =
+        Stream.concat(
+                lastVerified(before).stream(),
+                IncrementHistory.lastVerified(Optional.ofNullable(before.increments())).stream())
+            .toList();
+    return points.stream()
+        .filter(
+            each -> each.result().has("damaged") && known.stream().noneMatch(each.time()::isBefore))
+        .max(Comparator.comparing(JobState.Complete::time))
+        .map(JobState.Complete::result);
+  }
+
+  private static @Nullable List<String> damaged(JsonNode findings) {
+    List<String> ids = findings.path("damaged").valueStream().map(JsonNode::asText).toList();
+    return ids.isEmpty() ? null : ids;
   }
 
   private @Nullable String newestPoint(Stream<JobState.Complete> news) {

@@ -51,7 +51,7 @@ public record IncrementHistory(
     return run.result().path("whole").valueStream().map(JsonNode::asText).toList();
   }
 
-  private static Optional<Instant> lastVerified(Optional<BackupStatus.Increments> status) {
+  static Optional<Instant> lastVerified(Optional<BackupStatus.Increments> status) {
     return status.map(BackupStatus.Increments::lastVerifiedTime).map(Instant::parse);
   }
 

@@ -37,7 +37,18 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
             () ->
                 status.lastVerifiedTime() == null
                     ? metadata.unknown(CONDITION, "NoBackupYet", "no backup has been verified yet")
-                    : metadata.condition(CONDITION, true, "Verified", verified(status)));
+                    : metadata.condition(CONDITION, true, "Verified", withFindings(status)));
+  }
+
+  private static String withFindings(BackupStatus status) {
+    return verified(status)
+        + damage(status).map(text -> "; " + text).orElse("")
+        + (status.warning() == null ? "" : "; " + status.warning());
+  }
+
+  static Optional<String> damage(BackupStatus status) {
+    return Optional.ofNullable(status.damaged())
+        .map(ids -> "these points are damaged: " + String.join(", ", ids));
   }
 
   static String verified(BackupStatus status) {

@@ -123,15 +123,8 @@ record InitialRestore(
       return choose(source, target);
     }
     var wanted =
-        new KVRestoreSpec(
-            cluster.getMetadata().getName(),
-            backup.get(),
-            null,
-            source.target(),
-            null,
-            null,
-            null,
-            null);
+        KVRestoreSpec.ofAllKeyspaces(
+            cluster.getMetadata().getName(), backup.get(), source.target());
     return restore.map(found -> follow(found, wanted)).orElseGet(() -> create(wanted));
   }
 

@@ -98,6 +98,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
     if (!Objects.equals(before.lastVerifiedTime(), status.lastVerifiedTime())) {
       announce(cluster, status, history.warnings());
     }
+    warnOfFindings(cluster, history, status);
     try {
       Optional<Step.Refuse> refused =
           cluster.getSpec().pause()
@@ -197,6 +198,19 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
           "two increments in a row have all keys of %s. The log of the Job says why; a longer history or more frequent increments may help"
               .formatted(String.join(", ", wholeAgain)));
     }
+  }
+
+  /**
+   * Each is told once, though every increment repeats it. A full backup announces its own warning.
+   */
+  private void warnOfFindings(KVCluster cluster, BackupHistory history, BackupStatus status) {
+    BackupCondition.damage(status)
+        .filter(_ -> !status.damaged().equals(history.before().damaged()))
+        .ifPresent(text -> events.publish(cluster, Level.WARNING, "BackupDamaged", text));
+    Optional.ofNullable(status.warning())
+        .filter(
+            text -> !text.equals(history.before().warning()) && !history.warnings().contains(text))
+        .ifPresent(text -> events.publish(cluster, Level.WARNING, "BackupWarning", text));
   }
 
   private void announce(KVCluster cluster, BackupStatus status, List<String> warnings) {

@@ -75,7 +75,9 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
   }
 
   KVUser user() {
-    return JobUser.of(cluster, metadata(), name(restore));
+    return PrefixRestore.of(restore)
+        .map(prefix -> JobUser.of(metadata(), prefix.user(name(restore))))
+        .orElseGet(() -> JobUser.of(cluster, metadata(), name(restore)));
   }
 
   Job job() {
@@ -113,7 +115,10 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
     arguments.addAll(
         spec.before() == null ? backupIds(restore) : List.of("--before=" + spec.before()));
     arguments.add(in);
-    arguments.add("--record=" + recordName(restore));
+    arguments.addAll(
+        PrefixRestore.of(restore)
+            .map(PrefixRestore::arguments)
+            .orElse(List.of("--record=" + recordName(restore))));
     arguments.add(spec.keyspace() == null ? "--all" : "--keyspace=" + spec.keyspace());
     if (spec.into() != null) {
       arguments.add("--as=" + spec.into());

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 
 /** Says what the state of its Job and the cluster's record mean for a restore. */
 record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<RestoreInfo> record) {
+
+  static final String UNCHANGED = "No data was changed.";
 
   private static final int IDS_IN_MESSAGE_MAX = 4;
 
@@ -40,7 +42,17 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
   private RestoreState restored(JsonNode result) {
     String leftOut = names(result.path("leftOut"));
     String fewerReplicas = names(result.path("fewerReplicas"));
-    RestoreState plain = restored();
+    RestoreState plain =
+        PrefixRestore.of(restore)
+            .map(
+                prefix ->
+                    prefix.completed(
+                        source(
+                            Optional.of(result.path("atMillis"))
+                                .filter(JsonNode::isNumber)
+                                .map(JsonNode::asLong)),
+                        result))
+            .orElseGet(this::restored);
     String reason =
         !leftOut.isEmpty()
             ? RestoreState.KEYSPACE_LEFT_OUT
@@ -53,10 +65,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
             + naming(
                 fewerReplicas,
                 ". The keyspaces %s have the cluster's replication factor: it has too few nodes for that in the backup");
-    var state = new RestoreState(RestorePhase.COMPLETED, reason, message);
-    // Keyspaces without increments come from an older point. Ids begin with their time.
-    return state.withPoint(
-        result.path("backups").valueStream().map(JsonNode::asText).max(Comparator.naturalOrder()));
+    return new RestoreState(RestorePhase.COMPLETED, reason, message).withResult(result);
   }
 
   /** The remark with the names in it; nothing if there are none. */
@@ -97,15 +106,16 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
   }
 
   private String source() {
+    return source(record.map(RestoreInfo::backupAtMillis));
+  }
+
+  private String source(Optional<Long> atMillis) {
     KVRestoreSpec spec = restore.getSpec();
     if (spec.before() == null) {
       return "backup " + spec.backup();
     }
-    return record
-        .map(
-            each ->
-                "the point of "
-                    + Instant.ofEpochMilli(each.backupAtMillis()).truncatedTo(ChronoUnit.SECONDS))
+    return atMillis
+        .map(each -> "the point of " + Instant.ofEpochMilli(each).truncatedTo(ChronoUnit.SECONDS))
         .orElse("the last point before " + spec.before());
   }
 
@@ -154,7 +164,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
             + ids.map(RestoreOutcome::advice).orElse(""),
         record,
         ids,
-        Optional.empty());
+        MissingNode.getInstance());
   }
 
   private static boolean covers(Replacement given, Replacement now) {
@@ -185,7 +195,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
         "Failed",
         sentence(cause)
             + " "
-            + changes()
+            + PrefixRestore.of(restore).map(PrefixRestore::changes).orElseGet(this::changes)
             + (isRepeated ? "" : " To try again, delete this KVRestore and apply it again"));
   }
 
@@ -196,7 +206,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
             .map(each -> each.name() + " is " + each.phase())
             .toList();
     return begun.isEmpty()
-        ? "No data was changed."
+        ? UNCHANGED
         : "Keyspace %s; the others are unchanged.".formatted(String.join(", ", begun));
   }
 

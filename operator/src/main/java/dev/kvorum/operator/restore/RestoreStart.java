@@ -42,7 +42,7 @@ final class RestoreStart {
         new LocationCheck(client)
             .missing(restore.getMetadata().getNamespace(), location.get())
             .map(why -> RestoreState.waiting(KVRestoreStatus.TARGET_MISSING, why));
-    if (wait.isEmpty()) {
+    if (wait.isEmpty() && PrefixRestore.of(restore).isEmpty()) {
       wait = awaitNodes(cluster, target.info());
     }
     if (wait.isEmpty()) {

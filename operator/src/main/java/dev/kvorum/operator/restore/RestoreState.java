@@ -1,5 +1,7 @@
 package dev.kvorum.operator.restore;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVRestore;
@@ -8,8 +10,11 @@ import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.KVRestoreStatus.KeyspaceProgress;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The observed state of a restore.
@@ -17,7 +22,7 @@ import java.util.Optional;
  * @param reason of all conditions, a word
  * @param record the cluster's; without one, the progress in the status stays as it is
  * @param replace what a refused restore would have to name
- * @param point the id of the backup or increment that the Job has restored
+ * @param result the termination message of a Job that has succeeded, or a missing node
  */
 record RestoreState(
     RestorePhase phase,
@@ -25,13 +30,13 @@ record RestoreState(
     String message,
     Optional<RestoreInfo> record,
     Optional<Replacement> replace,
-    Optional<String> point) {
+    JsonNode result) {
 
   static final String KEYSPACE_LEFT_OUT = "KeyspaceLeftOut";
   static final String FEWER_REPLICAS = "FewerReplicas";
 
   RestoreState(RestorePhase phase, String reason, String message) {
-    this(phase, reason, message, Optional.empty(), Optional.empty(), Optional.empty());
+    this(phase, reason, message, Optional.empty(), Optional.empty(), MissingNode.getInstance());
   }
 
   static RestoreState waiting(String reason, String message) {
@@ -47,15 +52,22 @@ record RestoreState(
   }
 
   RestoreState with(Optional<RestoreInfo> known) {
-    return new RestoreState(phase, reason, message, known, replace, point);
+    return new RestoreState(phase, reason, message, known, replace, result);
   }
 
-  RestoreState withPoint(Optional<String> id) {
-    return new RestoreState(phase, reason, message, record, replace, id);
+  RestoreState withResult(JsonNode json) {
+    String warnings =
+        texts(json, "warnings").map(text -> ". Warning: " + text).collect(Collectors.joining());
+    return new RestoreState(phase, reason, message + warnings, record, replace, json);
+  }
+
+  private static Stream<String> texts(JsonNode json, String member) {
+    return json.path(member).valueStream().map(JsonNode::asText);
   }
 
   boolean isWarning() {
     return phase.isFailure()
+        || result.has("warnings")
         || reason.equals(KEYSPACE_LEFT_OUT)
         || reason.equals(FEWER_REPLICAS)
         || reason.equals(KVRestoreStatus.STUCK)
@@ -80,6 +92,8 @@ record RestoreState(
             generation, before.map(KVRestoreStatus::conditions).orElse(List.of()), now);
     Optional<List<KeyspaceProgress>> keyspaces =
         record.map(RestoreState::progress).or(() -> before.map(KVRestoreStatus::keyspaces));
+    // Keyspaces without increments come from an older point. Ids begin with their time.
+    Optional<String> point = texts(result, "backups").max(Comparator.naturalOrder());
     return new KVRestoreStatus(
         generation,
         phase.text(),
@@ -97,7 +111,9 @@ record RestoreState(
         keyspaces.map(RestoreState::keyspacesRestored).orElse(null),
         keyspaces.map(RestoreState::keysLoaded).orElse(null),
         keyspaces.orElse(null),
-        replace.orElse(null));
+        replace.orElse(null),
+        PrefixRestore.keys(result).orElse(null),
+        result.has("warnings") ? texts(result, "warnings").toList() : null);
   }
 
   private static List<KeyspaceProgress> progress(RestoreInfo record) {

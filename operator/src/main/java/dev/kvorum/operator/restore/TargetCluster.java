@@ -24,6 +24,9 @@ import java.util.Set;
 record TargetCluster(KVCluster resource, ClusterNodes nodes) {
 
   Optional<RestoreInfo> recordOf(KVRestore restore) throws IOException {
+    if (PrefixRestore.of(restore).isPresent()) {
+      return Optional.empty(); // one of its name would be of another restore
+    }
     return get(AdminRoutes.RESTORES)
         .find(RestoreJob.recordName(restore), RestoreJob.recordedBackup(restore));
   }

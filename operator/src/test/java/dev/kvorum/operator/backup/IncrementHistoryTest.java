@@ -58,6 +58,30 @@ class IncrementHistoryTest {
             .wholeAgain());
   }
 
+  @Test
+  void damageStaysInTheStatusUntilALaterRunFindsNone() {
+    String damaged = "{\"id\":\"b\",\"damaged\":[\"a\"],\"warning\":\"from the future\"}";
+    String clean = "{\"id\":\"c\",\"damaged\":[]}";
+    BackupStatus seen =
+        after(
+            BackupStatus.enabledAt(time("00:00")), ended("00:01", clean), ended("00:03", damaged));
+    seen = after(seen, ended("00:02", clean), ended("00:04", "{\"skipped\":\"busy\"}"));
+    seen = after(seen, ended("00:05", "{}"), ended("00:06", "{\"id\":\"of an old image\"}"));
+    assertEquals(List.of("a"), seen.damaged());
+    assertEquals("from the future", seen.warning());
+
+    seen = after(seen, ended("00:08", clean), ended("00:07", damaged));
+    assertNull(seen.damaged());
+    assertNull(seen.warning());
+  }
+
+  private BackupStatus after(BackupStatus before, BackupJobs.Run backup, BackupJobs.Run increment) {
+    status = Optional.ofNullable(before.increments());
+    return new BackupHistory(
+            before, Optional.empty(), new BackupJobs(List.of(backup), Optional.empty()))
+        .status(14, Optional.of(history(Optional.empty(), increment)));
+  }
+
   private BackupStatus.Increments next(Optional<CronJob> cronJob, BackupJobs.Run... runs) {
     status = Optional.of(history(cronJob, runs).status());
     return status.get();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.operator.api.KVKeyspace;
+import dev.kvorum.operator.api.KVRestoreStatus.PrefixKeys;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
@@ -75,6 +76,23 @@ class RestoreDrillTest {
     assertEquals(2, s3.count("manifest.json"), "keep: 1 counts each cluster's own backups");
     refused.delete();
     replaceWithAKill(ids);
+    getAPrefixBack();
+  }
+
+  private void getAPrefixBack() {
+    cluster.kv(0, "delete", "--keyspace=orders", "--prefix=k19", "--yes");
+    cluster.kv(0, "put", "--keyspace=orders", "k190", "newer");
+    String spec = "keyspace: orders, prefix: k19";
+    var dry = TestRestore.create(cluster, "count", backup, spec + ", dryRun: true");
+    dry.await("Completed", "DryRun");
+    var copy = TestRestore.create(cluster, "copy", backup, spec);
+    copy.await("Completed", "Restored");
+
+    assertEquals(new PrefixKeys(10L, 1L, 0L), dry.status().prefixKeys());
+    assertEquals(dry.status().prefixKeys(), copy.status().prefixKeys());
+    assertEquals("orders191", cluster.kv(0, "get", "--keyspace=orders", "k191").strip());
+    assertEquals("newer", cluster.kv(0, "get", "--keyspace=orders", "k190").strip());
+    cluster.figure("a deleted prefix is copied back, and a key that was written since stays");
   }
 
   private void loseTheNamespaceAndRestore() {

@@ -11,6 +11,7 @@ import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec.KeyspaceId;
 import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
+import dev.kvorum.operator.api.KVRestoreStatus.PrefixKeys;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -89,6 +90,27 @@ class RestoreLiveTest {
       assertEquals(
           List.of("--record=drill.carts.old", "--keyspace=carts", "--as=old"),
           arguments(other.awaitPod()).subList(4, 7));
+    }
+  }
+
+  @Test
+  void copiesAPrefixWhateverIsRecordedAndShowsTheCounts(LiveCluster cluster) throws Exception {
+    cluster.create(3);
+    cluster.nodes().restores().completed("drill.orders", BACKUP);
+    String spec = TARGET + ", keyspace: orders, prefix: open/, overwrite: true";
+    var restore = LiveRestore.create(cluster, "drill", spec);
+    try (LiveOperator _ = cluster.startOperator()) {
+      assertEquals(
+          List.of("--prefix64=b3Blbi8=", "--overwrite", "--keyspace=orders"),
+          arguments(restore.awaitPod()).subList(4, 7));
+      restore.endPod(0, "{\"written\":3,\"existing\":2,\"expired\":1,\"warnings\":[\"older\"]}");
+      assertHas("3 written, 2 of them over existing keys", restore.await("Completed", "Restored"));
+      assertEquals(new PrefixKeys(3L, 2L, 1L), restore.status().prefixKeys());
+      assertEquals(List.of("older"), restore.status().warnings());
+
+      var failing = LiveRestore.create(cluster, "failing", spec);
+      failing.endPod(1, "{\"error\":\"no keyspace\"}");
+      assertHas("may be written", failing.await("Failed", "Failed"));
     }
   }
 
@@ -259,6 +281,9 @@ class RestoreLiveTest {
     assertRefused(
         "must be the id of a backup", () -> LiveRestore.create(cluster, "a", "latest", ""));
     assertRefused("into needs keyspace", () -> LiveRestore.create(cluster, "a", "into: old"));
+    assertRefused("prefix needs keyspace", () -> LiveRestore.create(cluster, "a", "prefix: a"));
+    assertRefused("spec.prefix", () -> LiveRestore.create(cluster, "a", "keyspace: a, prefix: ''"));
+    assertRefused("need prefix", () -> LiveRestore.create(cluster, "a", "dryRun: true"));
     assertRefused("url must be", () -> LiveRestore.create(cluster, "a", "target: {url: /user}"));
     assertRefused("spec.keyspace", () -> LiveRestore.create(cluster, "a", "keyspace: --replace"));
     assertRefused(

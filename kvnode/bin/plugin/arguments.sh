@@ -7,11 +7,11 @@ cluster='' pod='' verb=''
 words=() roles=()
 
 # Every other long option of kv takes a value, which may look like an option of the plugin.
-switches=' --abort --all --count --dry-run --explain --fence-only --filled --force --help --if-absent --increments --json --keys-only --lost
-  --no-open --no-quoting --no-wait --none --quoting --replace --reverse --snapshot --watch --yes '
+switches=' --abort --all --count --dry-run --explain --fence-only --filled --force --help --if-absent --increments --json --keys-only --latest
+  --lost --no-open --no-quoting --no-wait --none --overwrite --quoting --replace --reverse --snapshot --watch --yes '
 
 # kubectl's options for identity and connection, but for --cluster. Of kv's verbs only 'backup restore' has one of these names, --as, and
-# the plugin doesn't run it.
+# the plugin calls that --into.
 kubectl_options=' --as --as-group --as-uid --as-user-extra --cache-dir --certificate-authority --client-certificate --client-key --context
   --kubeconfig --kuberc --namespace --password --request-timeout --server --tls-server-name --token --user --username -n -s '
 kubectl_switches=' --disable-compression --insecure-skip-tls-verify --match-server-version '

@@ -17,10 +17,15 @@ Without --in and --claim: those in the cluster's spec.backup.target.
       --requests=LIST          The pod's resources, as in cpu=100m,memory=256Mi. Each replaces
       --limits=LIST              that of the cluster's backups, or else the default.
       --increments             Also show each increment.
+      --since=TIME             Only the points from this time on, as 2026-12-29T14:03:00Z.
+      --until=TIME             Only the points up to this time.
+      --before=TIME            Only the point that a restore to this time begins with.
+      --latest                 Only the newest verified backup or increment.
       --json                   Print JSON.
 
 Examples:
   kubectl kv backup list
+  kubectl kv backup list --increments --since 2026-12-29T13:00:00Z --until 2026-12-29T14:00:00Z
   kubectl kv backup list --in s3://backups/demo --secret demo-backup
   kubectl kv backup list --claim demo-backups
 USAGE
@@ -33,7 +38,8 @@ listing_pod='' may_lack_pod=''
 backup() {
   local url='' claim='' secret='' ca='' account='' image='' pull_policy=''
   local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
-  local requests=cpu=100m,memory=256Mi limits=memory=512Mi
+  local requests=cpu=100m,memory=256Mi limits=memory=512Mi flags=''
+  if [ "$(operand 0)" = restore ]; then restore_prefix; return; fi
   if has -h --help; then backup_usage; return; fi
   refuse_all_but_list
   refuse_operands_after 1
@@ -45,7 +51,7 @@ backup() {
   if [ -z "$url$claim" ]; then read_target; fi
   if [ -n "$cluster" ]; then read_pod_settings; fi
   take_pod_options
-  refuse_words_except list --json --increments
+  take_list_options
   list_in_pod
 }
 
@@ -53,10 +59,9 @@ refuse_all_but_list() {
   case $(operand 0) in
     list) ! has --key-file || fail 2 "a pod can't read --key-file" 'Put the key into a Secret as KV_BACKUP_KEY, and name that with --secret.' ;;
     create) fail 2 'a backup is made by a Job' 'Set spec.backup, and run: kubectl create job NAME --from=cronjob/CLUSTER-backup' ;;
-    restore) fail 2 'a backup is restored by a Job' 'Apply a KVRestore: docs/operate/kubernetes-restore.md' ;;
     salvage) fail 2 'a volume is salvaged by a Job' 'See docs/operate/kubernetes-restore.md#salvage-volumes' ;;
     cat | verify) fail 2 "the plugin has no 'backup $(operand 0)'" "Use 'kv backup $(operand 0)' on this machine: it needs no cluster." ;;
-    *) fail 2 "the plugin has only 'backup list'" "'kubectl kv backup --help' says more." ;;
+    *) fail 2 "the plugin has only 'backup list' and 'backup restore'" "'kubectl kv backup --help' says more." ;;
   esac
 }
 
@@ -103,6 +108,17 @@ take_pod_options() {
     esac
     context="{${context}runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}"
   fi
+}
+
+take_list_options() {
+  local option
+  for option in --json --increments --latest; do
+    if has $option; then flags+=", $option"; fi
+  done
+  for option in --since --until --before; do
+    if take $option; then flags+=", $(quoted "$option=$value")"; fi
+  done
+  refuse_words_except list --json --increments --latest
 }
 
 check_resources() {
@@ -186,10 +202,8 @@ delete_listing_pod() {
 
 # It meets the restricted Pod Security standard. A pod's log mixes both outputs, so errors go to its termination message.
 pod_manifest() {
-  local flags='' sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
+  local sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
   env=${env%]}
-  if has --json; then flags=', --json'; fi
-  if has --increments; then flags+=', --increments'; fi
   if [ -n "$secret" ]; then sources="{secretRef: {name: $(quoted "$secret")}}"; fi
   if [ -n "$ca" ]; then
     env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"

@@ -364,6 +364,28 @@ class KubectlPluginTest {
   }
 
   @Test
+  void aListPassesItsTimes() throws Exception {
+    assertEquals(
+        0, run("backup", "list", "--latest", "--until", "b c", "--since=a", "--before=d").code());
+    assertManifestHas("--latest, '--since=a', '--until=b c', '--before=d']");
+  }
+
+  @Test
+  void aPrefixIsRestoredByAKVRestore() throws Exception {
+    assertEquals(
+        new Ended(0, "the counts\n", ""),
+        run("backup restore --overwrite 2026-a --prefix it's/ --into b --dry-run".split(" ")));
+    assertManifestHas(
+        "{cluster: 'demo', prefix: 'it''s/', keyspace: 'default', into: 'b', overwrite: true, dryRun: true, backup: '2026-a'}");
+    assertFails(2, "--into", "backup restore 2026-a --prefix a --as b".split(" "));
+    assertFails(2, "--latest", "backup restore latest --prefix a".split(" "));
+    assertFails(2, "takes no", "backup restore 2026-a --prefix a --overwrite=false".split(" "));
+    environment.put("RESTORE_STATE", "Failed|why");
+    assertFails(4, "prefix-x7k2p: why", "backup restore --before t --prefix a".split(" "));
+    assertManifestHas("before: 't'");
+  }
+
+  @Test
   void podThatCannotBeCreatedGivesOneError() throws Exception {
     environment.put("FAULT", "forbidden");
     assertFails(3, "kubectl describe kv demo\n", "backup", "list");

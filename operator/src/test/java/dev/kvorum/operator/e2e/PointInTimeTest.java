@@ -122,7 +122,11 @@ class PointInTimeTest {
     assertEquals(
         "the point of " + point + " is restored",
         new TestRestore(cluster, "undo").await("Completed", "Restored"));
-    terminal.paste(String.join("\n", RESTORE.blocks("To a time", "sh")));
+    terminal.paste(
+        RESTORE
+            .blocks("Get a prefix back", "sh")
+            .getFirst()
+            .replaceFirst("(?<=--before )\\S+", mistake.toString()));
     assertEquals("in an increment", cluster.kv(0, "get", "--keyspace=orders", "open/1").strip());
   }
 

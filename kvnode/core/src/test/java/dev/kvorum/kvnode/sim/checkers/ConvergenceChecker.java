@@ -175,11 +175,16 @@ public final class ConvergenceChecker {
         .map(replica -> "replica " + replica.id() + " has locks or decisions");
   }
 
-  /** A replica that still has keys with a TTL, or old changes, long after the last write. */
+  /**
+   * A leader that still has keys with a TTL, or old changes, long after the last write. A follower
+   * may remember the deadline of a deleted key; {@link #check} compares its rows.
+   */
   public Optional<String> expired() {
     return members()
         .flatMap(node -> node.replicas().stream())
-        .filter(replica -> replica.machine().nextRemovalMillis() != StoredValue.NEVER)
+        .filter(
+            replica ->
+                replica.leads() && replica.machine().nextRemovalMillis() != StoredValue.NEVER)
         .findFirst()
         .map(replica -> "replica " + replica.id() + " has keys that are to expire, or old changes");
   }

@@ -114,7 +114,7 @@ final class BackupRestore implements Callable<Integer> {
       // First, as the backup of a completed restore may be deleted by now.
       Optional<RestoreInfo> completed = recorder.flatMap(RestoreRecorder::completed);
       if (completed.isPresent()) {
-        RestoreRecorder.checkHas(completed.get(), askedFor(completed.get()));
+        RestoreRecorder.checkHas(completed.get(), askedFor(completed.get(), report));
         report.completedEarlier(completed.get(), ids);
         return ExitCode.OK.number();
       }
@@ -124,7 +124,7 @@ final class BackupRestore implements Callable<Integer> {
           commandEnvironment,
           repository -> {
             List<RestorePlan> plans =
-                planner(repository)
+                planner(repository, report)
                     .plans(() -> admin.read(AdminRoutes.CLUSTER.of()).clusterId(), report::leftOut);
             if (copy.isPresent()) {
               sequence.prefix(plans.getFirst(), copy.get(), ports);
@@ -139,13 +139,13 @@ final class BackupRestore implements Callable<Integer> {
     }
   }
 
-  private RestorePlanner planner(BackupRepository repository) {
+  private RestorePlanner planner(BackupRepository repository, RestoreReport report) {
     return new RestorePlanner(
         repository.catalog(),
         new RestorePlanner.Choice(ids, before, Optional.of(oneKeyspace()).filter(_ -> !isAll)),
         Optional.of(record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED)
             .filter(_ -> !isIncomplete),
-        commandEnvironment.err()::println,
+        report::warn,
         commandEnvironment.err());
   }
 
@@ -157,7 +157,7 @@ final class BackupRestore implements Callable<Integer> {
   }
 
   /** The keyspaces that a completed record must have. It doesn't say what was selected. */
-  private List<String> askedFor(RestoreInfo completed) {
+  private List<String> askedFor(RestoreInfo completed, RestoreReport report) {
     if (!isAll) {
       return List.of(options.name(oneKeyspace()));
     }
@@ -167,7 +167,7 @@ final class BackupRestore implements Callable<Integer> {
     List<String> names = new ArrayList<>();
     location.use(
         commandEnvironment,
-        repository -> names.addAll(planner(repository).remainingKeyspaces(completed)));
+        repository -> names.addAll(planner(repository, report).remainingKeyspaces(completed)));
     return names;
   }
 

@@ -49,7 +49,7 @@ final class RestoreReport {
 
   void leftOut(String keyspace) {
     println(
-        "keyspace %s is left out: it has no increments, and is newer than the last full backup"
+        "keyspace %s is left out: no point has it, back to the last backup of all keyspaces"
             .formatted(keyspace));
     remarks.withArrayProperty("leftOut").add(keyspace);
   }

@@ -18,7 +18,7 @@ Without --in and --claim: those in the cluster's spec.backup.target.
       --limits=LIST              that of the cluster's backups, or else the default.
       --increments             Also show each increment.
       --since=TIME             Only the points from this time on, as 2026-12-29T14:03:00Z.
-      --until=TIME             Only the points up to this time.
+      --until=TIME             Only the points before this time.
       --before=TIME            Only the point that a restore to this time begins with.
       --latest                 Only the newest verified backup or increment.
       --json                   Print JSON.

@@ -66,8 +66,7 @@ final class BackupCat implements Callable<Integer> {
             if (out.checkError()) {
               throw new OutputClosedException();
             }
-          },
-          commandEnvironment.err());
+          });
     } catch (OutputClosedException e) {
       // As after "| head". Kv reports any other reason.
     }

@@ -107,7 +107,7 @@ final class BackupCreate implements Callable<Integer> {
     try (var admin = new BackupClient(target, commandEnvironment)) {
       made =
           isIncremental
-              ? new IncrementWriter(writer, admin, bandwidth).make(repository.catalog(), keyspaces)
+              ? new IncrementWriter(writer, admin, bandwidth).make(keyspaces)
               : Optional.of(
                   writer.make(
                       checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
@@ -144,14 +144,24 @@ final class BackupCreate implements Callable<Integer> {
           .ifPresent(
               point ->
                   warnings.accept(
-                      "%s is from the future: check the clocks, and delete %s if its date is wrong"
+                      "%s is from the future: check the clocks. If its date is wrong, delete %s once you need no increment that builds on it"
                           .formatted(point.name().describe(), point.name().path(""))));
       if (repository.key().isEmpty() && catalog.hasEncrypted(made.cluster())) {
         warnings.accept(
             "this %s is not encrypted, but others there are: is the key missing?"
                 .formatted(made.kind()));
       }
-      warnings.addDamage(catalog.damaged(made.cluster()), result);
+      catalog
+          .backups(made.cluster())
+          .filter(each -> !each.id().equals(made.id()))
+          .findFirst()
+          .filter(
+              each -> repository.key().isPresent() && each.isEncrypted() && each.needsAnotherKey())
+          .ifPresent(
+              each ->
+                  warnings.accept(
+                      "backup %s has another key than this %s".formatted(each.id(), made.kind())));
+      warnings.addDamage(repository.noteDamage(made.cluster(), warnings), result);
     } catch (UncheckedIOException e) {
       warnings.accept("the other backups can't be read: " + BackupFailures.describe(e));
     }

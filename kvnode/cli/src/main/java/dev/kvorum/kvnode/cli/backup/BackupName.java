@@ -127,7 +127,10 @@ record BackupName(String cluster, String id, String base) {
 
   /** As {@code backup 20261226T020000Z-5f0c, which is 3h20m older}. */
   String olderThan(BackupName other) {
-    String age = Duration.between(time(), other.time()).toString().substring("PT".length());
-    return "%s, which is %s older".formatted(describe(), age.toLowerCase(Locale.ROOT));
+    String age = Duration.between(time(), other.time()).abs().toString().substring("PT".length());
+    return (id.compareTo(other.id) < 0
+            ? "%s, which is %s older"
+            : "%s, which is older, but dated %s later")
+        .formatted(describe(), age.toLowerCase(Locale.ROOT));
   }
 }

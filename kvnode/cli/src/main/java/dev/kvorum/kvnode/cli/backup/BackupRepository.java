@@ -9,12 +9,20 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/** The backups in one target. Its {@link Catalog} says which files belong together. */
-record BackupRepository(String url, BackupTarget target, Optional<BackupKey> key)
+/**
+ * The backups in one target. Its {@link Catalog} says which files belong together.
+ *
+ * @param seenDamaged the points that this run has read as damaged
+ */
+record BackupRepository(
+    String url, BackupTarget target, Optional<BackupKey> key, Set<BackupName> seenDamaged)
     implements AutoCloseable {
   /** Stands for the id of the newest verified backup or increment. */
   static final String LATEST = "latest";
@@ -28,6 +36,10 @@ record BackupRepository(String url, BackupTarget target, Optional<BackupKey> key
 
   /** Small requests that are sent at a time. */
   static final int REQUESTS_MAX = 32;
+
+  BackupRepository(String url, BackupTarget target, Optional<BackupKey> key) {
+    this(url, target, key, ConcurrentHashMap.newKeySet());
+  }
 
   /** Work with the backups of a target. */
   interface Work {
@@ -74,21 +86,32 @@ record BackupRepository(String url, BackupTarget target, Optional<BackupKey> key
               folder(name).markDamaged();
               return name;
             });
-    noteDamage(List.of(damaged, names.getLast()));
+    writeNote(damaged);
+    writeNote(names.getLast());
   }
 
-  private void noteDamage(List<BackupName> names) throws IOException {
-    for (BackupName name : names) {
+  /** Returns the damaged points that are known, and makes them known to later runs. */
+  List<BackupName> noteDamage(String cluster, Consumer<String> warn) {
+    List<BackupName> damaged = catalog().damaged(cluster);
+    try {
+      for (BackupName name : damaged) {
+        writeNote(name);
+      }
+    } catch (IOException e) {
+      warn.accept("the damage can't be noted: " + BackupFailures.describe(e));
+    }
+    return damaged;
+  }
+
+  private void writeNote(BackupName name) throws IOException {
+    if (target.get(damageNote(name)).isEmpty()) {
       target.put(damageNote(name), new byte[] {'\n'});
     }
   }
 
   /** Applies {@link Retention}, and deletes the notes of damage that is gone. */
   void keep(int count, Manifest newest, PrintStream err) throws IOException {
-    Catalog catalog = catalog();
-    List<List<BackupName>> deletions = new Retention(catalog, newest, err::println).beyond(count);
-    noteDamage(catalog.damaged(newest.cluster())); // it has read all full backups
-    for (List<BackupName> names : deletions) {
+    for (List<BackupName> names : new Retention(catalog(), newest, err::println).beyond(count)) {
       String what =
           names.getLast().describe()
               + (names.size() > 1 ? " and %d increments".formatted(names.size() - 1) : "");

@@ -50,7 +50,7 @@ final class BackupVerify implements Callable<Integer> {
   private void verify(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
     var warnings = new Warnings(err);
-    RestorePoints found = new PointChoice(repository.catalog(), warnings).named(id);
+    KeyspaceSources found = new PointChoice(repository.catalog(), warnings).named(id);
     RestorePoint chosen = found.chosen();
     List<RestorePoint> points;
     try {
@@ -73,7 +73,7 @@ final class BackupVerify implements Callable<Integer> {
       err.println("the %d earlier points that it builds on are whole".formatted(points.size() - 1));
     }
     ObjectNode result = BackupSummary.verifiedJson(chosen.manifest());
-    warnings.addDamage(repository.catalog().damaged(chosen.name().cluster()), result);
+    warnings.addDamage(repository.noteDamage(chosen.name().cluster(), warnings), result);
     BackupSummary.printVerified(
         chosen.manifest(), warnings.addTo(result), output, commandEnvironment);
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Says which points a repository has, and what builds on what. {@link PointChoice}, {@link
- * RestorePoints} and {@link Retention} add the rules for choosing, restoring and deleting. All
+ * KeyspaceSources} and {@link Retention} add the rules for choosing, restoring and deleting. All
  * answers are functions of the index and the time, and have the newest point first.
  */
 record Catalog(String url, Index index, Instant now) {
@@ -73,14 +73,18 @@ record Catalog(String url, Index index, Instant now) {
     return names(index.incrementFiles(List.of(backup), "", END).stream());
   }
 
-  List<BackupName> finishedIncrements(List<BackupName> backups) {
+  List<BackupName> incrementsBefore(BackupName point) {
+    return names(index.incrementFiles(List.of(point), "", point.id()).stream());
+  }
+
+  List<BackupName> finishedIncrements(BackupName backup) {
     return names(
-        index.incrementFiles(backups, "", END).stream()
+        index.incrementFiles(List.of(backup), "", END).stream()
             .filter(path -> path.endsWith(BackupFolder.MANIFEST)));
   }
 
   List<BackupName> unfinishedIncrements(String cluster, String from, String to) {
-    List<String> files = index.incrementFiles(followedBetween(cluster, from, to), from, to);
+    List<String> files = index.incrementFiles(basesOfIncrementsIn(cluster, from, to), from, to);
     Set<BackupName> existing =
         Set.copyOf(names(files.stream().filter(path -> path.endsWith(".json"))));
     return names(files.stream()).stream().filter(name -> !existing.contains(name)).toList();
@@ -91,7 +95,7 @@ record Catalog(String url, Index index, Instant now) {
     Stream<BackupName> backups =
         index.backups(cluster).stream()
             .filter(name -> name.id().compareTo(from) >= 0 && name.id().compareTo(to) < 0);
-    List<String> files = index.incrementFiles(followedBetween(cluster, from, to), from, to);
+    List<String> files = index.incrementFiles(basesOfIncrementsIn(cluster, from, to), from, to);
     return newestFirst(Stream.concat(backups, names(files.stream()).stream()));
   }
 
@@ -99,7 +103,7 @@ record Catalog(String url, Index index, Instant now) {
    * Once a backup of all keyspaces is verified, no increment follows an older one. Clocks may
    * differ, so this goes one backup further in both directions.
    */
-  private List<BackupName> followedBetween(String cluster, String from, String to) {
+  private List<BackupName> basesOfIncrementsIn(String cluster, String from, String to) {
     List<BackupName> all = index.backups(cluster);
     long later = all.stream().filter(name -> name.id().compareTo(to) >= 0).count();
     List<BackupName> earlier = all.stream().filter(name -> name.id().compareTo(from) < 0).toList();
@@ -122,14 +126,17 @@ record Catalog(String url, Index index, Instant now) {
 
   /** The first point that passes a test, going back in growing windows from an id or a moment. */
   Optional<RestorePoint> search(
-      String cluster, String before, Predicate<BackupName> isRead, Predicate<RestorePoint> test) {
+      String cluster,
+      String before,
+      Predicate<BackupName> shouldRead,
+      Predicate<RestorePoint> test) {
     String to = before;
     Duration window = FIRST_WINDOW;
     while (!to.isEmpty()) {
       String from = windowStart(cluster, to, window);
       Optional<RestorePoint> found =
           index
-              .points(between(cluster, from, to).stream().filter(isRead).toList())
+              .points(between(cluster, from, to).stream().filter(shouldRead).toList())
               .filter(test)
               .findFirst();
       if (found.isPresent()) {
@@ -167,11 +174,19 @@ record Catalog(String url, Index index, Instant now) {
     return !name.isBefore(now.plus(CLOCK_SKEW_MAX));
   }
 
+  /** A backup from the future, or such an increment of the last two backups. */
   Optional<RestorePoint> fromTheFuture(String cluster) {
-    return points(between(cluster, BackupName.moment(now.plus(CLOCK_SKEW_MAX)), END)).findFirst();
+    List<BackupName> backups = index.backups(cluster);
+    List<String> files =
+        index.incrementFiles(
+            backups.stream().limit(2).toList(), BackupName.moment(now.plus(CLOCK_SKEW_MAX)), END);
+    return points(
+            Stream.concat(backups.stream().filter(this::isFuture), names(files.stream()).stream())
+                .toList())
+        .findFirst();
   }
 
-  /** Among the newest backups, or the oldest, which those with another key become by retention. */
+  /** Looks only at the newest and the oldest backups: retention leaves those with another key. */
   boolean hasEncrypted(String cluster) {
     return Stream.of(index.backups(cluster), index.backups(cluster).reversed())
         .anyMatch(names -> points(names).limit(3).anyMatch(RestorePoint::isEncrypted));
@@ -226,11 +241,8 @@ record Catalog(String url, Index index, Instant now) {
     Manifest.Contents last = newest.opened().manifest().contents(keyspace);
     long changedRows = last.chain().rows();
     List<RestorePoint> links = new ArrayList<>(List.of(newest));
-    List<BackupName> older = last.chain().isWhole() ? List.of() : increments(newest.name());
-    Iterator<RestorePoint> readAhead =
-        index
-            .points(older.stream().filter(name -> name.id().compareTo(newest.id()) < 0).toList())
-            .iterator();
+    List<BackupName> older = last.chain().isWhole() ? List.of() : incrementsBefore(newest.name());
+    Iterator<RestorePoint> readAhead = index.points(older).iterator();
     for (String read = END; !last.chain().isWhole(); ) {
       while (read.compareTo(last.chain().parent()) > 0 && readAhead.hasNext()) {
         read = readAhead.next().id();

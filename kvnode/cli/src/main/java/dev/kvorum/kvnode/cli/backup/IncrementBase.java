@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.cli.backup;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -14,17 +13,17 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
    * The newest verified backup of a cluster that is of all keyspaces, or has the named ones.
    *
    * @param keyspaces none for all
-   * @param isBarred whether to fail at a backup that it can't read, and not go on to older ones
+   * @param key without one, it fails at an encrypted backup
    */
   static Optional<IncrementBase> find(
-      Catalog catalog, String cluster, List<String> keyspaces, Predicate<RestorePoint> isBarred)
+      Catalog catalog, String cluster, List<String> keyspaces, Optional<BackupKey> key)
       throws DamagedBackupException {
     Optional<RestorePoint> found =
         catalog
             .backups(cluster)
             .filter(
                 each ->
-                    isBarred.test(each)
+                    key.isEmpty() && each.isEncrypted()
                         || each.isVerified()
                             && !catalog.isFuture(each.name())
                             && each.matches(manifest -> covers(manifest, keyspaces)))
@@ -37,7 +36,7 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
         new IncrementBase(
             catalog,
             backup,
-            catalog.finishedIncrements(List.of(backup)).stream()
+            catalog.finishedIncrements(backup).stream()
                 .filter(name -> !catalog.isFuture(name))
                 .toList()));
   }

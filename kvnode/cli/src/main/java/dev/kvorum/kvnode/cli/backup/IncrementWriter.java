@@ -19,12 +19,11 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
    * @param keyspaces none for all that have increments
    * @return empty if another run is under way
    */
-  Optional<Manifest> make(Catalog catalog, List<String> keyspaces)
-      throws IOException, DamagedBackupException {
+  Optional<Manifest> make(List<String> keyspaces) throws IOException, DamagedBackupException {
     String cluster = admin.read(AdminRoutes.CLUSTER.of()).clusterId();
-    boolean lacksKey = writer.repository().key().isEmpty();
+    BackupRepository repository = writer.repository();
     Optional<IncrementBase> base =
-        IncrementBase.find(catalog, cluster, keyspaces, backup -> lacksKey && backup.isEncrypted());
+        IncrementBase.find(repository.catalog(), cluster, keyspaces, repository.key());
     if (base.isEmpty()) {
       writer.err().println("there is no verified backup to follow yet, so this one is a full one");
     }

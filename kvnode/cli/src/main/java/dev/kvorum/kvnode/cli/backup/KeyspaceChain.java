@@ -37,12 +37,12 @@ record KeyspaceChain(String keyspace, List<RestorePoint> links, long rows) {
   /** Reads all files of the chain, and counts its keys. */
   KeyspaceChain checked(PrintStream err) throws IOException, DamagedBackupException {
     var progress = new RowProgress(err, keyspace + ": checked").outOf(rows, bytes());
-    read(some -> progress.add(some.size()), err);
+    read(some -> progress.add(some.size()));
     return new KeyspaceChain(keyspace, links, progress.rows());
   }
 
   /** Gives each key of the newest point once. Only those of a single link come in key order. */
-  void read(BackupReader.RowSink sink, PrintStream err) throws IOException, DamagedBackupException {
+  void read(BackupReader.RowSink sink) throws IOException, DamagedBackupException {
     if (!hasIncrements()) {
       BackupReader.read(List.of(new BackupReader(links.getFirst().folder(), contents(), sink)));
       return;

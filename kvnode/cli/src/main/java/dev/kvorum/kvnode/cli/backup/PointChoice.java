@@ -7,7 +7,9 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -24,23 +26,23 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
   /** A cut takes its views within this time after its date. */
   private static final Duration CUT_MAX = Duration.ofSeconds(1);
 
-  RestorePoints named(String id) {
+  KeyspaceSources named(String id) {
     if (id.equals(BackupRepository.LATEST)) {
       return latest("");
     }
     RestorePoint point =
         catalog.withId(id).orElseThrow(() -> notFound("backup " + id, whereToLook()));
-    return new RestorePoints(this, point, point, point.name().isIncrement());
+    return new KeyspaceSources(this, point, point, point.name().isIncrement());
   }
 
   /** Of several clusters the newest backup may be that of the empty one that is to be restored. */
-  RestorePoints latest(String clusterPrefix) {
+  KeyspaceSources latest(String clusterPrefix) {
     List<String> clusters = catalog.clusters(clusterPrefix);
     if (clusters.size() > 1) {
       throw severalClusters(
           "Name the id of one: ", describe(clusters, END, RestorePoint::exists, "%s, up to %s"));
     }
-    Optional<RestorePoints> found =
+    Optional<KeyspaceSources> found =
         clusters.stream().findAny().flatMap(cluster -> last(cluster, END, _ -> true));
     refuseBrokenLinks(
         link -> found.stream().allMatch(each -> link.mayHidePointAfter(each.chosen().name())));
@@ -56,7 +58,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
    *
    * @param own the cluster that counts if there are several
    */
-  RestorePoints before(String text, String clusterPrefix, Supplier<String> own) {
+  KeyspaceSources before(String text, String clusterPrefix, Supplier<String> own) {
     List<String> clusters = catalog.clusters(clusterPrefix);
     Instant time =
         PointInTime.parse(text)
@@ -73,7 +75,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
     Instant begun = time.minus(CUT_MAX);
     Predicate<RestorePoint> counts =
         point -> !point.matches(each -> each.isSalvage() || each.atMillis() > begun.toEpochMilli());
-    Optional<RestorePoints> found =
+    Optional<KeyspaceSources> found =
         (clusters.size() > 1 ? Optional.of(own.get()) : clusters.stream().findAny())
             .filter(clusters::contains)
             .flatMap(cluster -> last(cluster, BackupName.moment(time), counts));
@@ -93,7 +95,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
   }
 
   /** One from the future counts only if there is no other. */
-  private Optional<RestorePoints> last(
+  private Optional<KeyspaceSources> last(
       String cluster, String before, Predicate<RestorePoint> counts) {
     List<BackupName> future = new ArrayList<>();
     List<BackupName> unsound = new ArrayList<>();
@@ -120,28 +122,29 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
         catalog.points(unsound).filter(each -> each.readable().isPresent()).findFirst();
     return taken.map(
         point ->
-            new RestorePoints(
+            new KeyspaceSources(
                 this,
                 point,
                 meant.orElse(point),
                 point.name().isIncrement() || !before.equals(END)));
   }
 
-  /** Says why the newest of some points was not taken. */
+  /** Says why some points were not taken: each reason once, for its newest point. */
   void passOver(List<BackupName> skipped, RestorePoint taken) {
-    for (RestorePoint point : catalog.points(skipped).limit(1).toList()) {
-      String why =
-          point.isDamaged()
-              ? "is marked as damaged"
-              : !point.isVerified()
-                  ? "is not verified"
-                  : catalog.isFuture(point.name())
-                      ? "is from the future"
-                      : "needs another key or kv";
-      warn.accept(
-          "%s %s, so an earlier point is taken: %s"
-              .formatted(point.name().describe(), why, taken.name().olderThan(point.name())));
+    Map<String, BackupName> byReason = new LinkedHashMap<>();
+    catalog.points(skipped).forEach(point -> byReason.putIfAbsent(whyNot(point), point.name()));
+    byReason.forEach(
+        (why, name) ->
+            warn.accept(
+                "%s %s, so an earlier point is taken: %s"
+                    .formatted(name.describe(), why, taken.name().olderThan(name))));
+  }
+
+  private String whyNot(RestorePoint point) {
+    if (!point.isVerified()) {
+      return point.mark().has("damaged") ? "is marked as damaged" : "is " + point.state();
     }
+    return catalog.isFuture(point.name()) ? "is from the future" : "needs another key or kv";
   }
 
   private void refuseBrokenLinks(Predicate<BrokenLink> mayHideWantedPoint) {

@@ -155,8 +155,7 @@ record Restore(
             List<BackupRow> taken = rows.stream().filter(isTaken).toList();
             sink.accept(taken);
             progress.add(taken.size());
-          },
-          err);
+          });
     }
   }
 

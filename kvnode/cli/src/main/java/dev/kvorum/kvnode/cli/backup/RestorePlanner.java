@@ -39,10 +39,10 @@ record RestorePlanner(
     if (choice.before().isPresent()) {
       return ofPoint(finder.before(choice.before().get(), "", ownCluster), leftOut);
     }
-    List<RestorePoints> named = choice.ids().stream().map(finder::named).toList();
+    List<KeyspaceSources> named = choice.ids().stream().map(finder::named).toList();
     return named.size() == 1 && !named.getFirst().chosen().matches(Manifest::isSalvage)
         ? ofPoint(named.getFirst(), leftOut)
-        : ofDisks(named.stream().map(RestorePoints::chosen).toList());
+        : ofDisks(named.stream().map(KeyspaceSources::chosen).toList());
   }
 
   /** The keyspaces of those backups of a completed restore that are still there. */
@@ -78,10 +78,17 @@ record RestorePlanner(
     return choice.keyspace().isEmpty();
   }
 
-  private List<RestorePlan> ofPoint(RestorePoints points, Consumer<String> leftOut)
+  private List<RestorePlan> ofPoint(KeyspaceSources points, Consumer<String> leftOut)
       throws IOException, DamagedBackupException {
     if (!points.takesEarlier()) {
       open(points.chosen());
+    }
+    if (isAll()
+        && !points.takesEarlier()
+        && points.chosen().matches(each -> each.keyspaceIds().size() > each.keyspaces().size())) {
+      warn.accept(
+          "backup %s lacks some keyspaces of its cluster; --before also takes those of earlier backups"
+              .formatted(points.chosen().id()));
     }
     List<RestorePlan> plans = new ArrayList<>();
     for (KeyspaceChain chain :

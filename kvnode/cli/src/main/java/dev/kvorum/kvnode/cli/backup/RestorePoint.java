@@ -34,7 +34,7 @@ record RestorePoint(
 
   /** By its mark, so as of the last time that all of it was read. */
   boolean isVerified() {
-    return mark.has("manifestSha256") && !mark.has("damaged");
+    return !sha256.isEmpty() && mark.has("manifestSha256") && !mark.has("damaged");
   }
 
   boolean isDamaged() {
@@ -43,6 +43,11 @@ record RestorePoint(
 
   boolean isManifestLost() {
     return problem.filter(DamagedBackupException.class::isInstance).isPresent();
+  }
+
+  /** Or a newer kv. */
+  boolean needsAnotherKey() {
+    return problem.isPresent() && !isManifestLost();
   }
 
   String state() {

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.admin.ResourceId;
@@ -75,8 +76,17 @@ record RestoreSequence(
       throws IOException, DamagedBackupException {
     verify(plan);
     String name = options.name(plan.keyspace().name());
-    var live =
-        LiveKeyspace.find(ports, admin.read(AdminRoutes.CLUSTER.of()), options.cluster(), name);
+    ClusterInfo cluster = admin.read(AdminRoutes.CLUSTER.of());
+    var live = LiveKeyspace.find(ports, cluster, options.cluster(), name);
+    String from = plan.sources().getFirst().manifest().cluster();
+    if (!from.equals(cluster.clusterId())) {
+      report.warn("the keys come from another cluster, " + from);
+    } else if (name.equals(plan.keyspace().name())
+        && !cluster.keyspace(name).orElseThrow().id().equals(plan.keyspace().id())) {
+      report.warn(
+          "the keys come from another keyspace %s, with id %s"
+              .formatted(name, plan.keyspace().id()));
+    }
     report.prefix(
         copy.run(sink -> search(plan, sink::accept), live, InstantSource.system(), err), plan);
   }

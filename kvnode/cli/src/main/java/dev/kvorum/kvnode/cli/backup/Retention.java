@@ -49,15 +49,17 @@ final class Retention {
     addCopies(newest);
     int others = 0;
     for (RestorePoint backup : older) {
-      boolean isLike = backup.matches(this::isLike);
-      if (!isLike && !backup.sha256().isEmpty()) {
+      boolean hasSameSelection = backup.matches(this::hasSameSelection);
+      if (!hasSameSelection && !backup.sha256().isEmpty()) {
         others++;
-      } else if ((isLike ? kept.size() >= keep : isLeftOver(backup, older, keep - kept.size()))
+      } else if ((hasSameSelection
+              ? kept.size() >= keep
+              : isLeftOver(backup, older, keep - kept.size()))
           && !isNeeded(backup, kept.getLast())) {
         deletions.add(
             Stream.concat(catalog.increments(backup.name()).stream(), Stream.of(backup.name()))
                 .toList());
-      } else if (isLike && backup.isVerified()) {
+      } else if (hasSameSelection && backup.isVerified()) {
         addCopies(backup.manifest());
         if (kept.size() < keep) {
           kept.add(backup.id());
@@ -72,7 +74,7 @@ final class Retention {
     return deletions;
   }
 
-  private boolean isLike(Manifest other) {
+  private boolean hasSameSelection(Manifest other) {
     return !other.isSalvage()
         && (newest.allKeyspaces() && other.allKeyspaces()
             || other.keyspaceNames().equals(newest.keyspaceNames()));
@@ -122,7 +124,7 @@ final class Retention {
   /** Also in a damaged point, where some keyspaces may be whole. Changes alone are no copy. */
   private Optional<String> lastCopyIn(RestorePoint point, RestorePoint backup) {
     if (point.readable().isEmpty()) {
-      return point.problem().filter(_ -> !point.isManifestLost()).map(Exception::getMessage);
+      return point.problem().filter(_ -> point.needsAnotherKey()).map(Exception::getMessage);
     }
     return point.manifest().keyspaces().stream()
         .filter(each -> each.chain().isWhole() || backup.readable().isPresent())
@@ -137,11 +139,11 @@ final class Retention {
         .findFirst();
   }
 
-  /** Those that were too new at the run before. */
+  /** Lists only the time since the last run, which has deleted the older ones. */
   private List<List<BackupName>> unfinishedIncrements(List<RestorePoint> older) {
     String from =
         older.stream()
-            .filter(each -> each.matches(this::isLike))
+            .filter(each -> each.matches(this::hasSameSelection))
             .findFirst()
             .map(each -> BackupName.moment(abandonedAt(each.id())))
             .orElse("");

@@ -23,7 +23,6 @@ final class TargetIndex implements Catalog.Index {
   private final BackupRepository repository;
   private final Map<List<String>, List<String>> listings = new ConcurrentHashMap<>();
   private final Set<String> brokenLinks = new ConcurrentSkipListSet<>();
-  private final Set<BackupName> damaged = ConcurrentHashMap.newKeySet();
 
   /** A month of manifests may not fit into the heap. */
   private final Map<BackupName, SoftReference<RestorePoint>> points = new ConcurrentHashMap<>();
@@ -100,7 +99,7 @@ final class TargetIndex implements Catalog.Index {
       point = unchecked(repository.folder(name)::point);
       points.put(name, new SoftReference<>(point));
       if (point.isDamaged()) {
-        damaged.add(name);
+        repository.seenDamaged().add(name);
       }
     }
     return point;
@@ -125,7 +124,9 @@ final class TargetIndex implements Catalog.Index {
                     words.length == 4 && BackupName.isId(words[2]) && BackupName.isId(words[3]))
             .map(words -> new BackupName(cluster, words[3], words[2]));
     return Catalog.newestFirst(
-        Stream.concat(noted, damaged.stream().filter(name -> name.cluster().equals(cluster))));
+        Stream.concat(
+            noted,
+            repository.seenDamaged().stream().filter(name -> name.cluster().equals(cluster))));
   }
 
   @Override

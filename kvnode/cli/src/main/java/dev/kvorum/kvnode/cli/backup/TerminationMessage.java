@@ -40,7 +40,10 @@ final class TerminationMessage {
     }
   }
 
-  /** Halves the largest member if it is a text, and drops it otherwise, until the message fits. */
+  /**
+   * Shortens the largest member if it is a text or the warnings, and drops it otherwise, until the
+   * message fits.
+   */
   private static ObjectNode truncated(ObjectNode whole) {
     ObjectNode message = whole.deepCopy();
     while (bytes(message).length > BYTES_MAX) {
@@ -51,6 +54,8 @@ final class TerminationMessage {
       if (largest.getValue().isTextual()) {
         String text = largest.getValue().textValue();
         message.put(largest.getKey(), text.substring(0, text.length() / 2) + "…");
+      } else if (largest.getKey().equals("warnings") && largest.getValue().size() > 1) {
+        message.withArrayProperty("warnings").remove(largest.getValue().size() - 1);
       } else {
         message.remove(largest.getKey());
       }

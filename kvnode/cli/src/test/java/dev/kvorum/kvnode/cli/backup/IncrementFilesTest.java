@@ -129,7 +129,7 @@ class IncrementFilesTest {
         .backUp(repository);
     increment(1, Manifest.Chain.WHOLE); // it leaves a leaderless "carts" out
     List<String> said = new ArrayList<>();
-    RestorePoints latest = new PointChoice(repository.catalog(), said::add).latest("");
+    KeyspaceSources latest = new PointChoice(repository.catalog(), said::add).latest("");
 
     assertThrows(CommandFailedException.class, () -> latest.requireChainOf("carts"));
     assertTrue(said.toString().contains("may have been dropped or replaced"), said::toString);
@@ -186,6 +186,30 @@ class IncrementFilesTest {
     var refusal = assertThrows(DamagedBackupException.class, () -> chain(wrong.id()));
 
     assertTrue(refusal.getMessage().contains("doesn't follow that of " + points.getFirst().id()));
+  }
+
+  @Test
+  void aLostManifestIsPassedOverAndStaysKnown() throws Exception {
+    writeChain();
+    BackupName lost = Points.find(repository, "latest").name();
+    target.files.remove(lost.path(BackupFolder.MANIFEST));
+    List<String> said = new ArrayList<>();
+
+    assertEquals(
+        points.get(1).id(),
+        new PointChoice(repository.catalog(), said::add).latest("").chosen().id());
+    repository.noteDamage(FixedCut.CLUSTER, said::add);
+
+    assertEquals(
+        List.of(
+            "increment %s is damaged, so an earlier point is taken: increment %s, which is 1m older"
+                .formatted(lost.id(), points.get(1).id())),
+        said);
+    assertEquals(
+        List.of(lost),
+        new BackupRepository("memory", target, Optional.empty())
+            .catalog()
+            .damaged(FixedCut.CLUSTER));
   }
 
   @Test
@@ -373,8 +397,7 @@ class IncrementFilesTest {
                 rows.forEach(
                     row ->
                         texts.add(
-                            new String(row.key(), UTF_8) + "=" + new String(row.value(), UTF_8))),
-            FixedCut.SILENT);
+                            new String(row.key(), UTF_8) + "=" + new String(row.value(), UTF_8))));
     return texts.stream().sorted().toList();
   }
 }

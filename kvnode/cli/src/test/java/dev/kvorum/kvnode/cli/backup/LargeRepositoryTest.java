@@ -84,7 +84,7 @@ class LargeRepositoryTest {
 
     catalog = choice().catalog();
     IncrementBase base =
-        IncrementBase.find(catalog, FixedCut.CLUSTER, List.of(), _ -> false).orElseThrow();
+        IncrementBase.find(catalog, FixedCut.CLUSTER, List.of(), Optional.empty()).orElseThrow();
     assertEquals(at(DAYS, -1), base.parentOf("default").orElseThrow().name().time());
     assertTrue(
         catalog.fromTheFuture(FixedCut.CLUSTER).isEmpty()

@@ -15,8 +15,8 @@ final class Points {
     return choice(repository).named(id).chosen().folder();
   }
 
-  static RestorePoints at(BackupRepository repository, BackupFolder chosen) throws Exception {
-    return new RestorePoints(choice(repository), chosen.point(), chosen.point(), true);
+  static KeyspaceSources at(BackupRepository repository, BackupFolder chosen) throws Exception {
+    return new KeyspaceSources(choice(repository), chosen.point(), chosen.point(), true);
   }
 
   /** The oldest first. */

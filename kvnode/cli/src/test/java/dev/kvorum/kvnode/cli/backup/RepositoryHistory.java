@@ -350,10 +350,16 @@ final class RepositoryHistory implements AutoCloseable {
     checkVisible(point.cluster, kv(key, "list"));
   }
 
+  /** A command names ten points at most. */
   private void checkVisible(ModelCluster cluster, Answer answer) {
     foundDamaged.stream()
         .filter(each -> each.cluster == cluster && Files.exists(each.folder))
-        .forEach(each -> check("damage stays visible", answer.err.contains(each.id), answer));
+        .forEach(
+            each ->
+                check(
+                    "damage stays visible",
+                    answer.err.contains(each.id) || answer.err.matches("(?s).*: (\\S+, ){9}.*"),
+                    answer));
   }
 
   private Optional<Made> latest() {
@@ -411,7 +417,7 @@ final class RepositoryHistory implements AutoCloseable {
       for (RestorePlan plan : plans) {
         plan.sources()
             .getFirst()
-            .read(rows -> rows.forEach(row -> values.add(new String(row.value(), UTF_8))), err);
+            .read(rows -> rows.forEach(row -> values.add(new String(row.value(), UTF_8))));
       }
       return new Restored(
           Optional.of(plans.getFirst().ids().getFirst()), values, said.toString(UTF_8), false);

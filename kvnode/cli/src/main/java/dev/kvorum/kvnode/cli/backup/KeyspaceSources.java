@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 /**
  * Says which keyspaces a cluster had at a chosen point, and which points restore them. A keyspace
  * that the chosen one lacks comes from the newest earlier point that has it with the same id
- * (safety rule H9), back to the last full backup of all keyspaces. Pure.
+ * (safety rule H9), back to the last full backup of all keyspaces.
  *
  * @param meant the newest readable point that was passed over for the chosen one, or else that one
  * @param takesEarlier false for a full backup that stands for itself, and not for its time
  */
-record RestorePoints(
+record KeyspaceSources(
     PointChoice choice, RestorePoint chosen, RestorePoint meant, boolean takesEarlier) {
   /** The reasons for which an increment lacks a keyspace that a full backup may have. */
   private static final Set<String> IN_BACKUPS_ONLY = Set.of("leaderless", "no-renewals");
@@ -34,7 +34,8 @@ record RestorePoints(
   List<KeyspaceChain> chains(Consumer<String> leftOut) throws DamagedBackupException {
     List<KeyspaceChain> chains = new ArrayList<>();
     List<String> own = chosen.opened().manifest().keyspaceNames();
-    for (String name : takesEarlier ? keyspaceNames() : own) {
+    for (String name :
+        takesEarlier || chosen.manifest().isCutOfAllKeyspaces() ? keyspaceNames() : own) {
       chainOf(name).ifPresentOrElse(chains::add, () -> leftOut.accept(name));
     }
     if (chains.isEmpty() && !own.isEmpty()) {
@@ -72,7 +73,7 @@ record RestorePoints(
 
   /** A point without ids names all keyspaces only if it is of all. */
   private Set<String> keyspaceNames() {
-    Set<String> names = new TreeSet<>();
+    Set<String> names = new TreeSet<>(meant.manifest().keyspaceIds().keySet());
     Predicate<Manifest> namesAll =
         manifest -> {
           names.addAll(manifest.keyspaceNames());
@@ -135,7 +136,7 @@ record RestorePoints(
               // error.
               boolean counts =
                   point.name().equals(chosen.name().full())
-                      || point.isVerified() && (point.readable().isPresent() || point.isDamaged());
+                      || point.isVerified() && !point.needsAnotherKey();
               if (mayHaveIt && !counts && point.exists()) {
                 skipped.add(point.name());
               }
@@ -189,22 +190,28 @@ record RestorePoints(
 
   /** Its own backup is earlier whatever the clocks say. */
   private Optional<RestorePoint> earlier(
-      Predicate<BackupName> isRead, Predicate<RestorePoint> test) {
+      Predicate<BackupName> shouldRead, Predicate<RestorePoint> test) {
     BackupName name = chosen.name();
     if (chosen.manifest().isCutOfAllKeyspaces()) {
       return Optional.empty();
     }
-    return Optional.of(name.full())
-        .filter(full -> full.id().compareTo(name.id()) > 0)
-        .map(catalog().index()::point)
+    List<BackupName> ownChain = new ArrayList<>();
+    if (name.base().compareTo(name.id()) > 0) {
+      ownChain.addAll(catalog().incrementsBefore(name));
+      ownChain.add(name.full());
+    }
+    return catalog()
+        .index()
+        .points(ownChain)
         .filter(test)
+        .findFirst()
         .or(
             () ->
                 catalog()
                     .search(
                         name.cluster(),
                         name.id(),
-                        isRead,
+                        shouldRead,
                         point -> !point.matches(Manifest::isSalvage) && test.test(point)));
   }
 

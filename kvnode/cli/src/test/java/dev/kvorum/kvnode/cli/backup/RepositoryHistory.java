@@ -57,6 +57,10 @@ final class RepositoryHistory implements AutoCloseable {
       return summary.path("keyspaces").valueStream().map(JsonNode::asText).toList();
     }
 
+    boolean exists() {
+      return hasManifest() || Files.exists(folder.resolve(BackupFolder.VERIFIED));
+    }
+
     boolean hasManifest() {
       return Files.exists(folder.resolve(BackupFolder.MANIFEST));
     }
@@ -119,7 +123,7 @@ final class RepositoryHistory implements AutoCloseable {
       case 12 -> verify();
       default -> create(cluster, "--incremental");
     }
-    points.removeIf(point -> !Files.exists(point.folder));
+    points.removeIf(point -> !point.exists());
     if (!points.isEmpty()) {
       Made point = any(points);
       checkRestore(point, point.id);
@@ -234,7 +238,7 @@ final class RepositoryHistory implements AutoCloseable {
       if (file.endsWith(BackupFolder.VERIFIED)) {
         foundDamaged.remove(point);
       }
-      if (!point.hasManifest() && !Files.exists(point.folder.resolve(BackupFolder.VERIFIED))) {
+      if (!point.exists()) {
         points.remove(point);
       }
     }
@@ -353,7 +357,7 @@ final class RepositoryHistory implements AutoCloseable {
   /** A command names ten points at most. */
   private void checkVisible(ModelCluster cluster, Answer answer) {
     foundDamaged.stream()
-        .filter(each -> each.cluster == cluster && Files.exists(each.folder))
+        .filter(each -> each.cluster == cluster && each.exists())
         .forEach(
             each ->
                 check(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.http.ScriptedServer;
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.cli.export.ExportTest;
 import dev.kvorum.kvnode.cli.shell.NewFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ExportTest {
+public class ExportTest {
 
   private static final String FIRST =
       page("{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\"}\n{\"cursor\":\"AQ\"}\n");
@@ -24,7 +24,7 @@ class ExportTest {
   @TempDir private Path folder;
 
   /** Gives each row without an etag one, as nodes do. */
-  static String page(String rows) {
+  public static String page(String rows) {
     String body = rows.replaceAll("(?m)^(\\{\"key(?!.*etag).*)}$", "$1,\"etag\":\"7\"}");
     return "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
         + body.length()

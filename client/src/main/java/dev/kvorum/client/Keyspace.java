@@ -259,13 +259,16 @@ public final class Keyspace {
    *
    * @param function may run several times, so it should have no other effects. In a run that
    *     doesn't count, its reads may disagree with each other. An exception of it writes nothing,
-   *     and ends the call only if its reads were of one moment.
+   *     and ends the call only if its reads were of one moment, or if an unknown outcome or an
+   *     interrupt has caused it.
    * @param options {@link Option#timeout}, after which no new run begins. It also counts for each
    *     request.
    * @return the result of the run that has counted
    * @throws NotDoneException also with the problem {@code precondition-failed} if others have kept
    *     changing the keys
    * @throws OutcomeUnknownException if the last run may have been committed
+   * @throws IllegalStateException in place of another run, if a {@code transact} that the function
+   *     has called on its thread has written. Those writes stay.
    */
   public <T> T transact(Function<Transaction, T> function, Option... options) {
     return new TransactionLoop<>(dispatcher, transactionTurns, function, options).run();

@@ -2,8 +2,10 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.call.Backoff;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the function of one call of {@link Keyspace#transact} until the checks of a run hold.
@@ -11,9 +13,17 @@ import java.util.function.Function;
  * <p>Pauses alone would starve a thread that has lost once, as the winner begins its next
  * transaction at once. So after a conflict a thread takes the turn at the keys that it has read,
  * and the first runs of this client's other threads wait before they read one. Turns are taken in
- * the order of the keys, and their holder waits for nothing else, so there is no deadlock.
+ * the order of the keys, and their holder waits for nothing else, so there is no deadlock. For that
+ * reason a nested call takes no turns.
  */
 final class TransactionLoop<T> {
+  /** The innermost call on each thread, of any client. */
+  private static final ThreadLocal<TransactionLoop<?>> RUNNING = new ThreadLocal<>();
+
+  /** A chain of causes may be a cycle. */
+  private static final int CAUSES_MAX = 100;
+
+  private final Optional<TransactionLoop<?>> outer = Optional.ofNullable(RUNNING.get());
   private final KeyspaceCalls calls;
   private final Dispatcher dispatcher;
   private final KeyLocks turns;
@@ -21,6 +31,9 @@ final class TransactionLoop<T> {
   private final Option[] options;
   private final long deadlineNanos;
   private int runs;
+
+  /** Whether a call within the function has written, or may have. */
+  private boolean hasNestedWrite;
 
   private sealed interface Run<T> {}
 
@@ -40,9 +53,12 @@ final class TransactionLoop<T> {
   }
 
   T run() {
-    Run<T> last = runOnce(this::readAfterTurns);
-    if (last instanceof Conflict<T> first && System.nanoTime() - deadlineNanos < 0) {
-      last = turns.withLocks(first.keysRead(), deadlineNanos, this::runAgain).orElse(first);
+    Run<T> last;
+    RUNNING.set(this);
+    try {
+      last = outer.isPresent() ? runWithPauses() : runInTurns();
+    } finally {
+      outer.ifPresentOrElse(RUNNING::set, RUNNING::remove);
     }
     if (last instanceof Conflict<T> conflict) {
       throw conflict
@@ -52,7 +68,14 @@ final class TransactionLoop<T> {
     return ((Committed<T>) last).result();
   }
 
-  private Run<T> runAgain() {
+  private Run<T> runInTurns() {
+    Run<T> first = runOnce(this::readAfterTurns);
+    return first instanceof Conflict<T> conflict && System.nanoTime() - deadlineNanos < 0
+        ? turns.withLocks(conflict.keysRead(), deadlineNanos, this::runWithPauses).orElse(first)
+        : first;
+  }
+
+  private Run<T> runWithPauses() {
     var backoff = new Backoff(deadlineNanos);
     Run<T> run;
     do {
@@ -67,19 +90,50 @@ final class TransactionLoop<T> {
     T result;
     try {
       result = transaction.run(function);
-    } catch (OutcomeUnknownException unknown) {
-      throw unknown; // of a call beside the transaction, which another run would make again
-    } catch (RuntimeException thrown) {
-      return conflictBehind(thrown, transaction).orElseThrow(() -> thrown);
+    } catch (Throwable thrown) { // also a failed assertion, and a checked exception from Kotlin
+      Optional<Run<T>> conflict =
+          forbidsAnotherRun(thrown) ? Optional.empty() : conflictBehind(thrown, transaction);
+      if (conflict.isEmpty()) {
+        throw thrown;
+      }
+      return conflict.get();
     }
-    return send(transaction.commit(), transaction).orElseGet(() -> new Committed<>(result));
+    return commit(transaction).orElseGet(() -> new Committed<>(result));
+  }
+
+  /** Another run would repeat a write beside the transaction, or swallow an interrupt. */
+  private static boolean forbidsAnotherRun(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .anyMatch(
+            cause ->
+                cause instanceof OutcomeUnknownException || cause instanceof InterruptedException);
+  }
+
+  private Optional<Run<T>> commit(Transaction transaction) {
+    List<Operation> batch = transaction.commit();
+    try {
+      Optional<Run<T>> conflict = send(batch, transaction);
+      if (conflict.isEmpty() && batch.stream().anyMatch(Operation::isWrite)) {
+        outer.ifPresent(TransactionLoop::noteNestedWrite);
+      }
+      return conflict;
+    } catch (OutcomeUnknownException unknown) {
+      outer.ifPresent(TransactionLoop::noteNestedWrite);
+      throw unknown;
+    }
+  }
+
+  private void noteNestedWrite() {
+    hasNestedWrite = true;
+    outer.ifPresent(TransactionLoop::noteNestedWrite);
   }
 
   /** The function may have failed only because its reads were of different moments. */
-  private Optional<Run<T>> conflictBehind(RuntimeException thrown, Transaction transaction) {
+  private Optional<Run<T>> conflictBehind(Throwable thrown, Transaction transaction) {
     try {
       return send(transaction.validation(), transaction);
-    } catch (NotDoneException failed) {
+    } catch (RuntimeException failed) {
       failed.addSuppressed(thrown);
       throw failed;
     }
@@ -90,6 +144,12 @@ final class TransactionLoop<T> {
     AtomicCall call = AtomicCall.send(dispatcher, batch, options);
     if (call.result() instanceof AtomicResult.Aborted aborted
         && aborted.problem().type().equals("precondition-failed")) {
+      if (hasNestedWrite) {
+        // No NotDoneException, which would invite the caller to repeat the nested write.
+        throw new IllegalStateException(
+            "a key of the transaction has changed, and it can't run again, as a transact within its"
+                + " function has written; its own writes were not done");
+      }
       return Optional.of(new Conflict<>(transaction.keysRead(), call));
     }
     call.committed();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -204,6 +205,82 @@ class TransactTest {
             return null;
           });
       assertEquals(3, read.join());
+    }
+  }
+
+  @Test
+  void checkedExceptionsAndErrorsCountOnlyIfTheChecksHold() throws IOException {
+    for (Throwable thrown :
+        List.of(new IOException(), new AssertionError(), new StackOverflowError())) {
+      assertEquals(2, runsAfterInconsistentReads(thrown), thrown::toString);
+    }
+  }
+
+  @Test
+  void aWrappedUnknownOutcomeAndAnInterruptEndTheCall() throws IOException {
+    assertEquals(
+        1,
+        runsAfterInconsistentReads(new CompletionException(new OutcomeUnknownException("lost"))));
+    assertEquals(1, runsAfterInconsistentReads(new InterruptedException()));
+  }
+
+  private int runsAfterInconsistentReads(Throwable thrown) throws IOException {
+    try (var node =
+        new ScriptedNode(ok(1, "1"), ok(1, "2"), CONFLICT, ok(2, "3"), ok(1, "2"), BOTH_HELD)) {
+      Function<Transaction, Void> failing =
+          tx -> {
+            increment(tx);
+            tx.get("b");
+            return throwUnchecked(thrown);
+          };
+      assertSame(thrown, assertThrows(Throwable.class, () -> node.keyspace().transact(failing)));
+      return runs.getAndSet(0);
+    }
+  }
+
+  /** As a function in Kotlin does. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Throwable> Void throwUnchecked(Throwable thrown) throws E {
+    throw (E) thrown;
+  }
+
+  @Test
+  void aRunIsNotRepeatedIfANestedCallMayHaveWritten() throws IOException {
+    for (String answer : List.of(BOTH_HELD, problem(409, "superseded"))) {
+      try (var node =
+          new ScriptedNode(answer, ok(1, "1"), CONFLICT, answer, ok(2, "2"), BOTH_HELD)) {
+        Keyspace other = node.keyspace();
+        Function<Transaction, Long> outer =
+            tx -> {
+              try {
+                other.transact(middle -> other.transact(inner -> inner.put("b", "x")));
+              } catch (OutcomeUnknownException ignored) {
+                // The write counts although the function hides it.
+              }
+              return increment(tx);
+            };
+
+        assertThrows(IllegalStateException.class, () -> node.keyspace().transact(outer));
+        assertEquals(1, runs.getAndSet(0));
+      }
+    }
+  }
+
+  @Test
+  void aNestedCallMayReadInAnyRunAndWriteInTheLast() throws IOException {
+    try (var node =
+        new ScriptedNode(ok(1, "1"), ok(1, "1"), CONFLICT, ok(2, "2"), ok(1, "1"), BOTH_HELD)) {
+      Keyspace shop = node.keyspace();
+
+      shop.transact(
+          tx -> {
+            boolean isLast = increment(tx) == 3;
+            return shop.transact(
+                inner -> inner.get("b").isPresent() && isLast ? inner.delete("b") : inner);
+          });
+
+      assertEquals(2, runs.get());
+      assertEquals(7, node.requests.size());
     }
   }
 }

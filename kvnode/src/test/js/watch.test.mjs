@@ -1,5 +1,6 @@
 // Run by .ci/watch-clients, which starts the node.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -41,16 +42,21 @@ function interruptedFetch(context, gap, reconnected) {
   };
 }
 
+function eventSource(context, path, fetch) {
+  const source = new EventSource(node + path, {
+    fetch: (url, { headers }) => fetch(url, { headers: { ...headers, ...authorization } }),
+  });
+  context.after(() => source.close());
+  return source;
+}
+
 test("eventsource gets a change from the time between two connections", async (context) => {
   const fetch = interruptedFetch(
     context,
     () => write("PUT", "missed", "Grüße"),
     () => write("PUT", "next", ""),
   );
-  const source = new EventSource(`${node}/watch/default`, {
-    fetch: (url, { headers }) => fetch(url, { headers: { ...headers, ...authorization } }),
-  });
-  context.after(() => source.close());
+  const source = eventSource(context, "/watch/default", fetch);
 
   const [event] = await once(source, "message");
 
@@ -84,4 +90,28 @@ test("the page of the docs works with a token, and resumes", async (context) => 
   while (drawn.length < 4) await once(page, "drawn");
 
   assert.deepEqual(drawn, ["orders/1: paid", "orders/1: paid", "", "orders/2: Grüße"]);
+});
+
+test("eventsource closes when a feed of all changes has a gap", async (context) => {
+  const keep = (what) =>
+    execFileSync("kv", ["keyspaces", "set", "default", "--history-keeps", what]);
+  const fetch = interruptedFetch(
+    context,
+    async () => {
+      keep("keys");
+      await write("PUT", "missed", "");
+      keep("values");
+    },
+    () => write("PUT", "next", ""),
+  );
+  const source = eventSource(context, "/watch/default?changes=all", fetch);
+  const events = [];
+  source.addEventListener("gone", () => events.push("gone"));
+
+  const end = await new Promise((resolve) => {
+    source.onmessage = (event) => resolve(event.data);
+    source.onerror = (error) => source.readyState === source.CLOSED && resolve(error.code);
+  });
+
+  assert.deepEqual([...events, end], ["gone", 410]);
 });

@@ -216,4 +216,18 @@ class WatchOverHttpTest {
       assertEquals(0, connection.chunk().length, "the body ends as it should");
     }
   }
+
+  @Test
+  void aFeedOfAllChangesDoesNotGoOnAfterTheEventGone() throws IOException {
+    String feed = "/watch/default?changes=all\r\nAccept: text/event-stream\r\nLast-Event-ID: ";
+    String gone = "event: gone\nid: gone\ndata: {\"reason\":\"history-gone\"}\n\n";
+    serve(new ChangesResult.Gone());
+    String running = get(feed).text();
+    assertTrue(running.endsWith(gone), running);
+    assertEquals(410, get(feed + "gone").status());
+
+    servers.store.changes = _ -> new ChangesResult.Gone();
+    String cursor = running.lines().toList().get(1).substring("id: ".length());
+    assertEquals(gone, get(feed + cursor).text());
+  }
 }

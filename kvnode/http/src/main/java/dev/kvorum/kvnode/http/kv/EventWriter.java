@@ -40,10 +40,14 @@ public final class EventWriter implements WatchClient {
   /** Tells nginx to pass each event on at once. */
   static final Header NOT_BUFFERED = HeaderValues.createCached("X-Accel-Buffering", "no");
 
+  /** The last id of a watch of all changes that has ended. No node goes on from it. */
+  static final String GONE_ID = "gone";
+
   /** Helidon gathers smaller writes into one chunk, and copies larger ones whole. */
   private static final int PIECE_BYTES = 4 << 10;
 
   private final OutputStream out;
+  private final WatchedChanges changes;
   private final WatchContext.Format format;
   private final boolean namesIdleEvents;
   private final Runnable onHistoryGone;
@@ -55,6 +59,7 @@ public final class EventWriter implements WatchClient {
   EventWriter(
       OutputStream out, WatchedChanges changes, boolean namesIdleEvents, Runnable onHistoryGone) {
     this.out = out;
+    this.changes = changes;
     format = format(changes);
     this.namesIdleEvents = namesIdleEvents;
     this.onHistoryGone = onHistoryGone;
@@ -70,14 +75,19 @@ public final class EventWriter implements WatchClient {
     return stream(out -> out.write(bytes("retry: 2000\n\n")));
   }
 
-  /** Lets a browser begin anew. */
-  static HttpResponse onlyGone() {
-    return stream(out -> out.write(bytes(gone(ProblemType.HISTORY_GONE))));
+  /** Tells a browser that it has missed changes. */
+  static HttpResponse onlyGone(WatchedChanges changes) {
+    return stream(out -> out.write(bytes(gone(changes, ProblemType.HISTORY_GONE))));
   }
 
-  /** The empty id lets a browser forget its cursor. */
-  private static String gone(ProblemType why) {
-    return "event: gone\nid\ndata: {\"reason\":\"" + why.slug() + "\"}\n\n";
+  /** A browser reconnects with the id: an empty one lets it begin anew, which skips changes. */
+  private static String gone(WatchedChanges changes, ProblemType why) {
+    String id =
+        switch (changes) {
+          case LATEST -> "id";
+          case ALL -> "id: " + GONE_ID;
+        };
+    return "event: gone\n" + id + "\ndata: {\"reason\":\"" + why.slug() + "\"}\n\n";
   }
 
   @Override
@@ -149,6 +159,7 @@ public final class EventWriter implements WatchClient {
     }
     write(
         gone(
+            changes,
             switch (why) {
               case HISTORY_GONE -> ProblemType.HISTORY_GONE;
               case HISTORY_OFF -> ProblemType.HISTORY_OFF;

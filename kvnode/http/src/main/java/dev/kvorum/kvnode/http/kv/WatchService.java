@@ -102,6 +102,9 @@ public final class WatchService implements Gate.Guarded {
             .filter(id -> !id.isEmpty())
             .or(() -> parameters.text("from"))
             .orElse("now");
+    if (from.equals(EventWriter.GONE_ID)) {
+      return historyGone();
+    }
     if (draining.getAsBoolean()) {
       return refusal(
           Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one."), request);
@@ -163,34 +166,35 @@ public final class WatchService implements Gate.Guarded {
                   .formatted(keyspace));
       case ChangesResult.Gone _ -> {
         metrics.watchHistoryGone();
-        yield refusal(
-            Problems.answer(
-                ProblemType.HISTORY_GONE,
-                "Begin with from=start, which sends all keys first. The cursor is older than the"
-                    + " history, or of another keyspace."),
-            request);
+        yield isBrowser(request) ? EventWriter.onlyGone(changes) : historyGone();
       }
     };
   }
 
-  /**
-   * Adapts a refusal that a client can recover from (503, 410) to browsers: an {@code EventSource}
-   * gives up for good after any status but 200, so it gets a stream that ends at once. A program
-   * that also accepts other types gets the status.
-   */
+  private static HttpResponse historyGone() {
+    return Problems.answer(
+        ProblemType.HISTORY_GONE,
+        "Begin with from=start, which sends all keys first. The cursor is older than the"
+            + " history, or of another keyspace.");
+  }
+
   private static HttpResponse refusal(HttpResponse.Whole problem, ServerRequest request) {
-    boolean isBrowser =
-        request
-            .headers()
-            .first(HeaderNames.ACCEPT)
-            .filter(EventWriter.MEDIA_TYPE::equals)
-            .isPresent();
-    if (isBrowser && problem.status().code() == Status.SERVICE_UNAVAILABLE_503.code()) {
-      return EventWriter.again();
-    }
-    return isBrowser && problem.status().code() == Status.GONE_410.code()
-        ? EventWriter.onlyGone()
+    return isBrowser(request) && problem.status().code() == Status.SERVICE_UNAVAILABLE_503.code()
+        ? EventWriter.again()
         : problem;
+  }
+
+  /**
+   * An {@code EventSource} gives up for good after any status but 200, without telling why. So in
+   * place of 503 and 410 it gets a stream that ends at once. A program that also accepts other
+   * types gets the status.
+   */
+  private static boolean isBrowser(ServerRequest request) {
+    return request
+        .headers()
+        .first(HeaderNames.ACCEPT)
+        .filter(EventWriter.MEDIA_TYPE::equals)
+        .isPresent();
   }
 
   private static boolean acceptsEvents(ServerRequest request) {

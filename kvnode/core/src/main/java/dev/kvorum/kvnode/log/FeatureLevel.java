@@ -129,6 +129,9 @@ public final class FeatureLevel {
   /** Lost shards are fenced and replaced, and a drop that waits can be taken back. */
   public static final int LOST_SHARDS = 5;
 
+  /** Reads tell the deadline of a key, and transactions check it. */
+  public static final int DEADLINE_CHECKS = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

@@ -83,6 +83,9 @@ class AtomicBatchesTest {
         "{'op':'get','key':'a','ifMatch':'*'}          | bad-body | write a check beside it",
         "{'op':'check','key':'a','ifMatch':'~1~, ~2~'} | bad-body | takes one ETag or *",
         "{'op':'check','key':'a','ifNoneMatch':'~2~'}  | bad-body | takes one ETag or *",
+        "{'op':'delete','key':'b','ifDeadline':'7'}    | bad-body | beside its ETag",
+        "{'op':'check','key':'a','ifMatch':'*','ifDeadline':'7'} | bad-body | beside its ETag",
+        "{'op':'check','key':'a','ifMatch':'~1~','ifDeadline':'1h'} | bad-body | Kvorum-Deadline",
         "{'op':'check','key':'a'}                      | bad-body | needs ifMatch or ifNoneMatch"
       })
   void aLineThatDoesNotFitIsNamedAndNothingIsDone(String line, String type, String why)
@@ -167,5 +170,15 @@ class AtomicBatchesTest {
   void aBatchWithoutLinesIsNoWrite() throws IOException {
     SERVERS.store.writes = Optional.of(Outcome.Busy::new);
     assertEquals("{\"lines\":0,\"failed\":0}\n", batch("", "\n\n").text());
+  }
+
+  @Test
+  void otherBatchesTakeNoDeadline() throws IOException {
+    Response response =
+        SERVERS.client(
+            "POST /kv/default",
+            "{\"op\":\"delete\",\"key\":\"a\",\"ifMatch\":\"\\\"5\\\"\",\"ifDeadline\":\"7\"}");
+
+    assertTrue(response.text().contains("ifDeadline needs atomic=true"), response::text);
   }
 }

@@ -130,12 +130,7 @@ public final class FakeStore implements KeyValueStore {
     List<Outcome> outcomes = new ArrayList<>();
     boolean failed = false;
     for (Transaction.Op operation : transaction.operations()) {
-      Condition condition =
-          switch (operation) {
-            case Command.Write write -> write.condition();
-            case Transaction.Check check -> check.condition();
-            case Transaction.Get _ -> Condition.ALWAYS;
-          };
+      Condition condition = operation.condition();
       Row row = rows.get(operation.key());
       Optional<Outcome.OfWrite> failure =
           failed ? Optional.empty() : failure(operation, condition, row);
@@ -355,6 +350,7 @@ public final class FakeStore implements KeyValueStore {
       case Condition.Always() -> true;
       case Condition.Present() -> row != null;
       case Condition.Absent() -> row == null;
+      case Condition.Untouched _ -> throw new IllegalArgumentException("rows have no deadlines");
       case Condition.VersionIs(long version) -> row != null && row.version() == version;
     };
   }

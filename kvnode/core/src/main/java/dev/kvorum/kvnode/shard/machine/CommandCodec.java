@@ -254,7 +254,7 @@ public final class CommandCodec {
   private static Command command(ByteBuffer in, ValueBytes values) {
     in.getLong();
     byte operation = in.get();
-    Condition condition = ConditionCodec.decode(in);
+    Condition condition = ConditionCodec.decode(in.get(), in);
     Optional<RequestId> named = RequestIdCodec.decode(in);
     byte[] key = ValueBytes.COPIED.read(in, Short.toUnsignedInt(in.getShort()));
     return switch (operation) {

@@ -56,7 +56,7 @@ record CommittedView(View below, NavigableMap<byte[], LockedKey> locked, long st
         switch (lock.intent()) {
           case PUT -> Optional.of(new StoredValue(lock.version(), lock.value()));
           case DELETE -> Optional.empty();
-          case READ, TOUCH -> stored.map(StoredValue::decode);
+          case READ, KEEP, TOUCH -> stored.map(StoredValue::decode);
         };
     return value.map(
         found -> {

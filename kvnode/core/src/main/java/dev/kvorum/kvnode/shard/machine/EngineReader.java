@@ -143,6 +143,9 @@ public final class EngineReader {
       return new Outcome.Missing(age);
     }
     StoredValue found = StoredValue.decode(stored.get());
-    return new Outcome.Found(found.value(), found.version(), found.ttlMillis(nowMillis), age);
+    OptionalLong ttl = found.ttlMillis(nowMillis);
+    OptionalLong deadline =
+        ttl.isPresent() ? OptionalLong.of(found.deadlineMillis()) : OptionalLong.empty();
+    return new Outcome.Found(found.value(), found.version(), ttl, deadline, age);
   }
 }

@@ -21,11 +21,17 @@ public record LockedKey(
     READ,
     PUT,
     DELETE,
-    TOUCH
+    TOUCH,
+    /** The key stays as it is, but not even a touch may pass (safety rule T15). */
+    KEEP
   }
 
   static LockedKey read(byte[] key) {
     return new LockedKey(key, Intent.READ, NO_VALUE, OptionalLong.empty(), 0);
+  }
+
+  static LockedKey keep(byte[] key) {
+    return new LockedKey(key, Intent.KEEP, NO_VALUE, OptionalLong.empty(), 0);
   }
 
   static LockedKey delete(byte[] key, long version) {
@@ -36,7 +42,11 @@ public record LockedKey(
     return new LockedKey(key, Intent.TOUCH, NO_VALUE, OptionalLong.of(ttlMillis), 0);
   }
 
-  public boolean isExclusive() {
+  public boolean isWrite() {
+    return intent != Intent.READ && intent != Intent.KEEP;
+  }
+
+  boolean isExclusive() {
     return intent != Intent.READ;
   }
 

@@ -114,7 +114,7 @@ record LockingProcessor(
     long writes = prepare.operations().stream().filter(Command.Write.class::isInstance).count();
     long ticket = commands.values().reserveVersions(1 + writes);
     Map<byte[], LockedKey> keys = new TreeMap<>(Arrays::compareUnsigned);
-    prepare.operations().forEach(each -> keys.put(each.key(), LockedKey.read(each.key())));
+    prepare.operations().forEach(each -> lockWithoutWrite(each, keys));
     Outcome.Prepared prepared = judge(prepare, ticket, written -> keys.put(written.key(), written));
     Map<Integer, List<LockedKey>> byHash =
         keys.values().stream()
@@ -126,6 +126,15 @@ record LockingProcessor(
         (hash, some) -> locks.add(new PartitionLocks(prepare.attempt(), hash, ticket, some)));
     tables.locks().add(locks, commands.batch());
     return prepared;
+  }
+
+  private static void lockWithoutWrite(Transaction.Op operation, Map<byte[], LockedKey> keys) {
+    byte[] key = operation.key();
+    if (operation.checksDeadline()) {
+      keys.put(key, LockedKey.keep(key));
+    } else {
+      keys.putIfAbsent(key, LockedKey.read(key));
+    }
   }
 
   /**

@@ -18,7 +18,7 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
   }
 
   boolean hasWrites() {
-    return keys.stream().anyMatch(LockedKey::isExclusive);
+    return keys.stream().anyMatch(LockedKey::isWrite);
   }
 
   long heapBytes() {

@@ -95,7 +95,7 @@ public final class ShardView implements AutoCloseable {
     return locks.stream()
         .filter(each -> attempts.test(each.attempt()))
         .flatMap(each -> each.keys().stream())
-        .filter(LockedKey::isExclusive)
+        .filter(LockedKey::isWrite)
         .map(LockedKey::key)
         .toList();
   }

@@ -12,8 +12,7 @@ import java.util.OptionalLong;
 
 /**
  * Encodes the operations of a transaction or a group of writes: u32 count, then for each u8 kind,
- * u8 condition, u64 its version, the key, and the fields of that kind. Writes have the numbers of
- * their commands.
+ * the condition, the key, and the fields of that kind. Writes have the numbers of their commands.
  */
 final class TransactionCodec {
 
@@ -76,7 +75,7 @@ final class TransactionCodec {
   }
 
   private static void head(WireBuffer out, byte kind, Condition condition, byte[] key) {
-    out.u8(kind).u8(ConditionCodec.kind(condition)).u64(ConditionCodec.version(condition));
+    ConditionCodec.encodeOfOperation(condition, out.u8(kind));
     out.bytes(key);
   }
 
@@ -86,7 +85,7 @@ final class TransactionCodec {
 
   private static Op operation(ByteBuffer in, ValueBytes values) {
     byte kind = in.get();
-    Condition condition = ConditionCodec.decode(in);
+    Condition condition = ConditionCodec.decodeOfOperation(in);
     byte[] key = WireBuffer.bytes(in);
     return switch (kind) {
       case GET -> {

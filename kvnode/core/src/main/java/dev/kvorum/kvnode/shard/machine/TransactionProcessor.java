@@ -133,7 +133,7 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
       return new Outcome.ValuesTooLarge();
     }
     OptionalLong current = VersionedValues.version(live);
-    if (!isAllowed(operation, current)) {
+    if (!isAllowed(operation, live)) {
       return new Outcome.PreconditionFailed(current);
     }
     return switch (operation) {
@@ -146,14 +146,9 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
     };
   }
 
-  private static boolean isAllowed(Op operation, OptionalLong current) {
-    return switch (operation) {
-      case Transaction.Get _ -> true;
-      case Transaction.Check check -> VersionedValues.holds(check.condition(), current);
-      case Command.Touch touch ->
-          current.isPresent() && VersionedValues.holds(touch.condition(), current);
-      case Command.Write write -> VersionedValues.holds(write.condition(), current);
-    };
+  private static boolean isAllowed(Op operation, Optional<byte[]> live) {
+    return (live.isPresent() || !(operation instanceof Command.Touch))
+        && VersionedValues.holds(operation.condition(), live);
   }
 
   private Outcome found(Optional<byte[]> live) {

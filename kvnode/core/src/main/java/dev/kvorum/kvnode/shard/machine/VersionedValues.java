@@ -89,7 +89,7 @@ final class VersionedValues {
       Command.Write command, Optional<byte[]> stored, long nowMillis, Batch batch) {
     Optional<byte[]> live = live(command.key(), stored, nowMillis);
     OptionalLong current = version(live);
-    if (!holds(command.condition(), current)) {
+    if (!holds(command.condition(), live)) {
       return new Outcome.PreconditionFailed(current);
     }
     return switch (command) {
@@ -177,7 +177,7 @@ final class VersionedValues {
    * reserved one (safety rule T10).
    */
   void commit(LockedKey lock, long nowMillis, Batch batch) {
-    if (!lock.isExclusive()) {
+    if (!lock.isWrite()) {
       return;
     }
     byte[] key = lock.key();
@@ -202,7 +202,7 @@ final class VersionedValues {
       case TOUCH ->
           setDeadline(
               key, stored.orElseThrow(), lock.deadline(stored, nowMillis), nowMillis, batch);
-      case READ -> {}
+      case READ, KEEP -> {}
     }
   }
 
@@ -341,14 +341,18 @@ final class VersionedValues {
   }
 
   /**
-   * @param current version of the key, empty if it does not exist
+   * @param live the stored value of the key, empty if it does not exist
    */
-  static boolean holds(Condition condition, OptionalLong current) {
+  static boolean holds(Condition condition, Optional<byte[]> live) {
     return switch (condition) {
       case Condition.Always _ -> true;
-      case Condition.VersionIs is -> current.isPresent() && current.getAsLong() == is.version();
-      case Condition.Present _ -> current.isPresent();
-      case Condition.Absent _ -> current.isEmpty();
+      case Condition.VersionIs is ->
+          live.isPresent() && StoredValue.versionOf(live.get()) == is.version();
+      case Condition.Untouched(long version, long deadlineMillis) ->
+          holds(new Condition.VersionIs(version), live)
+              && StoredValue.deadlineOf(live.orElseThrow()) == deadlineMillis;
+      case Condition.Present _ -> live.isPresent();
+      case Condition.Absent _ -> live.isEmpty();
     };
   }
 }

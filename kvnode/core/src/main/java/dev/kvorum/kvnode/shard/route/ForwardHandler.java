@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -79,9 +80,7 @@ public final class ForwardHandler implements RequestHandler {
       case Write write -> write(shard, write, deadline, reply);
       case Read read ->
           replyFromThread(
-              request,
-              reply,
-              () -> ReplyCodec.encode(shard.read(read.key(), read.consistency(), deadline)));
+              request, reply, () -> encode(shard.read(read.key(), read.consistency(), deadline)));
       case Reads reads ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
@@ -194,5 +193,11 @@ public final class ForwardHandler implements RequestHandler {
       case StopCheck check ->
           ReplyCodec.encode(StopSafetyCheck.unsafe(check.shard(), "its leader has moved"));
     };
+  }
+
+  private byte[] encode(ShardRead read) {
+    return map.allows(FeatureLevel.DEADLINE_CHECKS)
+        ? ReplyCodec.encodeWithDeadline(read)
+        : ReplyCodec.encode(read);
   }
 }

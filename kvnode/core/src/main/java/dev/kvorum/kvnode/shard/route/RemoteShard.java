@@ -143,10 +143,11 @@ final class RemoteShard implements Shard {
   private static ShardRead withAddedAge(ShardRead read, long nanos) {
     return switch (read) {
       case ShardRead.Answered(
-              Outcome.Found(byte[] value, long version, OptionalLong ttl, OptionalLong age))
+              Outcome.Found(byte[] value, long version, var ttl, var deadline, OptionalLong age))
           when age.isPresent() ->
           new ShardRead.Answered(
-              new Outcome.Found(value, version, ttl, OptionalLong.of(age.getAsLong() + nanos)));
+              new Outcome.Found(
+                  value, version, ttl, deadline, OptionalLong.of(age.getAsLong() + nanos)));
       case ShardRead.Answered(Outcome.Missing(OptionalLong age)) when age.isPresent() ->
           new ShardRead.Answered(new Outcome.Missing(OptionalLong.of(age.getAsLong() + nanos)));
       case ShardRead.Answered _, ShardRead.KeyNotInShard _ -> read;

@@ -43,6 +43,7 @@ public final class ReplyCodec {
   private static final int READS = 76;
   private static final int ROWS_OF_SHARDS = 77;
   private static final int UNAVAILABLE = 78;
+  private static final byte FOUND_WITH_DEADLINE = 79;
 
   private ReplyCodec() {}
 
@@ -60,6 +61,20 @@ public final class ReplyCodec {
       case ShardRead.Answered(Outcome.OfRead outcome) -> encode(outcome);
       case ShardRead.KeyNotInShard _ -> begin(MOVED).done();
     };
+  }
+
+  /** Only for nodes that know feature level 5. */
+  static byte[] encodeWithDeadline(ShardRead read) {
+    return read instanceof ShardRead.Answered(Outcome.Found found)
+            && found.deadlineMillis().isPresent()
+        ? begin(FOUND_WITH_DEADLINE)
+            .bytes(found.value())
+            .u64(found.version())
+            .u64(found.ttlMillis().orElseThrow())
+            .u64(found.deadlineMillis().getAsLong())
+            .optional(found.staleness())
+            .done()
+        : encode(read);
   }
 
   static byte[] encode(List<Outcome.OfRead> reads) {
@@ -234,9 +249,18 @@ public final class ReplyCodec {
         reply,
         in -> {
           byte kind = in.get();
-          return kind == MOVED
-              ? new ShardRead.KeyNotInShard()
-              : new ShardRead.Answered(outcome(kind, in, Outcome.OfRead.class));
+          return switch (kind) {
+            case MOVED -> new ShardRead.KeyNotInShard();
+            case FOUND_WITH_DEADLINE ->
+                new ShardRead.Answered(
+                    new Outcome.Found(
+                        WireBuffer.bytes(in),
+                        in.getLong(),
+                        OptionalLong.of(in.getLong()),
+                        OptionalLong.of(in.getLong()),
+                        WireBuffer.optional(in)));
+            default -> new ShardRead.Answered(outcome(kind, in, Outcome.OfRead.class));
+          };
         });
   }
 

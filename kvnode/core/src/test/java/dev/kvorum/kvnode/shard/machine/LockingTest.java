@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -135,6 +136,32 @@ class LockingTest {
         ((Outcome.GroupWritten)
                 log.apply(new WriteGroup(List.of(put("read", "2"), put("free", "1")))))
             .writes().stream().map(Object::getClass).toList());
+  }
+
+  @Test
+  void aCheckedDeadlineStaysUntilTheFinishAndFailsAfterATouch() {
+    log.apply(put("lease", "mine", 5_000));
+    long deadline = ((Outcome.Found) read("lease")).deadlineMillis().orElseThrow();
+    var check = new Check(bytes("lease"), new Condition.Untouched(1, deadline));
+    Prepare prepare = prepare(1, check, new Get(bytes("lease")));
+    var prepared = (Outcome.Prepared) log.apply(prepare);
+    machine.reload();
+
+    assertEquals(LOCKED, log.apply(touch("lease", 5_000)));
+    log.passMillis(1).apply(finish(prepare, tickets(prepare, prepared)));
+    assertInstanceOf(Outcome.Committed.class, log.apply(transaction(check)));
+    assertEquals(new Outcome.Replaced(1), log.apply(touch("lease", 5_000)));
+    assertInstanceOf(Outcome.NotCommitted.class, log.apply(transaction(check)));
+  }
+
+  @Test
+  void eachEntryWithADeadlineNeedsItsFeatureLevel() {
+    var check = new Check(bytes("a"), new Condition.Untouched(1, 2));
+
+    for (var each :
+        List.of(prepare(1, check), transaction(check), transaction(check, delete("b")))) {
+      assertEquals(FeatureLevel.DEADLINE_CHECKS, each.featureLevel());
+    }
   }
 
   @Test

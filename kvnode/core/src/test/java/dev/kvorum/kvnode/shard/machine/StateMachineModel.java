@@ -85,6 +85,7 @@ final class StateMachineModel {
   static boolean holds(Condition condition, OptionalLong current) {
     return switch (condition) {
       case Condition.Always _ -> true;
+      case Condition.Untouched _ -> throw new IllegalArgumentException("the model doesn't know it");
       case Condition.VersionIs is -> current.equals(OptionalLong.of(is.version()));
       case Condition.Present _ -> current.isPresent();
       case Condition.Absent _ -> current.isEmpty();

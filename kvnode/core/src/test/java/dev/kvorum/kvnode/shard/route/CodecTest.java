@@ -245,6 +245,11 @@ class CodecTest {
             bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
         new Kind(
             "writer-record", writerRecords(writes()), bytes -> WriterRecord.decode(bytes).encode()),
+        new Kind("deadline-command", DeadlineSamples.commands(), CodecTest::commandAgain),
+        new Kind(
+            "deadline-reply",
+            DeadlineSamples.replies(),
+            bytes -> ReplyCodec.encodeWithDeadline(ReplyCodec.read(bytes))),
         new Kind(
             "ttl-if-none-command",
             List.of(CommandCodec.encode(limitedAdd("a", 1)), CommandCodec.encode(limitedAdds())),

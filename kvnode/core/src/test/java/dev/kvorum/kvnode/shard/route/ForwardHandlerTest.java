@@ -17,6 +17,8 @@ import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -77,6 +79,39 @@ class ForwardHandlerTest {
       assertTrue(
           ReplyCodec.read(ask(group, handler, read))
               instanceof ShardRead.Answered(Outcome.Found _));
+    }
+  }
+
+  @Test
+  void aReadHasItsDeadlineOnlyFromItsFeatureLevelOn(@TempDir Path folder) {
+    try (var group =
+        new TestGroup(folder, 1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT)) {
+      ForwardHandler handler = handler(group);
+      byte[] command =
+          CommandCodec.encode(
+              new Command.Put(
+                  bytes("k"),
+                  bytes("v"),
+                  OptionalLong.of(ENOUGH_MILLIS),
+                  Condition.ALWAYS,
+                  Optional.empty()));
+      var read = new ForwardedRequest.Read(1, ENOUGH_MILLIS, Consistency.LINEARIZABLE, bytes("k"));
+      for (int level : List.of(FeatureLevel.DEADLINE_CHECKS - 1, FeatureLevel.DEADLINE_CHECKS)) {
+        ClusterState before = group.map.state().orElseThrow();
+        List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
+        group.map.update(new RaiseLevel(level, nodes).applyTo(Optional.of(before)).orElseThrow());
+        group.map.setEnforcedLevel(level);
+        ask(
+            group,
+            handler,
+            new ForwardedRequest.Write(1, ENOUGH_MILLIS, PendingWrite.DiskSpace.USED, command));
+
+        var answer = (ShardRead.Answered) ReplyCodec.read(ask(group, handler, read));
+
+        assertEquals(
+            level == FeatureLevel.DEADLINE_CHECKS,
+            ((Outcome.Found) answer.outcome()).deadlineMillis().isPresent());
+      }
     }
   }
 

@@ -129,7 +129,7 @@ final class ClientRead {
       return;
     }
     switch (outcome) {
-      case Outcome.Found(byte[] value, long version, _, OptionalLong age) -> {
+      case Outcome.Found(byte[] value, long version, _, _, OptionalLong age) -> {
         client.sawVersion(key, version);
         found(Output.found(new String(value, StandardCharsets.UTF_8), version), version, age);
       }

@@ -204,7 +204,8 @@ public final class SimClient {
       case Condition.Always _ -> dev.kvorum.chaos.history.Condition.NONE;
       case Condition.Absent _ -> dev.kvorum.chaos.history.Condition.IF_ABSENT;
       case Condition.VersionIs is -> dev.kvorum.chaos.history.Condition.ifVersion(is.version());
-      case Condition.Present _ -> throw new IllegalArgumentException("histories don't know it");
+      case Condition.Present _, Condition.Untouched _ ->
+          throw new IllegalArgumentException("histories don't know it");
     };
   }
 

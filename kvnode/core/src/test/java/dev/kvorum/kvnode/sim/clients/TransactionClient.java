@@ -71,6 +71,11 @@ public final class TransactionClient {
       new WholeWriteClient(new TransactionSender(context, nodes, random.split()), keyspace).goOn();
     }
     new StepReplays(context, nodes, random.split()).begin();
+    if (DeadlineClient.isIn(context.scenario())) {
+      new DeadlineClient(
+              context, new TransactionSender(context, nodes, random.split()), random.split())
+          .goOn(0);
+    }
   }
 
   private void goOn() {

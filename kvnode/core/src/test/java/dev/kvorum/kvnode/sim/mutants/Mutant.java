@@ -525,6 +525,9 @@ public enum Mutant {
   RELEASES_PAST_A_HOLD(Scenario.Kind.TRANSACTED, TransactionMutations.releasesPastAHold()),
   /** The parent of a split keeps the locks of its child (safety rule T14). */
   TOUCHES_FOREIGN_LOCKS(Scenario.Kind.TRANSACTED, TransactionMutations.touchesForeignLocks()),
+  /** A touch passes the lock of a checked deadline (safety rule T15). */
+  RENEWS_A_CHECKED_DEADLINE(
+      Scenario.Kind.TRANSACTED, TransactionMutations.renewsACheckedDeadline()),
 
   /** A shard that begins to keep renewals lets older positions pass (safety rule H1). */
   KEEPS_THE_WATERMARK(Scenario.Kind.RECORDED, HistoryMutations.keepsTheWatermark()),

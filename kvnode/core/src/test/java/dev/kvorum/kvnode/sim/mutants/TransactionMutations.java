@@ -138,4 +138,12 @@ final class TransactionMutations {
         method,
         call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
   }
+
+  static Mutation renewsACheckedDeadline() {
+    return Mutation.skips(
+        PROCESSOR,
+        "lockWithoutWrite",
+        "shard.machine.command.Transaction$Op.checksDeadline",
+        CodeBuilder::iconst_0);
+  }
 }

@@ -126,7 +126,7 @@ record LossService(ClusterControl cluster) {
   private static Stream<UndecidedWrites.Write> writes(PartitionLocks locks) {
     String transaction = "%x-%x".formatted(locks.attempt().node(), locks.attempt().number());
     return locks.keys().stream()
-        .filter(LockedKey::isExclusive)
+        .filter(LockedKey::isWrite)
         .map(
             key ->
                 new UndecidedWrites.Write(

@@ -16,13 +16,20 @@ import java.util.OptionalLong;
  * curl -X PUT -H 'If-None-Match: *' -d first http://127.0.0.1:8081/kv/default/a
  * curl -H 'If-None-Match: "7"' http://127.0.0.1:8081/kv/default/a
  * }</pre>
+ *
+ * @param deadlineMillis {@code ifDeadline} in an atomic batch, which only the shard judges
  */
-public record Preconditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
+public record Preconditions(
+    Optional<EntityTags> match, Optional<EntityTags> noneMatch, OptionalLong deadlineMillis) {
 
   public static final Preconditions NONE = new Preconditions(Optional.empty(), Optional.empty());
 
   /** Never holds, as versions start at 1; its refusal reports the current version. */
   private static final Condition NEVER = new Condition.VersionIs(0);
+
+  public Preconditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
+    this(match, noneMatch, OptionalLong.empty());
+  }
 
   /** For a GET or HEAD. A malformed {@code If-None-Match} matches nothing. */
   public static Preconditions ofRead(ServerRequestHeaders headers) {
@@ -84,12 +91,15 @@ public record Preconditions(Optional<EntityTags> match, Optional<EntityTags> non
       EntityTags tags = match.get();
       return tags.any()
           ? new Condition.Present()
-          : tags.versions().stream()
-              .max(Long::compareUnsigned)
-              .<Condition>map(Condition.VersionIs::new)
-              .orElse(NEVER);
+          : tags.versions().stream().max(Long::compareUnsigned).map(this::onVersion).orElse(NEVER);
     }
     return noneMatch.isEmpty() || rulesOutNothing() ? Condition.ALWAYS : new Condition.Absent();
+  }
+
+  private Condition onVersion(long version) {
+    return deadlineMillis.isPresent()
+        ? new Condition.Untouched(version, deadlineMillis.getAsLong())
+        : new Condition.VersionIs(version);
   }
 
   private boolean rulesOutNothing() {

@@ -108,7 +108,9 @@ final class AtomicBatches {
       return lines(transaction.operations(), judged, format, () -> answers.release(bytes));
     }
     answers.release(bytes);
-    if (outcome instanceof Outcome.FeatureNotEnabled && !transaction.isInOnePartition()) {
+    if (outcome instanceof Outcome.FeatureNotEnabled
+        && !transaction.isInOnePartition()
+        && transaction.operations().stream().noneMatch(Transaction.Op::checksDeadline)) {
       throw body.refusal(
           ProblemType.SEVERAL_PARTITIONS,
           transaction.firstInOtherPartition().orElseThrow(),

@@ -23,6 +23,7 @@ enum BatchField {
   VALUE64("value64"),
   IF_MATCH("ifMatch"),
   IF_NONE_MATCH("ifNoneMatch"),
+  IF_DEADLINE("ifDeadline"),
   /** Ignored: lines of a range have it. */
   ETAG("etag"),
   TTL("ttl"),

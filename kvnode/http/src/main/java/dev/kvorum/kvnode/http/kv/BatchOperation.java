@@ -28,7 +28,8 @@ enum BatchOperation {
           BatchField.KEY,
           BatchField.KEY64,
           BatchField.IF_MATCH,
-          BatchField.IF_NONE_MATCH);
+          BatchField.IF_NONE_MATCH,
+          BatchField.IF_DEADLINE);
 
   BatchOperation(BatchField... own) {
     members.addAll(List.of(own));

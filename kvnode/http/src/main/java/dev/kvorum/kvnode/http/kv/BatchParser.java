@@ -261,6 +261,15 @@ final class BatchParser {
     if (match.isPresent() && noneMatch.isPresent()) {
       throw new BadLine("ifMatch and ifNoneMatch are given: give one of them.");
     }
+    String deadline = members.get(BatchField.IF_DEADLINE);
+    if (deadline != null) {
+      OptionalLong millis = KeyDeadline.parse(deadline);
+      if (millis.isEmpty() || match.isEmpty() || match.get().any()) {
+        throw new BadLine(
+            "ifDeadline takes the Kvorum-Deadline of a read, beside its ETag in ifMatch.");
+      }
+      return new Preconditions(match, noneMatch, millis);
+    }
     return match.isEmpty() && noneMatch.isEmpty()
         ? Preconditions.NONE
         : new Preconditions(match, noneMatch);

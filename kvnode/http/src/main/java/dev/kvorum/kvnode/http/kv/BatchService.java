@@ -130,11 +130,17 @@ final class BatchService {
   }
 
   private List<BatchLine> parse(BatchBody body, Optional<WriterRequest> writer) {
-    if (writer.isEmpty()) {
-      return body.parse(limits, HttpLimits.BATCH_LINES_MAX);
+    List<BatchLine> parsed =
+        body.parse(
+            limits, writer.isEmpty() ? HttpLimits.BATCH_LINES_MAX : WriterRequest.WRITES_MAX);
+    for (int i = 0; i < parsed.size(); i++) {
+      if (parsed.get(i).preconditions().deadlineMillis().isPresent()) {
+        throw body.refusal(ProblemType.BAD_BODY, i, "ifDeadline needs atomic=true.");
+      }
     }
-    List<BatchLine> parsed = body.parse(limits, WriterRequest.WRITES_MAX);
-    BatchWriters.requireRepeatable(parsed, body);
+    if (writer.isPresent()) {
+      BatchWriters.requireRepeatable(parsed, body);
+    }
     return parsed;
   }
 

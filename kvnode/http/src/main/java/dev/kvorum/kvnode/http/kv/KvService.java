@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -61,6 +62,7 @@ public final class KvService implements Gate.Guarded {
       Set.of("key64", "w", "writer", "timeout", "explain");
 
   private final KeyValueStore store;
+  private final Supplier<Optional<ClusterState>> cluster;
   private final ConditionalWrites writes;
   private final HttpLimits limits;
   private final ValueMemory bodies;
@@ -89,6 +91,7 @@ public final class KvService implements Gate.Guarded {
       SlowRequests slowRequests,
       Metrics metrics) {
     this.store = store;
+    this.cluster = cluster;
     this.slowRequests = slowRequests;
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
@@ -146,8 +149,17 @@ public final class KvService implements Gate.Guarded {
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     long began = System.nanoTime();
     Outcome.OfRead outcome = store.read(keyspace, key, consistency, began + timeout.toNanos());
-    return slowRequests.check(
-        request, keyspace, key, began, OutcomeResponses.ofRead(outcome, preconditions));
+    HttpResponse.Whole response = OutcomeResponses.ofRead(outcome, preconditions);
+    if (outcome instanceof Outcome.Found found && tellsDeadline(request)) {
+      response = KeyDeadline.addTo(response, found);
+    }
+    return slowRequests.check(request, keyspace, key, began, response);
+  }
+
+  /** A client that gets a deadline relies on all nodes to take {@code ifDeadline}. */
+  private boolean tellsDeadline(ServerRequest request) {
+    return KeyDeadline.isWanted(request.headers())
+        && cluster.get().filter(state -> state.level() >= FeatureLevel.DEADLINE_CHECKS).isPresent();
   }
 
   private HttpResponse put(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {

@@ -39,7 +39,8 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
           case Touch _ -> FeatureLevel.TTL;
           case Add add -> add.ttlIfNone() ? FeatureLevel.TTL_IF_NONE : FeatureLevel.ADD;
           case Transaction transaction when !transaction.isInOnePartition() ->
-              FeatureLevel.CROSS_SHARD_TRANSACTIONS;
+              Math.max(
+                  FeatureLevel.CROSS_SHARD_TRANSACTIONS, featureLevel(transaction.operations()));
           case Transaction transaction ->
               Math.max(FeatureLevel.TRANSACTIONS, featureLevel(transaction.operations()));
           case WriteGroup group ->
@@ -50,11 +51,15 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
         : level;
   }
 
-  private static int featureLevel(List<? extends Transaction.Op> operations) {
-    return operations.stream()
-        .mapToInt(each -> each instanceof Add add ? add.featureLevel() : FeatureLevel.FIRST)
-        .max()
-        .orElse(FeatureLevel.FIRST);
+  static int featureLevel(List<? extends Transaction.Op> operations) {
+    return operations.stream().mapToInt(Command::featureLevelOf).max().orElse(FeatureLevel.FIRST);
+  }
+
+  private static int featureLevelOf(Transaction.Op operation) {
+    if (operation.checksDeadline()) {
+      return FeatureLevel.DEADLINE_CHECKS;
+    }
+    return operation instanceof Add add ? add.featureLevel() : FeatureLevel.FIRST;
   }
 
   /** Whether a repeat is applied once and gets the same outcome as the first. */
@@ -86,6 +91,7 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
   /** A write of one key. */
   sealed interface Write extends Command, Transaction.Op {
 
+    @Override
     Condition condition();
 
     /** The same write on another condition. */

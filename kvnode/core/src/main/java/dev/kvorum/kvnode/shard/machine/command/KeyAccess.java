@@ -10,7 +10,9 @@ import java.util.List;
 public record KeyAccess(byte[] key, boolean isExclusive) {
   static List<KeyAccess> of(List<? extends Transaction.Op> operations) {
     return operations.stream()
-        .map(each -> new KeyAccess(each.key(), each instanceof Command.Write))
+        .map(
+            each ->
+                new KeyAccess(each.key(), each instanceof Command.Write || each.checksDeadline()))
         .toList();
   }
 }

@@ -29,6 +29,14 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
   /** A {@link Command.Write} without a request id, a read or a check. */
   public sealed interface Op permits Command.Write, Get, Check {
     byte[] key();
+
+    default Condition condition() {
+      return Condition.ALWAYS;
+    }
+
+    default boolean checksDeadline() {
+      return condition() instanceof Condition.Untouched;
+    }
   }
 
   public record Get(byte[] key) implements Op {}

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 public sealed interface TransactionStep extends Proposal {
   @Override
   default int featureLevel() {
-    return FeatureLevel.CROSS_SHARD_TRANSACTIONS;
+    return Math.max(FeatureLevel.CROSS_SHARD_TRANSACTIONS, Command.featureLevel(operations()));
   }
 
   /** The operations that it judges. */

@@ -128,11 +128,21 @@ public sealed interface Outcome {
 
   /**
    * @param ttlMillis how long the key still lives, about; empty: for ever
+   * @param deadlineMillis the stamp at which it expires; empty without a TTL, or if it isn't told
    * @param staleness age of the answer in nanoseconds; empty if it is current, or if its age is not
    *     known
    */
-  record Found(byte[] value, long version, OptionalLong ttlMillis, OptionalLong staleness)
+  record Found(
+      byte[] value,
+      long version,
+      OptionalLong ttlMillis,
+      OptionalLong deadlineMillis,
+      OptionalLong staleness)
       implements OfRead {
+
+    public Found(byte[] value, long version, OptionalLong ttlMillis, OptionalLong staleness) {
+      this(value, version, ttlMillis, OptionalLong.empty(), staleness);
+    }
 
     /** A key that doesn't expire. */
     public Found(byte[] value, long version, OptionalLong staleness) {

@@ -54,6 +54,9 @@ final class BatchLines {
     } else if (condition.ifMatch.isPresent()) {
       appendText(lines, "ifMatch", condition.ifMatch.get().replace("\"", "\\\""));
     }
+    if (condition.ifDeadline.isPresent()) {
+      appendText(lines, "ifDeadline", condition.ifDeadline.get());
+    }
     for (Option option : operation.options().all()) {
       if (CallOptions.OF_LINE.contains(option.kind)) {
         appendText(
@@ -106,6 +109,7 @@ final class BatchLines {
           Reply.version(row.optional("etag")),
           row.hasBytes("value") ? row.bytes("value") : NOTHING,
           row.ttl(),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

@@ -12,9 +12,17 @@ public final class Condition {
   final Optional<String> ifMatch;
   final boolean isAbsent;
 
+  /** Only in an atomic batch. */
+  final Optional<String> ifDeadline;
+
   private Condition(Optional<String> ifMatch, boolean isAbsent) {
+    this(ifMatch, isAbsent, Optional.empty());
+  }
+
+  private Condition(Optional<String> ifMatch, boolean isAbsent, Optional<String> ifDeadline) {
     this.ifMatch = ifMatch;
     this.isAbsent = isAbsent;
+    this.ifDeadline = ifDeadline;
   }
 
   /**
@@ -39,7 +47,9 @@ public final class Condition {
     return ABSENT;
   }
 
-  /** The key is as a read has found it: of the same version, or still absent. */
+  /**
+   * The key is as a read has found it: of the same version, or still absent. Its TTL may differ.
+   */
   public static Condition unchanged(Optional<Entry> read) {
     return read.isPresent() ? is(read.get().version()) : ABSENT;
   }
@@ -57,6 +67,10 @@ public final class Condition {
    */
   public static Condition ifMatch(String header) {
     return new Condition(Optional.of(Request.checkHeader("If-Match", header)), false);
+  }
+
+  Condition withDeadline(Optional<String> deadline) {
+    return new Condition(ifMatch, isAbsent, deadline);
   }
 
   /** Whether it is none, {@code *} or one version: writers and atomic batches take no other. */

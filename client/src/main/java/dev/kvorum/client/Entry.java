@@ -14,6 +14,9 @@ public final class Entry {
   private final Optional<Duration> ttl;
   private final Optional<Duration> staleness;
 
+  /** Tells a transaction that its function may depend on the TTL. */
+  private volatile boolean isTtlRead;
+
   /** Keeps the arrays. */
   Entry(
       byte[] key,
@@ -69,7 +72,12 @@ public final class Entry {
 
   /** Returns how long the key had to live when it was read; empty if it never expires. */
   public Optional<Duration> ttl() {
+    isTtlRead = true;
     return ttl;
+  }
+
+  boolean isTtlRead() {
+    return isTtlRead;
   }
 
   /** Returns how old a {@link Consistency#STALE stale} read may be, if the node knows. */

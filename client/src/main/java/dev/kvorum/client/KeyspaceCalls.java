@@ -14,6 +14,7 @@ import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.Request;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,6 +36,12 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
     static Begun until(long deadlineNanos, Operation request, Map<String, String> headers) {
       return new Begun(
           request.type().word, request.isWrite(), System.nanoTime(), deadlineNanos, headers);
+    }
+
+    Begun withHeader(String name, String value) {
+      Map<String, String> all = new LinkedHashMap<>(headers);
+      all.put(name, value);
+      return new Begun(operation, isWrite, startNanos, deadlineNanos, all);
     }
   }
 

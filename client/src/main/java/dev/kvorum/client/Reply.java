@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * What a node has answered to an {@link Operation}, in a response or in a line of one. Its methods
  * give the results of the public calls.
  *
+ * @param deadline of the key, if a read has asked for it and the cluster can check it
  * @param problem empty for a success
  */
 record Reply(
@@ -21,6 +22,7 @@ record Reply(
     Optional<Version> version,
     byte[] value,
     Optional<Duration> ttl,
+    Optional<String> deadline,
     Optional<Duration> staleness,
     Optional<Failure.Answered> problem) {
   private static final int CREATED = 201;
@@ -32,6 +34,7 @@ record Reply(
           version(response.version()),
           response.bytes(),
           millis(response.header("Kvorum-Ttl-Ms")),
+          response.header("Kvorum-Deadline"),
           staleness(response),
           Optional.empty());
     } catch (NumberFormatException unreadable) {
@@ -45,6 +48,7 @@ record Reply(
         version(problem.version()),
         new byte[0],
         millis(problem.ttlMillis()),
+        Optional.empty(),
         Optional.empty(),
         Optional.of(problem));
   }

@@ -22,19 +22,28 @@ import java.util.function.Function;
 public final class Transaction {
   private static final int KEYS_MAX = 512;
 
-  private final Function<byte[], Optional<Entry>> reader;
-  private final Map<byte[], Optional<Entry>> reads = new TreeMap<>(Arrays::compareUnsigned);
+  private final Function<byte[], Reply> reader;
+  private final Map<byte[], Read> reads = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<byte[], Operation> writes = new TreeMap<>(Arrays::compareUnsigned);
   private int keys;
   private boolean isOver;
 
-  Transaction(Function<byte[], Optional<Entry>> reader) {
+  private record Read(Optional<Entry> entry, Optional<String> deadline) {
+    /** Renewals of a lease don't disturb a function that ignores its TTL. */
+    Condition unchanged() {
+      return Condition.unchanged(entry)
+          .withDeadline(entry.filter(Entry::isTtlRead).isPresent() ? deadline : Optional.empty());
+    }
+  }
+
+  Transaction(Function<byte[], Reply> reader) {
     this.reader = reader;
   }
 
   /**
    * Reads a key. A second read gives the same answer, unless this transaction has written the key:
-   * then it gives that value, with {@link Version#UNKNOWN} and without a TTL.
+   * then it gives that value, with {@link Version#UNKNOWN} and without a TTL. Once the function has
+   * called {@link Entry#ttl}, a touch of the key counts as a change.
    */
   public Optional<Entry> get(String key) {
     return get(utf8(key));
@@ -45,7 +54,7 @@ public final class Transaction {
     requireRunning();
     Operation write = writes.get(key);
     if (write == null) {
-      return reads.computeIfAbsent(key.clone(), this::read);
+      return reads.computeIfAbsent(key.clone(), this::read).entry();
     }
     return write.type() == Operation.Type.PUT
         ? Optional.of(Entry.of(key, write.value(), Version.UNKNOWN))
@@ -82,13 +91,14 @@ public final class Transaction {
     return write(Operation.delete(key, always()));
   }
 
-  private Optional<Entry> read(byte[] key) {
+  private Read read(byte[] key) {
     countKey();
-    Optional<Entry> found = reader.apply(key);
+    Reply reply = reader.apply(key);
+    Optional<Entry> found = reply.entry(key);
     if (found.isPresent() && !found.get().version().isKnown()) {
       throw new NotDoneException("transact", new CallFailedException("a proxy removes the ETag"));
     }
-    return found;
+    return new Read(found, reply.deadline());
   }
 
   private Transaction write(Operation operation) {
@@ -138,7 +148,7 @@ public final class Transaction {
 
   /** A check beside it would count the key's value twice towards the limit of a batch. */
   private Operation ifUnchanged(Operation write) {
-    Optional<Entry> found = reads.get(write.key());
+    Read found = reads.get(write.key());
     return found == null
         ? write
         : new Operation(
@@ -146,7 +156,7 @@ public final class Transaction {
             write.key(),
             write.value(),
             write.by(),
-            Condition.unchanged(found),
+            found.unchanged(),
             write.options());
   }
 
@@ -157,7 +167,7 @@ public final class Transaction {
 
   private List<Operation> checks() {
     List<Operation> checks = new ArrayList<>();
-    reads.forEach((key, found) -> checks.add(Operation.check(key, Condition.unchanged(found))));
+    reads.forEach((key, found) -> checks.add(Operation.check(key, found.unchanged())));
     return checks;
   }
 }

@@ -84,7 +84,7 @@ final class TransactionLoop<T> {
     return run;
   }
 
-  private Run<T> runOnce(Function<byte[], Optional<Entry>> reader) {
+  private Run<T> runOnce(Function<byte[], Reply> reader) {
     runs++;
     var transaction = new Transaction(reader);
     T result;
@@ -156,13 +156,13 @@ final class TransactionLoop<T> {
     return Optional.empty();
   }
 
-  private Optional<Entry> readAfterTurns(byte[] key) {
+  private Reply readAfterTurns(byte[] key) {
     turns.awaitFree(key, deadlineNanos);
     return read(key);
   }
 
-  private Optional<Entry> read(byte[] key) {
+  private Reply read(byte[] key) {
     Operation get = Operation.get(key, options);
-    return dispatcher.run(get).entry(get.key());
+    return dispatcher.run(get, calls.begin(get).withHeader("Kvorum-Want-Deadline", "true"));
   }
 }

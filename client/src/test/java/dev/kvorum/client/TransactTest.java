@@ -283,4 +283,26 @@ class TransactTest {
       assertEquals(7, node.requests.size());
     }
   }
+
+  @Test
+  void aDeadlineIsCheckedIfTheTtlWasReadAndTheNodeHasToldIt() throws IOException {
+    String told = ScriptedNode.answer(200, "x", "ETag: \"3\"", "Kvorum-Deadline: none");
+    try (var node = new ScriptedNode(told, told, ok(3, "x"), lines(200, HELD, HELD, HELD))) {
+      node.keyspace()
+          .transact(
+              tx ->
+                  List.of(
+                      tx.get("read").flatMap(Entry::ttl),
+                      tx.get("unread"),
+                      tx.get("untold").flatMap(Entry::ttl)));
+
+      assertEquals(
+          """
+          {"op":"check","key":"read","ifMatch":"\\"3\\"","ifDeadline":"none"}
+          {"op":"check","key":"unread","ifMatch":"\\"3\\""}
+          {"op":"check","key":"untold","ifMatch":"\\"3\\""}
+          """,
+          node.requests.get(3).body());
+    }
+  }
 }

@@ -3,8 +3,10 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.Entry;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
+import dev.kvorum.client.Option;
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +69,36 @@ class TransactionProcessTest {
       transfer(cluster, 5, 0);
       assertEquals("2", keys.get(Bank.account(0)).orElseThrow().text());
       assertEquals("5", keys.get("fees").orElseThrow().text());
+    }
+  }
+
+  @Test
+  void aFunctionRunsAgainIfATtlThatItHasReadWasChanged() throws Exception {
+    try (var cluster = start("ttl", NODES);
+        Kvorum kvorum = client(cluster)) {
+      Keyspace keys = kvorum.keyspace("default");
+      Duration hour = Duration.ofHours(1);
+      for (Option before :
+          List.of(Option.ttl(hour.dividedBy(4)), Option.ttl(Duration.ofDays(1)), Option.noTtl())) {
+        for (String written : List.of("session", "a", "b", "c")) {
+          keys.put("session", "old", before);
+          var runs = new AtomicInteger();
+
+          keys.transact(
+              tx -> {
+                Entry session = tx.get("session").orElseThrow();
+                if (runs.incrementAndGet() == 1) {
+                  keys.touch("session", hour);
+                }
+                return tx.put(
+                    written, "new", session.ttl().map(Option::ttl).orElse(Option.noTtl()));
+              });
+
+          assertEquals(2, runs.get());
+          Duration left = keys.get(written).flatMap(Entry::ttl).orElseThrow();
+          assertTrue(left.minus(hour).abs().toMinutes() < 10, left::toString);
+        }
+      }
     }
   }
 

@@ -129,7 +129,7 @@ final class BackupCreate implements Callable<Integer> {
   /** A failure is only a warning: a Job that fails would make another backup. */
   private ObjectNode tidyUp(BackupRepository repository, Manifest made) {
     ObjectNode result = BackupSummary.verifiedJson(made);
-    var warnings = new Warnings(commandEnvironment.err());
+    var warnings = new BackupWarnings(commandEnvironment.err());
     try {
       if (keep.isPresent()) {
         repository.keep(keep.get(), made, commandEnvironment.err());

@@ -77,7 +77,7 @@ final class BackupList implements Callable<Integer> {
 
   private void list(BackupRepository repository) throws DamagedBackupException {
     PrintStream err = commandEnvironment.err();
-    var warnings = new Warnings(err);
+    var warnings = new BackupWarnings(err);
     Catalog catalog = repository.catalog();
     ObjectNode result = Manifest.JSON.createObjectNode().put("backups", 0);
     if (isLatest || before.isPresent()) {
@@ -135,7 +135,7 @@ final class BackupList implements Callable<Integer> {
         .orElseThrow(() -> CommandFailedException.usage(option + " takes " + PointInTime.FORM, ""));
   }
 
-  private RestorePoint one(Catalog catalog, Warnings warnings) throws DamagedBackupException {
+  private RestorePoint one(Catalog catalog, BackupWarnings warnings) throws DamagedBackupException {
     if (hasRange()) {
       throw CommandFailedException.usage(
           "--since and --until don't go with --latest or --before", "");

@@ -49,7 +49,7 @@ final class BackupVerify implements Callable<Integer> {
 
   private void verify(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
-    var warnings = new Warnings(err);
+    var warnings = new BackupWarnings(err);
     KeyspaceSources found = new PointChoice(repository.catalog(), warnings).named(id);
     RestorePoint chosen = found.chosen();
     List<RestorePoint> points;

@@ -40,7 +40,7 @@ final class RepositoryHistory implements AutoCloseable {
   private static final String KEY = "5f".repeat(32);
 
   /** A point that kv has made. */
-  private record Made(ModelCluster cluster, String id, long at, Path folder, JsonNode summary) {
+  private record Made(ModelAdminPort cluster, String id, long at, Path folder, JsonNode summary) {
     boolean isFull() {
       return summary.path("source").asText().equals(Manifest.CUT);
     }
@@ -49,7 +49,7 @@ final class RepositoryHistory implements AutoCloseable {
       return at > System.currentTimeMillis();
     }
 
-    Map<String, ModelCluster.Space> all() {
+    Map<String, ModelAdminPort.Space> all() {
       return cluster.moments.get(at);
     }
 
@@ -88,7 +88,7 @@ final class RepositoryHistory implements AutoCloseable {
   private final String key;
   private final boolean losesFiles;
   private final int namedIncrementsOfFour;
-  private final List<ModelCluster> clusters = new ArrayList<>();
+  private final List<ModelAdminPort> clusters = new ArrayList<>();
   private final List<Made> points = new CopyOnWriteArrayList<>();
   private final Set<Made> foundDamaged = new HashSet<>();
   private final Set<Made> unverified = new HashSet<>();
@@ -101,14 +101,14 @@ final class RepositoryHistory implements AutoCloseable {
     losesFiles = random.nextBoolean();
     namedIncrementsOfFour = random.nextInt(5);
     for (int number = random.nextInt(5) == 0 ? 2 : 1; number > 0; number--) {
-      clusters.add(new ModelCluster(number, () -> clock.addAndGet(3_000)));
+      clusters.add(new ModelAdminPort(number, () -> clock.addAndGet(3_000)));
       clusters.getLast().create("a", true, Map.of());
       clusters.getLast().create("b", random.nextBoolean(), Map.of());
     }
   }
 
   void step() throws Exception {
-    ModelCluster cluster = any(clusters);
+    ModelAdminPort cluster = any(clusters);
     change(cluster);
     switch (random.nextInt(24)) {
       case 0, 1, 2 -> create(cluster);
@@ -134,7 +134,7 @@ final class RepositoryHistory implements AutoCloseable {
     }
   }
 
-  private void change(ModelCluster cluster) {
+  private void change(ModelAdminPort cluster) {
     String name = any(NAMES);
     switch (random.nextInt(14)) {
       case 0, 1 -> cluster.create(name, random.nextInt(3) > 0, Map.of());
@@ -161,7 +161,7 @@ final class RepositoryHistory implements AutoCloseable {
             .toString());
   }
 
-  private Optional<Made> create(ModelCluster cluster, String... options) throws IOException {
+  private Optional<Made> create(ModelAdminPort cluster, String... options) throws IOException {
     List<String> words = new ArrayList<>(List.of(options));
     boolean isIncremental = words.contains("--incremental");
     List<String> possible =
@@ -194,7 +194,7 @@ final class RepositoryHistory implements AutoCloseable {
     return Optional.of(add(cluster, answer.json()));
   }
 
-  private Made add(ModelCluster cluster, JsonNode summary) throws IOException {
+  private Made add(ModelAdminPort cluster, JsonNode summary) throws IOException {
     String id = summary.required("id").asText();
     try (Stream<Path> paths = Files.walk(root)) {
       Path manifest =
@@ -244,7 +244,7 @@ final class RepositoryHistory implements AutoCloseable {
     }
   }
 
-  private void useWrongKeyOrClock(ModelCluster cluster) throws Exception {
+  private void useWrongKeyOrClock(ModelAdminPort cluster) throws Exception {
     if (key.isEmpty() || random.nextBoolean()) {
       CutSource cut = cluster.cutAt(clock.addAndGet(3_000) + Duration.ofDays(30).toMillis());
       log.add(
@@ -269,7 +269,7 @@ final class RepositoryHistory implements AutoCloseable {
     }
   }
 
-  private void keep(ModelCluster cluster, int count) throws IOException {
+  private void keep(ModelAdminPort cluster, int count) throws IOException {
     Set<Map.Entry<Made, String>> before = restorable();
     Optional<Made> made = create(cluster, "--keep=" + count);
     Set<Map.Entry<Made, String>> after = restorable();
@@ -355,7 +355,7 @@ final class RepositoryHistory implements AutoCloseable {
   }
 
   /** A command names ten points at most. */
-  private void checkVisible(ModelCluster cluster, Answer answer) {
+  private void checkVisible(ModelAdminPort cluster, Answer answer) {
     foundDamaged.stream()
         .filter(each -> each.cluster == cluster && each.exists())
         .forEach(
@@ -387,7 +387,7 @@ final class RepositoryHistory implements AutoCloseable {
           .filter(each -> got.source.equals(Optional.of(each.id)))
           .forEach(
               source -> {
-                ModelCluster.Space held = source.all().get(name);
+                ModelAdminPort.Space held = source.all().get(name);
                 check(
                     "a restore has the keys of its point",
                     source.cluster == wanted.cluster && held.values().equals(got.values),
@@ -465,6 +465,6 @@ final class RepositoryHistory implements AutoCloseable {
 
   @Override
   public void close() {
-    clusters.forEach(ModelCluster::close);
+    clusters.forEach(ModelAdminPort::close);
   }
 }

@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An admin port that makes cuts of keyspaces in memory, and remembers what each cut has seen. */
-final class ModelCluster implements AutoCloseable {
+final class ModelAdminPort implements AutoCloseable {
   /**
    * @param rows with the deletions; a row's value tells it from all others
    */
@@ -69,7 +69,7 @@ final class ModelCluster implements AutoCloseable {
   private int nextId;
   private long version = 1;
 
-  ModelCluster(int number, LongSupplier clock) throws IOException {
+  ModelAdminPort(int number, LongSupplier clock) throws IOException {
     id = new UUID(1, number).toString();
     this.clock = clock;
     server.createContext("/", this::handle);

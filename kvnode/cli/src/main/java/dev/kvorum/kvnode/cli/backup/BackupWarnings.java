@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Prints what a user should know of a command that succeeds, and adds it to the command's JSON. */
-final class Warnings implements Consumer<String> {
+final class BackupWarnings implements Consumer<String> {
   private final Set<String> texts = new LinkedHashSet<>();
   private final PrintStream err;
 
-  Warnings(PrintStream err) {
+  BackupWarnings(PrintStream err) {
     this.err = err;
   }
 

@@ -31,6 +31,8 @@ import picocli.CommandLine.Option;
     })
 final class BackupList implements Callable<Integer> {
 
+  private static final int MANY_POINTS = 2_000;
+
   private final CommandEnvironment commandEnvironment;
 
   @Mixin private BackupLocation.In location;
@@ -112,11 +114,19 @@ final class BackupList implements Callable<Integer> {
   private void addAll(Catalog catalog) {
     String from = since.map(text -> moment("--since", text)).orElse("");
     String to = until.map(text -> moment("--until", text)).orElse(BackupTarget.END);
+    if (from.compareTo(to) > 0) {
+      throw CommandFailedException.usage("--since is later than --until", "");
+    }
     List<BackupName> names =
         Catalog.newestFirst(
                 catalog.clusters(cluster).stream()
                     .flatMap(id -> catalog.between(id, from, to).stream()))
             .reversed();
+    if (hasIncrements && names.size() > MANY_POINTS) {
+      commandEnvironment
+          .err()
+          .println("reading %d points; --since and --until choose fewer".formatted(names.size()));
+    }
     catalog.forEachWithState(
         names.stream().filter(name -> hasIncrements || !name.isIncrement()).toList(), this::add);
     List<BackupName> hidden = names.stream().filter(BackupName::isIncrement).toList();
@@ -132,6 +142,7 @@ final class BackupList implements Callable<Integer> {
   private static String moment(String option, String text) {
     return PointInTime.parse(text)
         .map(BackupName::moment)
+        .filter(moment -> Character.isDigit(moment.charAt(0)))
         .orElseThrow(() -> CommandFailedException.usage(option + " takes " + PointInTime.FORM, ""));
   }
 

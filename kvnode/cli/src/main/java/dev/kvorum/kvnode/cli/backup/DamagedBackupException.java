@@ -23,7 +23,7 @@ final class DamagedBackupException extends Exception {
     return BackupFailures.failed(
         String.valueOf(getMessage()),
         name.isIncrement()
-            ? "Once 'kv backup verify latest' has marked it, 'latest', --before and the next increment go around it."
+            ? "'kv backup verify' marks it; then 'latest', --before and the next increment go around it."
             : "Keep the older backups, and check them by 'kv backup verify'.");
   }
 }

@@ -100,7 +100,7 @@ record KeyspaceSources(
     identities.add(identity(meant.manifest(), keyspace));
     if (!identitiesOf(source.manifest().contents(keyspace).keyspace()).containsAll(identities)) {
       warn(
-          "keyspace %s of %s %s dropped or replaced by %s; name that id to take it anyway"
+          "keyspace %s of %s %s dropped or replaced by %s; restore that point by its id to get it anyway"
               .formatted(
                   keyspace,
                   source.name().describe(),

@@ -134,7 +134,8 @@ final class Retention {
             each ->
                 "no later backup has keyspace %s with id %s".formatted(each.name(), each.id())
                     + (point.name().isIncrement()
-                        ? ", which is in " + point.name().incrementsFolder()
+                        ? ", which is in %s of %s"
+                            .formatted(point.name().describe(), point.name().incrementsFolder())
                         : ""))
         .findFirst();
   }

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli.shell;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Columns that line up, two blanks apart. */
 public final class TextTable {
@@ -21,11 +23,13 @@ public final class TextTable {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
+    Map<Integer, Integer> widths = new HashMap<>();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
         String cell = row.get(column);
-        line.append(cell).repeat(' ', widthOf(column) - cell.length() + 2);
+        line.append(cell)
+            .repeat(' ', widths.computeIfAbsent(column, this::widthOf) - cell.length() + 2);
       }
       text.append(line.toString().stripTrailing()).append('\n');
     }

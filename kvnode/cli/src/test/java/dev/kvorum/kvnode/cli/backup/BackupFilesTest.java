@@ -190,6 +190,10 @@ class BackupFilesTest {
     assertSays(1, "has no verified backup", "list", "--latest", in);
     assertSays(0, "is verified", "verify", made.id(), in);
     assertSays(0, made.id(), "list", "--latest", in);
+    String at = Instant.ofEpochMilli(FixedCut.AT).toString();
+    assertSays(0, made.id(), "list", "--since=" + at, in);
+    assertSays(0, "no backup in that time", "list", "--until=" + at, in);
+    assertSays(2, "is later than", "list", "--since=" + at, "--until=2020-01-01T00:00Z", in);
 
     String newer = "ffffffff-0000-0000-0000-000000000000/20990101T000000Z-0000";
     Files.createFile(Files.createDirectories(backups.resolve(newer)).resolve("manifest.json"));

@@ -76,7 +76,11 @@ final class ShardIndex {
   }
 
   Optional<ShardDescriptor> locate(long keyspace, int hash) {
-    return keyspace(keyspace).flatMap(found -> locate(found.name(), hash));
+    return keyspace(keyspace).flatMap(found -> locateIn(found, hash));
+  }
+
+  private Optional<ShardDescriptor> locateIn(Keyspace keyspace, int hash) {
+    return locate(keyspace.name(), hash);
   }
 
   Optional<Keyspace> keyspace(long id) {

@@ -104,7 +104,7 @@ final class TransactionMutations {
   static Mutation routesByName() {
     return Mutation.replaces(
         "meta.ShardIndex",
-        "namesById",
+        "locateIn",
         "meta.Keyspace.name",
         (code, call) ->
             code.invokevirtual(call.owner().asSymbol(), "plainName", call.typeSymbol()));

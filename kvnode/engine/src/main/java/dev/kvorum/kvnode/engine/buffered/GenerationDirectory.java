@@ -130,7 +130,8 @@ final class GenerationDirectory {
   void keepFiles() throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       for (Path file : files.toList()) {
-        KeptFiles.move(storeDirectory.root(), file);
+        KeptFiles.link(storeDirectory.root(), file); // durable before the old name goes
+        Files.delete(file);
       }
     }
   }

@@ -64,6 +64,16 @@ class IncrementLiveTest {
       backups.end("full", 0, "{\"id\":\"20261229T140300Z-5f0c\",\"source\":\"cut\"}");
       assertTrue(backups.await("Verified").contains("20261229T140300Z-5f0c"));
 
+      backups.start("finds", increments);
+      backups.end("finds", 0, "{\"id\":\"20261229T140400Z-5f0c\",\"damaged\":[\"broken\"]}");
+      backups.until(
+          "the damage is told",
+          () -> backups.status().damaged() != null && !backups.events("BackupDamaged").isEmpty());
+      assertTrue(backups.await("Verified").endsWith("these points are damaged: broken"));
+      backups.start("sound", increments);
+      backups.end("sound", 0, "{\"id\":\"20261229T140500Z-5f0c\",\"damaged\":[]}");
+      backups.until("the damage is gone", () -> backups.status().damaged() == null);
+
       cluster.patchSpec("{\"backup\":{\"incrementSchedule\":null}}");
       backups.until(
           "CronJob and status are gone",

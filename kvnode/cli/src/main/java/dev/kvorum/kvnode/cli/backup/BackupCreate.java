@@ -161,7 +161,7 @@ final class BackupCreate implements Callable<Integer> {
               each ->
                   warnings.accept(
                       "backup %s has another key than this %s".formatted(each.id(), made.kind())));
-      warnings.addDamage(repository.noteDamage(made.cluster(), warnings), result);
+      warnings.addDamage(repository.noteDamage(catalog, made.cluster(), warnings), result);
     } catch (UncheckedIOException e) {
       warnings.accept("the other backups can't be read: " + BackupFailures.describe(e));
     }

@@ -163,10 +163,13 @@ final class BackupList implements Callable<Integer> {
           "Name the id of a backup.");
     }
     for (String other : catalog.clusters("")) {
+      if (other.startsWith(cluster)) {
+        continue;
+      }
       catalog
           .backups(other)
           .findFirst()
-          .filter(each -> !other.startsWith(cluster) && each.id().compareTo(found.id()) > 0)
+          .filter(each -> each.id().compareTo(found.id()) > 0)
           .ifPresent(
               each ->
                   warnings.accept(

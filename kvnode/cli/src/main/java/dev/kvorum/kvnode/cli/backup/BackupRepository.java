@@ -91,8 +91,8 @@ record BackupRepository(
   }
 
   /** Returns the damaged points that are known, and makes them known to later runs. */
-  List<BackupName> noteDamage(String cluster, Consumer<String> warn) {
-    List<BackupName> damaged = catalog().damaged(cluster);
+  List<BackupName> noteDamage(Catalog catalog, String cluster, Consumer<String> warn) {
+    List<BackupName> damaged = catalog.damaged(cluster);
     try {
       for (BackupName name : damaged) {
         writeNote(name);

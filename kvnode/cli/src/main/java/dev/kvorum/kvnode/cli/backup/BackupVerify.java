@@ -73,7 +73,8 @@ final class BackupVerify implements Callable<Integer> {
       err.println("the %d earlier points that it builds on are whole".formatted(points.size() - 1));
     }
     ObjectNode result = BackupSummary.verifiedJson(chosen.manifest());
-    warnings.addDamage(repository.noteDamage(chosen.name().cluster(), warnings), result);
+    warnings.addDamage(
+        repository.noteDamage(repository.catalog(), chosen.name().cluster(), warnings), result);
     BackupSummary.printVerified(
         chosen.manifest(), warnings.addTo(result), output, commandEnvironment);
   }

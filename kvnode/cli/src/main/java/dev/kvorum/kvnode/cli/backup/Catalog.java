@@ -84,7 +84,7 @@ record Catalog(String url, Index index, Instant now) {
   }
 
   List<BackupName> unfinishedIncrements(String cluster, String from, String to) {
-    List<String> files = index.incrementFiles(basesOfIncrementsIn(cluster, from, to), from, to);
+    List<String> files = incrementFilesBetween(cluster, from, to);
     Set<BackupName> existing =
         Set.copyOf(names(files.stream().filter(path -> path.endsWith(".json"))));
     return names(files.stream()).stream().filter(name -> !existing.contains(name)).toList();
@@ -95,7 +95,7 @@ record Catalog(String url, Index index, Instant now) {
     Stream<BackupName> backups =
         index.backups(cluster).stream()
             .filter(name -> name.id().compareTo(from) >= 0 && name.id().compareTo(to) < 0);
-    List<String> files = index.incrementFiles(basesOfIncrementsIn(cluster, from, to), from, to);
+    List<String> files = incrementFilesBetween(cluster, from, to);
     return newestFirst(Stream.concat(backups, names(files.stream()).stream()));
   }
 
@@ -103,7 +103,7 @@ record Catalog(String url, Index index, Instant now) {
    * Once a backup of all keyspaces is verified, no increment follows an older one. Clocks may
    * differ, so this goes one backup further in both directions.
    */
-  private List<BackupName> basesOfIncrementsIn(String cluster, String from, String to) {
+  private List<String> incrementFilesBetween(String cluster, String from, String to) {
     List<BackupName> all = index.backups(cluster);
     long later = all.stream().filter(name -> name.id().compareTo(to) >= 0).count();
     List<BackupName> earlier = all.stream().filter(name -> name.id().compareTo(from) < 0).toList();
@@ -116,12 +116,14 @@ record Catalog(String url, Index index, Instant now) {
             .map(RestorePoint::id)
             .findFirst()
             .orElse("");
-    return newestFirst(
-        Stream.concat(
-            all.stream().filter(this::isFuture),
-            all.stream()
-                .skip(Math.max(0, later - 1))
-                .filter(name -> name.id().compareTo(oldest) >= 0)));
+    List<BackupName> bases =
+        newestFirst(
+            Stream.concat(
+                all.stream().filter(this::isFuture),
+                all.stream()
+                    .skip(Math.max(0, later - 1))
+                    .filter(name -> name.id().compareTo(oldest) >= 0)));
+    return index.incrementFiles(bases, from, to);
   }
 
   /** The first point that passes a test, going back in growing windows from an id or a moment. */

@@ -82,13 +82,12 @@ record RestorePlanner(
       throws IOException, DamagedBackupException {
     if (!points.takesEarlier()) {
       open(points.chosen());
-    }
-    if (isAll()
-        && !points.takesEarlier()
-        && points.chosen().matches(each -> each.keyspaceIds().size() > each.keyspaces().size())) {
-      warn.accept(
-          "backup %s lacks some keyspaces of its cluster; --before also takes those of earlier backups"
-              .formatted(points.chosen().id()));
+      if (isAll()
+          && points.chosen().matches(each -> each.keyspaceIds().size() > each.keyspaces().size())) {
+        warn.accept(
+            "backup %s lacks some keyspaces of its cluster; --before also takes those of earlier backups"
+                .formatted(points.chosen().id()));
+      }
     }
     List<RestorePlan> plans = new ArrayList<>();
     for (KeyspaceChain chain :

@@ -95,30 +95,25 @@ final class Retention {
   }
 
   private boolean isNeeded(RestorePoint backup, String oldestKept) {
-    List<BackupName> increments = catalog.increments(backup.name());
-    Optional<String> why =
-        catalog.index().brokenLinks().stream()
-            .filter(link -> link.path().contains(backup.id()))
-            .map(BrokenLink::describe)
-            .findAny()
-            .or(
-                () ->
-                    increments.stream()
-                        .findFirst()
-                        .filter(last -> last.id().compareTo(oldestKept) > 0)
-                        .map(
-                            last ->
-                                "its %s is newer than backup %s"
-                                    .formatted(last.describe(), oldestKept)))
-            .or(() -> lastCopyIn(backup, backup))
-            .or(
-                () ->
-                    catalog
-                        .points(increments)
-                        .flatMap(each -> lastCopyIn(each, backup).stream())
-                        .findFirst());
+    Optional<String> why = whyNeeded(backup, oldestKept);
     why.ifPresent(text -> say.accept("--keep leaves backup %s: %s".formatted(backup.id(), text)));
     return why.isPresent();
+  }
+
+  private Optional<String> whyNeeded(RestorePoint backup, String oldestKept) {
+    List<BackupName> increments = catalog.increments(backup.name()); // first, to see their links
+    for (BrokenLink link : catalog.index().brokenLinks()) {
+      if (link.path().contains(backup.id())) {
+        return Optional.of(link.describe());
+      }
+    }
+    if (!increments.isEmpty() && increments.getFirst().id().compareTo(oldestKept) > 0) {
+      return Optional.of(
+          "its %s is newer than backup %s".formatted(increments.getFirst().describe(), oldestKept));
+    }
+    Stream<String> inIncrements =
+        catalog.points(increments).flatMap(each -> lastCopyIn(each, backup).stream());
+    return lastCopyIn(backup, backup).or(inIncrements::findFirst);
   }
 
   /** Also in a damaged point, where some keyspaces may be whole. Changes alone are no copy. */

@@ -198,7 +198,7 @@ class IncrementFilesTest {
     assertEquals(
         points.get(1).id(),
         new PointChoice(repository.catalog(), said::add).latest("").chosen().id());
-    repository.noteDamage(FixedCut.CLUSTER, said::add);
+    repository.noteDamage(repository.catalog(), FixedCut.CLUSTER, said::add);
 
     assertEquals(
         List.of(

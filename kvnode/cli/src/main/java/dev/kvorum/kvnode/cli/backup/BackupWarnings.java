@@ -27,6 +27,10 @@ final class BackupWarnings implements Consumer<String> {
     return texts.isEmpty() ? result : result.put("warning", String.join("; ", texts));
   }
 
+  void addListTo(ObjectNode result) {
+    texts.forEach(text -> result.withArrayProperty("warnings").add(text));
+  }
+
   void addDamage(List<BackupName> damaged, ObjectNode result) {
     List<String> ids = damaged.stream().map(BackupName::id).toList();
     result.set("damaged", Manifest.JSON.valueToTree(ids));

@@ -14,6 +14,7 @@ final class RestoreReport {
 
   private final CommandEnvironment commandEnvironment;
   private final Output output;
+  private final BackupWarnings warnings;
   private final ArrayNode keyspaces = Manifest.JSON.createArrayNode();
 
   /** Lists that the JSON has only if they have members. */
@@ -22,6 +23,7 @@ final class RestoreReport {
   RestoreReport(CommandEnvironment commandEnvironment, Output output) {
     this.commandEnvironment = commandEnvironment;
     this.output = output;
+    this.warnings = new BackupWarnings(commandEnvironment.err());
   }
 
   void only(Restore.Result result) {
@@ -38,8 +40,7 @@ final class RestoreReport {
   }
 
   void warn(String text) {
-    commandEnvironment.err().println(text);
-    remarks.withArrayProperty("warnings").add(text);
+    warnings.accept(text);
   }
 
   void add(Restore.Result result) {
@@ -55,11 +56,9 @@ final class RestoreReport {
   }
 
   void fewerReplicas(List<String> names, int factor) {
-    commandEnvironment
-        .err()
-        .println(
-            "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup"
-                .formatted(String.join(", ", names), factor));
+    String text =
+        "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup";
+    commandEnvironment.err().println(text.formatted(String.join(", ", names), factor));
     names.forEach(remarks.withArrayProperty("fewerReplicas")::add);
   }
 
@@ -85,13 +84,9 @@ final class RestoreReport {
     println(
         "keyspace %s is restored: %s from %s"
             .formatted(result.name(), BackupSummary.rows(result.rows()), point(result.plan())));
-    result
-        .replaced()
-        .ifPresent(
-            old ->
-                println(
-                    "the former one is kept for 7 days: 'kv keyspaces undrop %s --replace' brings it back"
-                        .formatted(old)));
+    String kept =
+        "the former one is kept for 7 days: 'kv keyspaces undrop %s --replace' brings it back";
+    result.replaced().map(kept::formatted).ifPresent(this::println);
   }
 
   private static String point(RestorePlan plan) {
@@ -121,6 +116,7 @@ final class RestoreReport {
 
   private void end(ObjectNode json, List<String> backups) {
     backups.forEach(json.putArray("backups")::add);
+    warnings.addListTo(json);
     json.setAll(remarks);
     if (output.isJson()) {
       commandEnvironment.out().println(json);

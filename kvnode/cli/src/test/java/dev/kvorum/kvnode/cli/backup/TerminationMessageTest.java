@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,17 @@ class TerminationMessageTest {
     assertEquals("'kv backup list' shows what it has.", missing.path("advice").asText());
     JsonNode wrong = run(2, "backup", "create");
     assertTrue(wrong.path("error").asText().contains("--to"), wrong::toString);
+  }
+
+  @Test
+  void aRestoreOfAllKeyspacesGivesEachWarningOnce() throws IOException {
+    Typed typed = typed();
+    var report = new RestoreReport(typed.terminal(), new Output());
+    List.of("older", "damaged", "older").forEach(report::warn);
+    report.all(List.of(ID));
+    assertEquals(List.of("older", "damaged"), typed.err().lines().toList());
+    JsonNode written = Manifest.JSON.readTree(file().toFile());
+    assertEquals("[\"older\",\"damaged\"]", written.path("warnings").toString());
   }
 
   @Test

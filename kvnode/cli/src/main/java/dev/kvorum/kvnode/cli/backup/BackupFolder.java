@@ -106,19 +106,16 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
 
   /**
    * Deletes mark and manifest first, so that nobody takes the rest for a backup (safety rule B5).
-   * Files of others stay.
+   * Only then does it ask for its {@link #ownFiles}, as a listing may fail. Files of others stay.
    */
-  void delete() throws IOException {
-    target.delete(name.path(VERIFIED));
-    target.delete(name.path(MANIFEST));
-    for (String path : ownFiles()) {
+  void delete(Workers.Task<List<String>, RuntimeException> files) throws IOException {
+    List<String> first = List.of(name.path(VERIFIED), name.path(MANIFEST));
+    for (String path : first) {
       target.delete(path);
     }
-  }
-
-  /** A file that is a symbolic link. What it points to may belong to another backup, too. */
-  Optional<String> linkedFile() throws IOException {
-    return ownFiles().stream().filter(target::isLink).findFirst();
+    for (String path : files.get().stream().filter(each -> !first.contains(each)).toList()) {
+      target.delete(path);
+    }
   }
 
   List<String> ownFiles() throws IOException {

@@ -115,16 +115,16 @@ record BackupRepository(
       String what =
           names.getLast().describe()
               + (names.size() > 1 ? " and %d increments".formatted(names.size() - 1) : "");
-      Optional<String> link =
-          inParallel(names, name -> folder(name)::linkedFile).stream()
-              .flatMap(Optional::stream)
-              .findAny();
+      List<List<String>> files = inParallel(names, name -> folder(name)::ownFiles);
+      // What a link points to may belong to another backup, too.
+      Optional<String> link = files.stream().flatMap(List::stream).filter(target::isLink).findAny();
       if (link.isPresent()) {
         err.println("--keep leaves %s: %s is a symbolic link".formatted(what, link.get()));
         continue;
       }
-      for (BackupName name : names) {
-        folder(name).delete();
+      for (int i = 0; i < names.size(); i++) {
+        List<String> listed = files.get(i);
+        folder(names.get(i)).delete(() -> listed);
       }
       err.println("deleted " + what);
     }

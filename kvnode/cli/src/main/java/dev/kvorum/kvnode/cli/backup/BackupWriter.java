@@ -79,7 +79,7 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
 
   private void deleteUnfinished() {
     try {
-      folder.delete();
+      folder.delete(folder::ownFiles);
     } catch (IOException e) {
       err.println(
           "the unfinished backup %s stays until --keep deletes it: %s"

@@ -171,7 +171,7 @@ class BackupFilesTest {
           new FixedCut(FixedCut.CLUSTER, FixedCut.AT, name, ODD_ROWS, RowChecksum.ZERO)
               .backUp(repository);
       assertTrue(Points.find(repository, made.id()).point().isVerified());
-      Points.find(repository, made.id()).delete();
+      Points.delete(repository, made.id());
     }
     try (Stream<Path> left = Files.list(folder.resolve("a/b"))) {
       assertEquals(List.of(), left.toList());

@@ -88,7 +88,7 @@ class IncrementFilesTest {
   void aMissingBackupIsNotReplacedByAnOlderOne() throws Exception {
     writeChain();
     cut(-60, List.of()).backUp(repository);
-    Points.find(repository, points.getFirst().id()).delete();
+    Points.delete(repository, points.getFirst().id());
 
     for (String id : List.of("latest", before(FULL.plusSeconds(100).toString()))) {
       assertEquals(
@@ -101,7 +101,7 @@ class IncrementFilesTest {
   void theIncrementsOfADeletedOldestBackupGoAtTheNextRun() throws Exception {
     writeChain();
     Manifest next = cut(60, List.of()).backUp(repository);
-    Points.find(repository, points.getFirst().id()).delete();
+    Points.delete(repository, points.getFirst().id());
 
     repository.keep(5, next, FixedCut.SILENT);
 
@@ -119,7 +119,7 @@ class IncrementFilesTest {
     Points.find(repository, base.id()).markDamaged();
     assertEquals(base.id(), source.call());
 
-    Points.find(repository, base.id()).delete();
+    Points.delete(repository, base.id());
     assertEquals(base.id(), assertThrows(DamagedBackupException.class, source::call).name().id());
   }
 

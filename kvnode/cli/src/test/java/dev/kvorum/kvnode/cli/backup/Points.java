@@ -15,6 +15,11 @@ final class Points {
     return choice(repository).named(id).chosen().folder();
   }
 
+  static void delete(BackupRepository repository, String id) throws Exception {
+    BackupFolder folder = find(repository, id);
+    folder.delete(folder::ownFiles);
+  }
+
   static KeyspaceSources at(BackupRepository repository, BackupFolder chosen) throws Exception {
     return new KeyspaceSources(choice(repository), chosen.point(), chosen.point(), true);
   }

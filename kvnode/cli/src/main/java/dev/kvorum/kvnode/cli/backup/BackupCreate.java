@@ -102,7 +102,9 @@ final class BackupCreate implements Callable<Integer> {
   private void create(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
     var writer = new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err);
-    repository.probe();
+    if (!isIncremental) {
+      repository.probe(); // an increment lists the target before its cut anyway
+    }
     Optional<Manifest> made;
     try (var admin = new BackupClient(target, commandEnvironment)) {
       made =

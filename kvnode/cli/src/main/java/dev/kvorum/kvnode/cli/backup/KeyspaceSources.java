@@ -90,7 +90,7 @@ record KeyspaceSources(
   }
 
   private Optional<KeyspaceChain> chainOf(String keyspace) throws DamagedBackupException {
-    Set<String> identities = new HashSet<>();
+    Set<Identity> identities = new HashSet<>();
     Optional<RestorePoint> found =
         chosen.opened().has(keyspace) ? Optional.of(chosen) : earlierWith(keyspace, identities);
     if (found.isEmpty()) {
@@ -98,7 +98,8 @@ record KeyspaceSources(
     }
     RestorePoint source = found.get();
     identities.add(identity(meant.manifest(), keyspace));
-    if (!identitiesOf(source.manifest().contents(keyspace).keyspace()).containsAll(identities)) {
+    CutKeyspace candidate = source.manifest().contents(keyspace).keyspace();
+    if (!identities.stream().allMatch(each -> each.fits(candidate))) {
       warn(
           "keyspace %s of %s %s dropped or replaced by %s; restore that point by its id to get it anyway"
               .formatted(
@@ -124,7 +125,7 @@ record KeyspaceSources(
   /**
    * @param identities gets what the points on the way say, if the meant one has no ids
    */
-  private Optional<RestorePoint> earlierWith(String keyspace, Set<String> identities)
+  private Optional<RestorePoint> earlierWith(String keyspace, Set<Identity> identities)
       throws DamagedBackupException {
     List<BackupName> skipped = new ArrayList<>();
     Optional<RestorePoint> found =
@@ -140,10 +141,9 @@ record KeyspaceSources(
               if (mayHaveIt && !counts && point.exists()) {
                 skipped.add(point.name());
               }
-              point
-                  .readable()
-                  .filter(_ -> !hasIds())
-                  .ifPresent(manifest -> identities.add(identity(manifest, keyspace)));
+              if (!hasIds()) {
+                point.readable().ifPresent(each -> identities.add(identity(each, keyspace)));
+              }
               return counts && (mayHaveIt || point.matches(Manifest::isCutOfAllKeyspaces));
             });
     if (found.isPresent() && found.get().opened().has(keyspace)) {
@@ -162,24 +162,24 @@ record KeyspaceSources(
    * What a point says of the keyspace with a name: its id, or that there was none. Before 0.5.0 it
    * may have only a reason for leaving it out, or say nothing.
    */
-  private static String identity(Manifest manifest, String name) {
-    if (manifest.keyspaceNames().contains(name)) {
-      return manifest.contents(name).keyspace().id();
+  private record Identity(Optional<String> id, Optional<String> leftOutFor, boolean namesAll) {
+    boolean fits(CutKeyspace keyspace) {
+      var noRenewals = Optional.of("no-renewals").filter(_ -> !keyspace.keepsRenewals());
+      var why = keyspace.isLeaderless() ? Optional.of("leaderless") : noRenewals;
+      boolean fitsWithoutId = leftOutFor.isPresent() ? leftOutFor.equals(why) : !namesAll;
+      return id.map(keyspace.id()::equals).orElse(fitsWithoutId);
     }
-    if (!manifest.keyspaceIds().isEmpty()) {
-      return manifest.keyspaceIds().getOrDefault(name, "none");
-    }
-    return manifest.leftOut().stream()
-        .filter(each -> each.name().equals(name))
-        .map(Cut.LeftOut::reason)
-        .findAny()
-        .orElse(manifest.allKeyspaces() ? "none" : "");
   }
 
-  /** What later points may say of this very keyspace. */
-  private static List<String> identitiesOf(CutKeyspace keyspace) {
-    String reason = keyspace.keepsRenewals() ? "" : "no-renewals";
-    return List.of(keyspace.id(), "", keyspace.isLeaderless() ? "leaderless" : reason);
+  private static Identity identity(Manifest manifest, String name) {
+    Map<String, String> ids = manifest.keyspaceIds();
+    var leftOut = manifest.leftOut().stream().filter(each -> each.name().equals(name)).findAny();
+    return new Identity(
+        manifest.keyspaceNames().contains(name)
+            ? Optional.of(manifest.contents(name).keyspace().id())
+            : Optional.ofNullable(ids.get(name)),
+        leftOut.filter(_ -> ids.isEmpty()).map(Cut.LeftOut::reason),
+        manifest.allKeyspaces() || !ids.isEmpty());
   }
 
   /** The increments of a backup of named keyspaces have no others. */

@@ -34,12 +34,23 @@ public record LockedKey(
     return new LockedKey(key, Intent.KEEP, NO_VALUE, OptionalLong.empty(), 0);
   }
 
-  static LockedKey delete(byte[] key, long version) {
-    return new LockedKey(key, Intent.DELETE, NO_VALUE, OptionalLong.empty(), version);
+  static LockedKey put(byte[] key, byte[] value, OptionalLong ttlMillis) {
+    return new LockedKey(key, Intent.PUT, value, ttlMillis, 0);
+  }
+
+  static LockedKey delete(byte[] key) {
+    return new LockedKey(key, Intent.DELETE, NO_VALUE, OptionalLong.empty(), 0);
   }
 
   static LockedKey touch(byte[] key, long ttlMillis) {
     return new LockedKey(key, Intent.TOUCH, NO_VALUE, OptionalLong.of(ttlMillis), 0);
+  }
+
+  /** Only puts and deletions keep it. */
+  LockedKey withVersion(long reserved) {
+    return intent == Intent.PUT || intent == Intent.DELETE
+        ? new LockedKey(key, intent, value, ttlMillis, reserved)
+        : this;
   }
 
   public boolean isWrite() {

@@ -149,15 +149,9 @@ record LockingProcessor(
     List<Outcome> outcomes = new ArrayList<>(judged.outcomes());
     if (judged.holds()) {
       long version = ticket;
-      for (int i = 0; i < outcomes.size(); i++) {
-        if (prepare.operations().get(i) instanceof Command.Write write) {
-          PreparedWrite prepared =
-              commands
-                  .values()
-                  .prepare(write, judged.stored().get(i), ++version, commands.nowMillis());
-          writes.accept(prepared.lock());
-          outcomes.set(i, prepared.outcome());
-        }
+      for (TransactionProcessor.JudgedWrite write : judged.writes()) {
+        writes.accept(write.effect().change().withVersion(++version));
+        outcomes.set(write.index(), write.effect().outcome().apply(version));
       }
     }
     return new Outcome.Prepared(ticket, outcomes);

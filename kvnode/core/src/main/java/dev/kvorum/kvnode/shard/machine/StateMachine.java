@@ -170,7 +170,7 @@ public interface StateMachine {
 
     /**
      * Whether any client waits here for the end of an entry. If not, a plain put counts as a
-     * replacement: to look up whether the key existed may cost a read from disk.
+     * creation: to look up whether the key existed may cost a read from disk.
      */
     default boolean wantsOutcome(Entry entry) {
       return true;

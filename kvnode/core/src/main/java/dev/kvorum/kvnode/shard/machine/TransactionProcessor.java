@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Judges and applies the operations of a transaction in one shard. All replicas look at every key
@@ -24,13 +25,20 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
   /**
    * The outcomes as far as they are known before the first write.
    *
-   * @param stored what the key of each operation has, unless one has failed
+   * @param writes all of them, unless an operation has failed
    */
-  record Judged(List<Outcome> outcomes, List<Optional<byte[]>> stored) {
+  record Judged(List<Outcome> outcomes, List<JudgedWrite> writes) {
+
     boolean holds() {
       return outcomes.stream().noneMatch(TransactionProcessor::isFailure);
     }
   }
+
+  /**
+   * @param index among the operations that were judged
+   * @param stored what its key has
+   */
+  record JudgedWrite(int index, WriteEffect effect, Optional<byte[]> stored) {}
 
   Outcome.OfTransaction apply(Transaction transaction, Batch batch) {
     List<Op> operations = transaction.operations();
@@ -53,11 +61,10 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
     if (outcomes.stream().anyMatch(TransactionProcessor::isFailure)) {
       return notCommitted(part, outcomes);
     }
-    for (int i = 0; i < part.operations().size(); i++) {
-      if (part.operations().get(i) instanceof Command.Write write) {
-        outcomes.set(
-            part.positions().get(i), values.apply(write, judged.stored().get(i), nowMillis, batch));
-      }
+    for (JudgedWrite write : judged.writes()) {
+      outcomes.set(
+          part.positions().get(write.index()),
+          values.apply(write.effect(), write.stored(), nowMillis, batch));
     }
     return new Outcome.Committed(outcomes);
   }
@@ -88,7 +95,7 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
       // One that was too large has failed the batch, which its repeat says, too.
       if (part.operations().get(i) instanceof Transaction.Get get
           && outcomes.get(position) instanceof Outcome.NotDone) {
-        outcomes.set(position, judge(get, find(get.key()), room));
+        outcomes.set(position, judge(get, i, room, _ -> {}));
       }
     }
     return first.with(outcomes);
@@ -97,7 +104,7 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
   /** After the first failure only reads go on. */
   Judged judge(List<Op> operations, int readBytesMax) {
     List<Outcome> outcomes = new ArrayList<>(operations.size());
-    List<Optional<byte[]>> stored = new ArrayList<>(operations.size());
+    List<JudgedWrite> writes = new ArrayList<>(operations.size());
     var room = new Room(readBytesMax);
     boolean failed = false;
     for (Op operation : operations) {
@@ -105,12 +112,11 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
         outcomes.add(Outcome.NOT_DONE);
         continue;
       }
-      stored.add(find(operation.key()));
-      Outcome outcome = judge(operation, stored.getLast(), room);
+      Outcome outcome = judge(operation, outcomes.size(), room, writes::add);
       failed |= isFailure(outcome);
       outcomes.add(outcome);
     }
-    return new Judged(outcomes, stored);
+    return new Judged(outcomes, writes);
   }
 
   /**
@@ -127,28 +133,25 @@ record TransactionProcessor(VersionedValues values, long nowMillis, boolean want
                     : stored);
   }
 
-  private Outcome judge(Op operation, Optional<byte[]> stored, Room room) {
+  private Outcome judge(Op operation, int index, Room room, Consumer<JudgedWrite> writes) {
+    Optional<byte[]> stored = find(operation.key());
     Optional<byte[]> live = values.live(operation.key(), stored, nowMillis);
     if (!room.take(operation, live)) {
       return new Outcome.ValuesTooLarge();
     }
-    OptionalLong current = VersionedValues.version(live);
-    if (!isAllowed(operation, live)) {
-      return new Outcome.PreconditionFailed(current);
-    }
     return switch (operation) {
-      case Command.Add add
-          when Addition.of(add, live, nowMillis) instanceof Addition.Failed failed ->
-          failed.outcome();
-      case Command.Write _ -> Outcome.NOT_DONE;
-      case Transaction.Check _ -> new Outcome.ConditionHeld(current);
+      case Command.Write write -> {
+        WriteEffect effect = values.evaluate(write, live, nowMillis, false);
+        writes.accept(new JudgedWrite(index, effect, stored));
+        Outcome withoutVersion = effect.outcome().apply(0);
+        yield isFailure(withoutVersion) ? withoutVersion : Outcome.NOT_DONE;
+      }
+      case Transaction.Check check ->
+          VersionedValues.holds(check.condition(), live)
+              ? new Outcome.ConditionHeld(VersionedValues.version(live))
+              : new Outcome.PreconditionFailed(VersionedValues.version(live));
       case Transaction.Get _ -> wantsReads ? found(live) : Outcome.NOT_DONE;
     };
-  }
-
-  private static boolean isAllowed(Op operation, Optional<byte[]> live) {
-    return (live.isPresent() || !(operation instanceof Command.Touch))
-        && VersionedValues.holds(operation.condition(), live);
   }
 
   private Outcome found(Optional<byte[]> live) {

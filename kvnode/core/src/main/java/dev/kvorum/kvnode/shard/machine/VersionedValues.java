@@ -71,87 +71,34 @@ final class VersionedValues {
    *     StateMachine.Applied#wantsOutcome}
    */
   Outcome.OfWrite apply(Command.Write command, long nowMillis, Batch batch, boolean wantsOutcome) {
-    if (!wantsOutcome
-        && !(removesRows && mayHaveRows)
-        && command instanceof Command.Put put
-        && ttlMillis(put) == 0
-        && put.condition() instanceof Condition.Always) {
-      return new Outcome.Replaced(
-          put(put.key(), put.value(), StoredValue.NEVER, StoredValue.NEVER, nowMillis, batch));
-    }
-    return apply(command, find(EngineKeys.data(command.key())), nowMillis, batch);
+    Optional<byte[]> stored =
+        wantsOutcome || dependsOnStored(command)
+            ? find(EngineKeys.data(command.key()))
+            : Optional.empty();
+    WriteEffect effect = evaluate(command, live(command.key(), stored, nowMillis), nowMillis, true);
+    return apply(effect, stored, nowMillis, batch);
+  }
+
+  private boolean dependsOnStored(Command.Write write) {
+    return removesRows && mayHaveRows
+        || !(write instanceof Command.Put put)
+        || put.ttlMillis().orElse(defaultTtlMillis) != 0
+        || !(put.condition() instanceof Condition.Always);
+  }
+
+  /** {@link WriteEffect#of} with the default TTL of the keyspace. */
+  WriteEffect evaluate(
+      Command.Write write, Optional<byte[]> live, long nowMillis, boolean isSingle) {
+    return WriteEffect.of(write, live, defaultTtlMillis, nowMillis, isSingle);
   }
 
   /**
-   * @param stored what {@link #find} returns for the command's key
+   * @param stored what {@link #find} returns for the key
    */
-  Outcome.OfWrite apply(
-      Command.Write command, Optional<byte[]> stored, long nowMillis, Batch batch) {
-    Optional<byte[]> live = live(command.key(), stored, nowMillis);
-    OptionalLong current = version(live);
-    if (!holds(command.condition(), live)) {
-      return new Outcome.PreconditionFailed(current);
-    }
-    return switch (command) {
-      case Command.Put put -> {
-        long deadline = deadline(ttlMillis(put), nowMillis);
-        long indexed = index(put.key(), deadline, stored, nowMillis, batch);
-        long version = put(put.key(), put.value(), deadline, indexed, nowMillis, batch);
-        yield current.isPresent() ? new Outcome.Replaced(version) : new Outcome.Created(version);
-      }
-      case Command.Delete _ -> {
-        if (current.isEmpty()) {
-          yield new Outcome.NothingToDelete();
-        }
-        index(command.key(), StoredValue.NEVER, stored, nowMillis, batch);
-        yield new Outcome.Deleted(delete(command.key(), KeyChange.Type.DELETE, nowMillis, batch));
-      }
-      case Command.Touch touch -> {
-        if (live.isEmpty()) {
-          yield new Outcome.PreconditionFailed(current);
-        }
-        setDeadline(
-            touch.key(), live.get(), deadline(touch.ttlMillis(), nowMillis), nowMillis, batch);
-        yield new Outcome.Replaced(current.getAsLong());
-      }
-      case Command.Add add ->
-          switch (Addition.of(add, live, nowMillis)) {
-            case Addition.Failed(Outcome.OutOfRange refused) when getsTtl(add, live) -> {
-              long deadline = deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
-              setDeadline(add.key(), live.orElseThrow(), deadline, nowMillis, batch);
-              yield new Outcome.OutOfRange(
-                  refused.current(), Addition.timeLeft(add, deadline, nowMillis));
-            }
-            case Addition.Failed(Outcome.OfWrite outcome) -> outcome;
-            case Addition.Sum sum -> {
-              long deadline = deadlineAfter(add, live, nowMillis);
-              long indexed = index(add.key(), deadline, stored, nowMillis, batch);
-              long version = put(add.key(), sum.text(), deadline, indexed, nowMillis, batch);
-              yield new Outcome.Added(
-                  version,
-                  sum.value(),
-                  live.isEmpty(),
-                  Addition.timeLeft(add, deadline, nowMillis));
-            }
-          };
-    };
-  }
-
-  private long deadlineAfter(Command.Add add, Optional<byte[]> live, long nowMillis) {
-    return keepsDeadline(add, live)
-        ? StoredValue.deadlineOf(live.get())
-        : deadline(add.ttlMillis().orElse(defaultTtlMillis), nowMillis);
-  }
-
-  static boolean keepsDeadline(Command.Add add, Optional<byte[]> live) {
-    return live.isPresent() && !getsTtl(add, live);
-  }
-
-  /** Whether the add gives a living key its first deadline. */
-  private static boolean getsTtl(Command.Add add, Optional<byte[]> live) {
-    return add.ttlIfNone()
-        && live.isPresent()
-        && StoredValue.deadlineOf(live.get()) == StoredValue.NEVER;
+  Outcome.OfWrite apply(WriteEffect effect, Optional<byte[]> stored, long nowMillis, Batch batch) {
+    return effect
+        .outcome()
+        .apply(store(effect.change(), OptionalLong.empty(), stored, nowMillis, batch));
   }
 
   /** Takes some versions, and returns the first. */
@@ -164,46 +111,54 @@ final class VersionedValues {
   }
 
   /**
-   * @param stored what {@link #find} returns for the key of a write whose condition holds
-   */
-  PreparedWrite prepare(
-      Command.Write write, Optional<byte[]> stored, long version, long nowMillis) {
-    return PreparedWrite.of(
-        write, live(write.key(), stored, nowMillis), version, defaultTtlMillis, nowMillis);
-  }
-
-  /**
    * Applies a prepared write. Its change gets a new version, as a watch may have passed the
    * reserved one (safety rule T10).
    */
   void commit(LockedKey lock, long nowMillis, Batch batch) {
-    if (!lock.isWrite()) {
-      return;
+    if (lock.isWrite()) {
+      var _ =
+          store(
+              lock,
+              OptionalLong.of(lock.version()),
+              find(EngineKeys.data(lock.key())),
+              nowMillis,
+              batch);
     }
-    byte[] key = lock.key();
-    Optional<byte[]> stored = find(EngineKeys.data(key));
-    switch (lock.intent()) {
+  }
+
+  /** Returns the version of the change of a put or a deletion, and otherwise 0. */
+  private long store(
+      LockedKey change,
+      OptionalLong reserved,
+      Optional<byte[]> stored,
+      long nowMillis,
+      Batch batch) {
+    byte[] key = change.key();
+    return switch (change.intent()) {
       case PUT -> {
-        long deadline = lock.deadline(stored, nowMillis);
+        long deadline = change.deadline(stored, nowMillis);
         long indexed = index(key, deadline, stored, nowMillis, batch);
-        ChangedRow.Change put = changes.putOf(lock.value(), OptionalLong.of(lock.version()));
-        changed(new ChangedRow(put, nowMillis, key), batch);
-        write(key, new StoredValue(lock.version(), deadline, indexed, lock.value()), batch);
+        long version =
+            changed(new ChangedRow(changes.putOf(change.value(), reserved), nowMillis, key), batch);
+        write(
+            key,
+            new StoredValue(reserved.orElse(version), deadline, indexed, change.value()),
+            batch);
+        yield version;
       }
       case DELETE -> {
         index(key, StoredValue.NEVER, stored, nowMillis, batch);
         // Only a watch of all changes shows the ETag of a deletion.
-        OptionalLong reserved =
-            changes.keeps(HistoryKeeps.VALUES)
-                ? OptionalLong.of(lock.version())
-                : OptionalLong.empty();
-        delete(key, new ChangedRow.Removal(KeyChange.Type.DELETE, reserved), nowMillis, batch);
+        OptionalLong shown = changes.keeps(HistoryKeeps.VALUES) ? reserved : OptionalLong.empty();
+        yield delete(key, new ChangedRow.Removal(KeyChange.Type.DELETE, shown), nowMillis, batch);
       }
-      case TOUCH ->
-          setDeadline(
-              key, stored.orElseThrow(), lock.deadline(stored, nowMillis), nowMillis, batch);
-      case READ, KEEP -> {}
-    }
+      case TOUCH -> {
+        setDeadline(
+            key, stored.orElseThrow(), change.deadline(stored, nowMillis), nowMillis, batch);
+        yield 0;
+      }
+      case READ, KEEP -> 0;
+    };
   }
 
   /** Value and version stay. The row in the history has a version of its own (safety rule H2). */
@@ -255,10 +210,6 @@ final class VersionedValues {
     return earliest;
   }
 
-  private long ttlMillis(Command.Put put) {
-    return put.ttlMillis().orElse(defaultTtlMillis);
-  }
-
   static long deadline(long ttlMillis, long nowMillis) {
     return ttlMillis == 0 ? StoredValue.NEVER : nowMillis + ttlMillis;
   }
@@ -289,15 +240,6 @@ final class VersionedValues {
       mayHaveRows = true;
     }
     return deadline;
-  }
-
-  /** Returns the version. */
-  private long put(
-      byte[] key, byte[] value, long deadline, long indexed, long nowMillis, Batch batch) {
-    long version =
-        changed(new ChangedRow(changes.putOf(value, OptionalLong.empty()), nowMillis, key), batch);
-    write(key, new StoredValue(version, deadline, indexed, value), batch);
-    return version;
   }
 
   private void write(byte[] key, StoredValue value, Batch batch) {

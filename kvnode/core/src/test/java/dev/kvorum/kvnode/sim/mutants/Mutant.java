@@ -286,7 +286,7 @@ public enum Mutant {
 
   /** Each operation of an atomic batch is carried out if its own condition holds. */
   JUDGES_CONDITIONS_ONE_BY_ONE(
-      Mutation.returns("shard.machine.TransactionProcessor", "isAllowed", true)),
+      Mutation.returns("shard.machine.TransactionProcessor", "isFailure", false)),
 
   /** A key expires when its first deadline is over, though its life was prolonged. */
   EXPIRES_BY_THE_INDEX(CoreMutations.expiresByTheIndex()),

@@ -59,14 +59,6 @@ final class WriterMutations {
   }
 
   static Mutation renewsTheDeadline() {
-    return Mutation.replaces(
-        "shard.machine.VersionedValues",
-        "apply",
-        "shard.machine.VersionedValues.deadlineAfter",
-        (code, call) -> {
-          code.dup2_x1().pop2().pop();
-          BrokenCalls.nothing(code);
-          code.dup_x2().pop().with(call);
-        });
+    return Mutation.returns("shard.machine.WriteEffect", "keepsDeadline", false);
   }
 }

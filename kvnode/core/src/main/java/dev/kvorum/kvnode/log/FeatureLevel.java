@@ -132,6 +132,11 @@ public final class FeatureLevel {
   /** Reads tell the deadline of a key, and transactions check it. */
   public static final int DEADLINE_CHECKS = 5;
 
+  /**
+   * Attempts wait for the locks of older ones, and the versions that they reserve use no history.
+   */
+  public static final int WAITING_BY_AGE = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

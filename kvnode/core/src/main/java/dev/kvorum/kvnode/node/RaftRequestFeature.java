@@ -20,9 +20,9 @@ record RaftRequestFeature(
             node.local(), node.map(), node.dispatcher().reachable(), node.clock(), node.threads());
     return new RaftRequestFeature(
         Map.of(Handler.FORWARDS, node.forwards().counting(forwarded)),
-        new TransactionCoordinator(node.context(), node.router(), node.threads(), node.runId()),
-        new TransactionRecovery(
-            node.context(), node.router(), node.liveness()::isSilent, node.threads()));
+        new TransactionCoordinator(
+            node.context(), node.router(), node.platform().heap(), node.runId()),
+        new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent));
   }
 
   @Override

@@ -84,7 +84,8 @@ class PinnedViewsTest {
   @Test
   void aViewWithPreparedWritesGivesNoPageUntilItIsToldTheCommits() {
     var attempt = new AttemptId(1, 2, 3, 4, 1);
-    log.apply(new TransactionStep.Prepare(attempt, List.of(ScriptedLog.put("a", "v")), 0, true));
+    log.apply(
+        new TransactionStep.Prepare(attempt, List.of(ScriptedLog.put("a", "v")), 0, true, true));
 
     try (ShardViewPager pages = pages()) {
       assertEquals(Optional.empty(), pages.read(0, 1));

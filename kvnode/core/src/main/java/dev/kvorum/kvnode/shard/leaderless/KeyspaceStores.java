@@ -50,11 +50,13 @@ public record KeyspaceStores(
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
     KeyValueStore store = of(keyspace);
-    return command instanceof Transaction transaction
-            && !isLeaderless(keyspace)
-            && !transaction.isInOnePartition()
-        ? transactions.commit(keyspace, transaction, deadlineNanos)
-        : store.write(keyspace, command, deadlineNanos);
+    if (!(command instanceof Transaction given) || isLeaderless(keyspace)) {
+      return store.write(keyspace, command, deadlineNanos);
+    }
+    Transaction transaction = given.withoutNeedlessId();
+    return transaction.isInOnePartition()
+        ? store.write(keyspace, transaction, deadlineNanos)
+        : transactions.commit(keyspace, transaction, deadlineNanos);
   }
 
   @Override

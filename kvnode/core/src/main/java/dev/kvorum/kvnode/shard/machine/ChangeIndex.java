@@ -58,7 +58,7 @@ final class ChangeIndex {
    */
   private byte[] searchFrom = FIRST_ROW;
 
-  /** Of the oldest row, without gaps. */
+  /** Of the oldest row, without gaps and reserved versions. */
   private long oldestVersion = Long.MAX_VALUE;
 
   private volatile long oldestStampMillis = StoredValue.NEVER;
@@ -69,6 +69,8 @@ final class ChangeIndex {
 
   /** Of the current batch. */
   private List<IndexedChange> changes = new ArrayList<>();
+
+  private long reservedInBatch;
 
   ChangeIndex(Engine engine) {
     this.engine = engine;
@@ -102,11 +104,27 @@ final class ChangeIndex {
     return settings.keeps(wanted);
   }
 
-  /** How many versions a change takes. */
-  int versionsFor(ChangedRow row) {
-    return keeps(HistoryKeeps.VALUES)
-        ? Math.max(1, Math.ceilDiv(row.bytes(), BYTES_PER_VERSION))
-        : 1;
+  /** How many versions a change takes whose key and value have so many bytes. */
+  int versionsFor(int bytes) {
+    return keeps(HistoryKeeps.VALUES) ? Math.max(1, Math.ceilDiv(bytes, BYTES_PER_VERSION)) : 1;
+  }
+
+  /** A prepare has taken versions that no row will have. They don't count towards the limit. */
+  void countReserved(long count) {
+    if (keeps(HistoryKeeps.KEYS)) {
+      reservedInBatch += count;
+      oldestVersion += oldestVersion == Long.MAX_VALUE ? 0 : count;
+    }
+  }
+
+  /** Called at the end of a batch. */
+  void writeReserved(HashRange own, Batch batch) {
+    if (reservedInBatch > 0) {
+      NavigableMap<Long, Watermark> next = new TreeMap<>(watermarks);
+      next.subMap(own.from(), own.to()).replaceAll((_, each) -> each.plusReserved(reservedInBatch));
+      reservedInBatch = 0;
+      setWatermarks(next, batch);
+    }
   }
 
   /** The change for a put, with its value if that is kept. */
@@ -209,9 +227,10 @@ final class ChangeIndex {
         }
         searchFrom = row.key();
         long changed = EngineKeys.versionOfChange(row.key());
-        var watermark = of(hash, own);
+        var watermark = of(raised, hash, own);
+        Watermark next = without(row, watermark.getValue());
         boolean isOld = ChangedRow.stampOf(row.value()) + settings.historyMillis() <= nowMillis;
-        if (!isOld && !isBeyondMax(changed, version, watermark.getValue())) {
+        if (!isOld && next.counted(changed) > version - ROWS_MAX) {
           break;
         }
         batch.delete(row.key());
@@ -219,20 +238,36 @@ final class ChangeIndex {
           batch.delete(EngineKeys.changedValue(changed, hash));
         }
         removed++;
-        raised.put(watermark.getKey(), watermark.getValue().raisedTo(changed));
+        raised.put(watermark.getKey(), next);
       }
     }
-    raised.forEach(
+    setWatermarks(raised, batch);
+  }
+
+  private void setWatermarks(NavigableMap<Long, Watermark> next, Batch batch) {
+    next.forEach(
         (from, watermark) -> {
           if (!watermark.equals(watermarks.get(from))) {
             put(from, watermark, batch);
           }
         });
-    watermarks = raised;
+    watermarks = next;
   }
 
-  private static boolean isBeyondMax(long changed, long version, Watermark watermark) {
-    return watermark.withoutGap(changed) <= version - ROWS_MAX;
+  private Watermark without(KeyValue row, Watermark watermark) {
+    return watermark.raisedTo(
+        EngineKeys.versionOfChange(row.key()),
+        () -> versionsFor(ChangedRow.decode(row.value()).bytes() + largeValueBytes(row)));
+  }
+
+  private int largeValueBytes(KeyValue row) {
+    if (!ChangedRow.hasValueRow(row.value())) {
+      return 0;
+    }
+    byte[] key =
+        EngineKeys.changedValue(
+            EngineKeys.versionOfChange(row.key()), EngineKeys.hashOfChange(row.key()));
+    return engine.get(key).map(value -> value.length).orElse(0);
   }
 
   /** Finds out when rows are to be removed next. */
@@ -247,7 +282,8 @@ final class ChangeIndex {
         if (skipped == SKIPPED_MAX || own.contains(hash)) {
           searchFrom = row.key();
           oldestVersion =
-              of(hash, own).getValue().withoutGap(EngineKeys.versionOfChange(row.key()));
+              without(row, of(watermarks, hash, own).getValue())
+                  .counted(EngineKeys.versionOfChange(row.key()));
           oldestStampMillis = ChangedRow.stampOf(row.value());
           dueMillis = isTooLarge(version) ? nowMillis : dueMillis(oldestStampMillis);
           return;
@@ -262,7 +298,8 @@ final class ChangeIndex {
     dueMillis = StoredValue.NEVER;
   }
 
-  private Map.Entry<Long, Watermark> of(int hash, HashRange own) {
+  private static Map.Entry<Long, Watermark> of(
+      NavigableMap<Long, Watermark> watermarks, int hash, HashRange own) {
     var below = watermarks.floorEntry(Integer.toUnsignedLong(hash));
     return below == null ? Map.entry(own.from(), Watermark.after(0)) : below;
   }

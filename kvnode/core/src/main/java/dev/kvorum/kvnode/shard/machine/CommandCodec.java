@@ -134,7 +134,7 @@ public final class CommandCodec {
 
   static Optional<RequestId> requestIdOf(byte[] encoded) {
     if (StepCodec.isStep(encoded)) {
-      return decodeKeys(encoded).requestId();
+      return StepCodec.isDecision(encoded) ? decodeKeys(encoded).requestId() : Optional.empty();
     }
     return isLoad(encoded) || encoded[REQUEST_ID_AT] == 0
         ? Optional.empty()

@@ -67,7 +67,7 @@ record CommittedView(View below, NavigableMap<byte[], LockedKey> locked, long st
 
   @Override
   public Cursor scan(KeyRange range, Direction direction) {
-    NavigableMap<byte[], LockedKey> inRange = LockTable.within(locked, range);
+    NavigableMap<byte[], LockedKey> inRange = within(locked, range);
     if (inRange.isEmpty()) {
       return below.scan(range, direction);
     }
@@ -94,4 +94,10 @@ record CommittedView(View below, NavigableMap<byte[], LockedKey> locked, long st
 
   @Override
   public void close() {}
+
+  private static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> byKey, KeyRange range) {
+    return range.openEnded()
+        ? byKey.tailMap(range.start(), true)
+        : byKey.subMap(range.start(), true, range.isEmpty() ? range.start() : range.end(), false);
+  }
 }

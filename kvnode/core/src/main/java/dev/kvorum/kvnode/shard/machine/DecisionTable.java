@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The decisions of the attempts whose home is this shard, and its fences, as part of the replicated
@@ -29,7 +29,7 @@ public final class DecisionTable {
   /** The heap of an outcome, and of a ticket. */
   static final int ITEM_BYTES = 72;
 
-  private final Map<AttemptId, Outcome.Decided> decisions = new ConcurrentSkipListMap<>();
+  private final Map<AttemptId, Outcome.Decided> decisions = new ConcurrentHashMap<>();
   private final Map<Long, Long> fences = new TreeMap<>();
   private long firstHash;
   private long heapBytes;
@@ -124,7 +124,7 @@ public final class DecisionTable {
 
   private static long heapBytes(Outcome.Decided decided) {
     long outcomes = decided.outcome().map(judged -> judged.operations().size()).orElse(0);
-    return BYTES + ITEM_BYTES * (outcomes + decided.tickets().byHash().size());
+    return BYTES + ITEM_BYTES * (outcomes + decided.tickets().size());
   }
 
   /** Little-endian: u8 format, the attempt, u8 1 and the outcome if it has one, the tickets. */

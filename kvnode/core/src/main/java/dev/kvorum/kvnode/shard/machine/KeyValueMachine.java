@@ -318,6 +318,7 @@ public final class KeyValueMachine implements StateMachine {
       }
     }
     requestTables.writers().writeChanged(batch);
+    state.ifPresent(shard -> changeIndex.writeReserved(shard.range(), batch));
     long earliestRow = versionedValues.batchEnds();
     expiryIndex.added(earliestRow);
     nextExpiryMillis = Math.min(nextExpiryMillis, earliestRow);
@@ -536,7 +537,8 @@ public final class KeyValueMachine implements StateMachine {
         new CommandProcessor(
             versionedValues, requestTables, counters.stampMillis(), batch, wantsOutcome);
     return new WriteResult.Ended(
-        new LockingProcessor(commands, transactions, expiryIndex, state.orElseThrow().range())
+        new LockingProcessor(
+                commands, transactions, expiryIndex, changeIndex, state.orElseThrow().range())
             .apply(proposal, entry));
   }
 

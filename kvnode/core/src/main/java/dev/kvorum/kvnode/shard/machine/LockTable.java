@@ -5,18 +5,21 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.HashedKey;
 import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +31,13 @@ public final class LockTable {
   /** One lock on a key. */
   record Holder(AttemptId attempt, long ticket, boolean isExclusive) {}
 
-  private final Map<AttemptId, List<PartitionLocks>> byAttempt = new ConcurrentSkipListMap<>();
-  private final Map<byte[], List<Holder>> byKey = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<AttemptId, List<PartitionLocks>> byAttempt = new ConcurrentHashMap<>();
+  private final Map<HashedKey, List<Holder>> byKey = new HashMap<>();
 
   /** For readers: the locks as of the last batch that the engine has (safety rule T7). */
-  private final NavigableMap<byte[], List<Holder>> published =
-      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+  private final Map<HashedKey, List<Holder>> published = new ConcurrentHashMap<>();
 
-  private final List<byte[]> unpublished = new ArrayList<>();
+  private final List<HashedKey> unpublished = new ArrayList<>();
   private long heapBytes;
   private long releases;
 
@@ -55,7 +57,7 @@ public final class LockTable {
 
   /** Whether a lock keeps a key from being used, of those attempts that count. */
   public boolean blocks(KeyAccess access, Predicate<AttemptId> counts) {
-    for (Holder holder : byKey.getOrDefault(access.key(), List.of())) {
+    for (Holder holder : byKey.getOrDefault(new HashedKey(access.key()), List.of())) {
       if ((access.isExclusive() || holder.isExclusive()) && counts.test(holder.attempt())) {
         return true;
       }
@@ -69,19 +71,24 @@ public final class LockTable {
   }
 
   boolean isLocked(byte[] key) {
-    return byKey.containsKey(key);
+    return !byKey.isEmpty() && byKey.containsKey(new HashedKey(key));
   }
 
   /** The locks of a key for a reader. Any thread. */
   List<Holder> holders(byte[] key) {
-    return published.getOrDefault(key, List.of());
+    return published.getOrDefault(new HashedKey(key), List.of());
   }
 
   /** A copy of the locks in a range for a reader. Any thread. */
   NavigableMap<byte[], List<Holder>> holders(KeyRange range) {
     NavigableMap<byte[], List<Holder>> copy = new TreeMap<>(Arrays::compareUnsigned);
     if (!published.isEmpty()) {
-      within(published, range).forEach(copy::put);
+      published.forEach(
+          (key, holders) -> {
+            if (range.contains(key.bytes())) {
+              copy.put(key.bytes(), holders);
+            }
+          });
     }
     return copy;
   }
@@ -91,12 +98,6 @@ public final class LockTable {
     return !holders.isEmpty()
         && holders.getFirst().isExclusive()
         && tickets.test(holders.getFirst().ticket());
-  }
-
-  static <V> NavigableMap<byte[], V> within(NavigableMap<byte[], V> byKey, KeyRange range) {
-    return range.openEnded()
-        ? byKey.tailMap(range.start(), true)
-        : byKey.subMap(range.start(), true, range.isEmpty() ? range.start() : range.end(), false);
   }
 
   List<PartitionLocks> of(AttemptId attempt) {
@@ -111,9 +112,13 @@ public final class LockTable {
     return heapBytes;
   }
 
-  void add(List<PartitionLocks> added, Batch batch) {
+  void add(AttemptId attempt, List<PartitionLocks> added, Batch batch) {
     added.forEach(locks -> batch.put(locks.engineKey(), locks.encode()));
-    added.forEach(this::remember);
+    remember(attempt, added);
+  }
+
+  void absorb(LockTable donor, Batch batch) {
+    donor.byAttempt.forEach((attempt, locks) -> add(attempt, locks, batch));
   }
 
   /** Returns the locks that the attempt had. */
@@ -139,7 +144,7 @@ public final class LockTable {
 
   /** Called when the engine has the batch, and before the stamp is published. */
   void publish() {
-    for (byte[] key : unpublished) {
+    for (HashedKey key : unpublished) {
       List<Holder> holders = byKey.get(key);
       if (holders == null) {
         published.remove(key);
@@ -152,16 +157,21 @@ public final class LockTable {
 
   private void replaceWith(List<PartitionLocks> all) {
     List.copyOf(byAttempt.keySet()).forEach(this::forget);
-    all.forEach(this::remember);
+    all.stream().collect(Collectors.groupingBy(PartitionLocks::attempt)).forEach(this::remember);
   }
 
-  private void remember(PartitionLocks locks) {
-    byAttempt.merge(locks.attempt(), List.of(locks), LockTable::joined);
-    heapBytes += locks.heapBytes();
-    for (LockedKey key : locks.keys()) {
-      var holder = new Holder(locks.attempt(), locks.ticket(), key.isExclusive());
-      byKey.merge(key.key(), List.of(holder), LockTable::joined);
-      unpublished.add(key.key());
+  private void remember(AttemptId attempt, List<PartitionLocks> added) {
+    byAttempt.merge(attempt, added, LockTable::joined);
+    for (PartitionLocks locks : added) {
+      heapBytes += locks.heapBytes();
+      for (LockedKey key : locks.keys()) {
+        var hashed = new HashedKey(key.key());
+        byKey.merge(
+            hashed,
+            List.of(new Holder(attempt, locks.ticket(), key.isExclusive())),
+            LockTable::joined);
+        unpublished.add(hashed);
+      }
     }
   }
 
@@ -170,8 +180,9 @@ public final class LockTable {
       heapBytes -= locks.heapBytes();
       releases++;
       for (LockedKey key : locks.keys()) {
-        byKey.computeIfPresent(key.key(), (_, holders) -> without(holders, attempt));
-        unpublished.add(key.key());
+        var hashed = new HashedKey(key.key());
+        byKey.computeIfPresent(hashed, (_, holders) -> without(holders, attempt));
+        unpublished.add(hashed);
       }
     }
     byAttempt.remove(attempt);

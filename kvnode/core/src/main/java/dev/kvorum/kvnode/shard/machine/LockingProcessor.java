@@ -29,7 +29,11 @@ import java.util.stream.Collectors;
  * @param own the hashes that the shard serves; it touches no row of another (safety rule T14)
  */
 record LockingProcessor(
-    CommandProcessor commands, TransactionTables tables, ExpiryIndex expiry, HashRange own) {
+    CommandProcessor commands,
+    TransactionTables tables,
+    ExpiryIndex expiry,
+    ChangeIndex changes,
+    HashRange own) {
 
   Outcome.OfWrite apply(Proposal proposal, Entry entry) {
     return switch (proposal) {
@@ -65,20 +69,20 @@ record LockingProcessor(
 
   /** Why operations can't be judged here and now. */
   private Optional<Outcome.OfWrite> obstacle(Proposal proposal) {
-    List<KeyAccess> accesses = proposal.accesses();
-    if (!accesses.stream().allMatch(access -> own.contains(PartitionKey.hash(access.key())))) {
-      return Optional.of(new Outcome.PartlyOwned(own));
+    boolean isLocked = false;
+    for (KeyAccess access : proposal.accesses()) {
+      if (!own.contains(PartitionKey.hash(access.key()))) {
+        return Optional.of(new Outcome.PartlyOwned(own));
+      }
+      isLocked |=
+          tables.locks().isLocked(access.key()) && (isBlocked(access) || isOverdue(access.key()));
     }
-    return !tables.locks().isEmpty()
-            && accesses.stream()
-                .anyMatch(access -> isBlocked(access) || isOverdueAndLocked(access.key()))
-        ? Optional.of(new Outcome.Locked())
-        : Optional.empty();
+    return isLocked ? Optional.of(new Outcome.Locked()) : Optional.empty();
   }
 
   /** Such a key gets no further lock: otherwise shared locks could keep it alive for ever. */
-  private boolean isOverdueAndLocked(byte[] key) {
-    return tables.locks().isLocked(key) && commands.values().isOverdue(key, commands.nowMillis());
+  private boolean isOverdue(byte[] key) {
+    return commands.values().isOverdue(key, commands.nowMillis());
   }
 
   private Optional<Outcome.OfWrite> obstacleOrFull(Proposal proposal) {
@@ -86,8 +90,14 @@ record LockingProcessor(
         .or(() -> tables.isFull() ? Optional.of(new Outcome.Busy()) : Optional.empty());
   }
 
-  /** A copy that finds its locks gets the same answer, as the keys can't have changed. */
   private Outcome.OfWrite prepare(TransactionStep.Prepare prepare) {
+    return tables.locks().of(prepare.attempt()).isEmpty()
+        ? lockIfFree(prepare)
+        : prepareAgain(prepare);
+  }
+
+  /** A copy that finds its locks gets the same answer, as the keys can't have changed. */
+  private Outcome.OfWrite prepareAgain(TransactionStep.Prepare prepare) {
     Set<Integer> hashes =
         prepare.operations().stream()
             .map(each -> PartitionKey.hash(each.key()))
@@ -97,7 +107,7 @@ record LockingProcessor(
             .filter(locks -> hashes.contains(locks.hash()))
             .toList();
     if (held.isEmpty()) {
-      return obstacleOrFull(prepare).orElseGet(() -> lock(prepare));
+      return lockIfFree(prepare);
     }
     if (held.size() == hashes.size()) {
       return judge(prepare, held.getFirst().ticket(), _ -> {});
@@ -105,26 +115,32 @@ record LockingProcessor(
     return obstacle(prepare).orElseGet(Outcome.Locked::new);
   }
 
+  private Outcome.OfWrite lockIfFree(TransactionStep.Prepare prepare) {
+    return obstacleOrFull(prepare).orElseGet(() -> lock(prepare));
+  }
+
   private Outcome.Prepared lock(TransactionStep.Prepare prepare) {
-    // A reader may have found such a key missing, and its lock would bring it back.
-    prepare
-        .operations()
-        .forEach(
-            each -> expiry.removeIfExpired(each.key(), commands.nowMillis(), commands.batch()));
-    long writes = prepare.operations().stream().filter(Command.Write.class::isInstance).count();
-    long ticket = commands.values().reserveVersions(1 + writes);
     Map<byte[], LockedKey> keys = new TreeMap<>(Arrays::compareUnsigned);
-    prepare.operations().forEach(each -> lockWithoutWrite(each, keys));
+    long versions = 1;
+    for (Transaction.Op operation : prepare.operations()) {
+      // A reader may have found such a key missing, and its lock would bring it back.
+      expiry.removeIfExpired(operation.key(), commands.nowMillis(), commands.batch());
+      lockWithoutWrite(operation, keys);
+      versions += operation instanceof Command.Write ? 1 : 0;
+    }
+    long ticket = commands.values().reserveVersions(versions);
+    if (prepare.sparesHistory()) {
+      changes.countReserved(versions);
+    }
     Outcome.Prepared prepared = judge(prepare, ticket, written -> keys.put(written.key(), written));
-    Map<Integer, List<LockedKey>> byHash =
-        keys.values().stream()
-            .collect(
-                Collectors.groupingBy(
-                    each -> PartitionKey.hash(each.key()), TreeMap::new, Collectors.toList()));
+    Map<Integer, List<LockedKey>> byHash = new TreeMap<>();
+    for (LockedKey key : keys.values()) {
+      byHash.computeIfAbsent(PartitionKey.hash(key.key()), _ -> new ArrayList<>(1)).add(key);
+    }
     List<PartitionLocks> locks = new ArrayList<>();
     byHash.forEach(
         (hash, some) -> locks.add(new PartitionLocks(prepare.attempt(), hash, ticket, some)));
-    tables.locks().add(locks, commands.batch());
+    tables.locks().add(prepare.attempt(), locks, commands.batch());
     return prepared;
   }
 

@@ -22,9 +22,11 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
   }
 
   long heapBytes() {
-    return keys.stream()
-        .mapToLong(each -> KEY_BYTES + each.key().length + each.value().length)
-        .sum();
+    long bytes = 0;
+    for (LockedKey each : keys) {
+      bytes += KEY_BYTES + each.key().length + each.value().length;
+    }
+    return bytes;
   }
 
   byte[] encode() {

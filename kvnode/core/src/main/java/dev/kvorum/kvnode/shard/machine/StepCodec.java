@@ -7,8 +7,6 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Encodes a {@link TransactionStep}, little-endian: u8 version, i64 stamp, u8 operation, then the
@@ -20,6 +18,7 @@ public final class StepCodec {
   private static final byte FINISH = 14;
   private static final byte RESOLVE = 15;
   private static final byte FORGET = 16;
+  private static final byte PREPARE_SPARING_HISTORY = 17;
 
   private StepCodec() {}
 
@@ -27,7 +26,9 @@ public final class StepCodec {
     WireBuffer out = new WireBuffer().u8(CommandCodec.VERSION).u64(0);
     switch (step) {
       case TransactionStep.Prepare prepare ->
-          attempt(prepare.attempt(), out.u8(PREPARE))
+          attempt(
+                  prepare.attempt(),
+                  out.u8(prepare.sparesHistory() ? PREPARE_SPARING_HISTORY : PREPARE))
               .raw(TransactionCodec.encode(prepare.operations()))
               .u32(prepare.readBytesMax())
               .u8(prepare.waits() ? 1 : 0);
@@ -52,7 +53,12 @@ public final class StepCodec {
   /** Whether a command is a step. */
   public static boolean isStep(byte[] encoded) {
     byte operation = CommandCodec.operationOf(encoded);
-    return PREPARE <= operation && operation <= FORGET;
+    return PREPARE <= operation && operation <= PREPARE_SPARING_HISTORY;
+  }
+
+  /** Only such a step has a request id. */
+  static boolean isDecision(byte[] encoded) {
+    return CommandCodec.operationOf(encoded) == DECIDE;
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that are no step. */
@@ -66,10 +72,15 @@ public final class StepCodec {
 
   private static TransactionStep step(ByteBuffer in, ValueBytes values) {
     in.getLong();
-    return switch (in.get()) {
-      case PREPARE ->
+    byte operation = in.get();
+    return switch (operation) {
+      case PREPARE, PREPARE_SPARING_HISTORY ->
           new TransactionStep.Prepare(
-              attempt(in), TransactionCodec.decode(in, values), in.getInt(), WireBuffer.flag(in));
+              attempt(in),
+              TransactionCodec.decode(in, values),
+              in.getInt(),
+              WireBuffer.flag(in),
+              operation == PREPARE_SPARING_HISTORY);
       case DECIDE ->
           new TransactionStep.Decide(
               attempt(in),
@@ -118,16 +129,20 @@ public final class StepCodec {
 
   /** A list of u32 hash and u64 ticket. */
   public static WireBuffer tickets(Tickets tickets, WireBuffer out) {
-    out.u32(tickets.byHash().size());
-    tickets.byHash().forEach((hash, ticket) -> out.u32(hash).u64(ticket));
+    out.u32(tickets.size());
+    for (int i = 0; i < tickets.size(); i++) {
+      out.u32(tickets.hash(i)).u64(tickets.ticket(i));
+    }
     return out;
   }
 
   public static Tickets tickets(ByteBuffer in) {
-    SortedMap<Integer, Long> byHash = new TreeMap<>();
-    for (int count = WireBuffer.count(in); count > 0; count--) {
-      byHash.put(in.getInt(), in.getLong());
+    int[] hashes = new int[WireBuffer.count(in)];
+    long[] tickets = new long[hashes.length];
+    for (int i = 0; i < hashes.length; i++) {
+      hashes[i] = in.getInt();
+      tickets[i] = in.getLong();
     }
-    return new Tickets(byHash);
+    return new Tickets(hashes, tickets);
   }
 }

@@ -52,7 +52,7 @@ public record TransactionTables(LockTable locks, DecisionTable decisions) {
   }
 
   void absorb(TransactionTables donor, Batch batch) {
-    locks.add(donor.locks.all(), batch);
+    locks.absorb(donor.locks, batch);
     decisions.absorb(donor.decisions, batch);
   }
 }

@@ -187,7 +187,7 @@ final class VersionedValues {
 
   /** Returns the version of the change. */
   private long changed(ChangedRow row, Batch batch) {
-    int count = changes.versionsFor(row);
+    int count = changes.versionsFor(row.bytes());
     long version = reserveVersions(count) + count - 1;
     changes.add(row, version, batch);
     return version;

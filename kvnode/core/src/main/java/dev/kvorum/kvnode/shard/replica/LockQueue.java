@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Lets the writes of a leader wait while their keys are locked, and passes them on in the order of
- * their arrival. It only saves log entries: the state machine decides. Used on the replica thread.
+ * their arrival, or of their age where attempts wait by that. It only saves log entries: the state
+ * machine decides. Used on the replica thread.
  */
 final class LockQueue {
   /** After this time a write no longer keeps others from its free keys: its lock may be stuck. */
@@ -39,6 +41,17 @@ final class LockQueue {
       PendingWrite write, Proposal proposal, List<KeyAccess> accesses, long sinceNanos) {
     long heapBytes() {
       return WAITING_BYTES + write.command().length + (long) accesses.size() * Footprint.ROW_BYTES;
+    }
+
+    /** Its attempt, if that waits by age. */
+    Optional<AttemptId> byAge() {
+      return switch (proposal) {
+        case TransactionStep.Prepare step when step.attempt().waitsByAge() ->
+            Optional.of(step.attempt());
+        case TransactionStep.Decide step when step.attempt().waitsByAge() ->
+            Optional.of(step.attempt());
+        default -> Optional.empty();
+      };
     }
 
     boolean hasWaitedLong(long now) {
@@ -58,6 +71,9 @@ final class LockQueue {
 
   /** The keys of the writes that wait. A prepare stays behind them, so that none starves. */
   private final KeyClaims wanted = new KeyClaims();
+
+  /** The same for those that wait by age. */
+  private final KeyClaims wantedByAge = new KeyClaims();
 
   /** The attempts whose finish was passed on: a later entry won't meet their locks. */
   private final Set<AttemptId> finishing = new HashSet<>();
@@ -89,7 +105,8 @@ final class LockQueue {
     } else if (proposal instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
       write.end(new Outcome.Locked());
     } else if (waiting.size() < queuedMax && heap.tryReserve(next.heapBytes())) {
-      keep(next, now);
+      keep(next, placeOf(next), now);
+      mayRelease |= next.byAge().isPresent();
     } else {
       write.end(new Outcome.Busy());
     }
@@ -122,12 +139,16 @@ final class LockQueue {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
     wanted.clear();
+    wantedByAge.clear();
     for (Waiting next : all) {
       if (!core.acceptsProposals() || !isBlocked(next)) {
         heap.release(next.heapBytes());
         pass(next, now);
+      } else if (mayDeadlock(next)) {
+        heap.release(next.heapBytes());
+        next.write().end(new Outcome.MayDeadlock());
       } else {
-        keep(next, now);
+        keep(next, waiting.size(), now);
       }
     }
   }
@@ -147,6 +168,7 @@ final class LockQueue {
     mayRelease |= !waiting.isEmpty() && waiting.getFirst().hasWaitedLong(now);
     if (waiting.isEmpty()) {
       wanted.clear();
+      wantedByAge.clear();
     }
   }
 
@@ -159,9 +181,38 @@ final class LockQueue {
     waiting.clear();
   }
 
-  private void keep(Waiting next, long now) {
-    waiting.add(next);
-    wanted.add(
+  /** Before the attempts that are younger, or else at the end. */
+  private int placeOf(Waiting next) {
+    int place = waiting.size();
+    Optional<AttemptId> own = next.byAge();
+    for (int i = place - 1; own.isPresent() && i >= 0; i--) {
+      Optional<AttemptId> other = waiting.get(i).byAge();
+      if (other.isPresent()) {
+        if (own.get().mayWaitFor(other.get())) {
+          break;
+        }
+        place = i;
+      }
+    }
+    return place;
+  }
+
+  /**
+   * Safety rule T9. A prepare that was passed on waits for nobody; when it ends, this is asked
+   * again.
+   */
+  private boolean mayDeadlock(Waiting next) {
+    Optional<AttemptId> own = next.byAge();
+    return own.isPresent()
+        && (isLockedBy(next.accesses(), holder -> !own.get().mayWaitFor(holder))
+            || next.proposal() instanceof TransactionStep.Prepare
+                && next.accesses().stream().anyMatch(wanted::conflictsWith));
+  }
+
+  private void keep(Waiting next, int place, long now) {
+    waiting.add(place, next);
+    KeyClaims claims = next.byAge().isPresent() ? wantedByAge : wanted;
+    claims.add(
         next.hasWaitedLong(now)
             ? next.accesses().stream().filter(this::isLocked).toList()
             : next.accesses());
@@ -172,9 +223,14 @@ final class LockQueue {
       case WriteGroup _ -> next.accesses().stream().allMatch(this::isLocked);
       // A copy, or a second part after a merge, would wait for its own attempt.
       case TransactionStep.Prepare prepare when hasLocks(prepare.attempt()) ->
-          isLockedByOthers(next.accesses(), prepare.attempt());
+          isLockedBy(next.accesses(), holder -> !holder.equals(prepare.attempt()));
       case TransactionStep.Prepare _ ->
-          next.accesses().stream().anyMatch(each -> isLocked(each) || wanted.conflictsWith(each));
+          next.accesses().stream()
+              .anyMatch(
+                  each ->
+                      isLocked(each)
+                          || wanted.conflictsWith(each)
+                          || wantedByAge.conflictsWith(each));
       default -> next.accesses().stream().anyMatch(this::isLocked);
     };
   }
@@ -183,13 +239,13 @@ final class LockQueue {
     return locks.orElseThrow().attempts().contains(attempt);
   }
 
-  private boolean isLockedByOthers(List<KeyAccess> accesses, AttemptId own) {
+  private boolean isLockedBy(List<KeyAccess> accesses, Predicate<AttemptId> holders) {
     return accesses.stream()
         .anyMatch(
             each ->
                 locks
                     .orElseThrow()
-                    .blocks(each, holder -> !holder.equals(own) && !finishing.contains(holder)));
+                    .blocks(each, holder -> holders.test(holder) && !finishing.contains(holder)));
   }
 
   private boolean isLocked(KeyAccess access) {

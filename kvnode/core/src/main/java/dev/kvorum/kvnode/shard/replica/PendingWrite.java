@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 public final class PendingWrite implements ReplicaInput {
 
   /**
-   * Whether a write needs disk space or frees some; only the latter is accepted while space is
-   * short.
+   * Whether a write needs disk space, or only reads and deletes; only the latter is accepted while
+   * space is short.
    */
   public enum DiskSpace {
     USED,
@@ -40,7 +40,12 @@ public final class PendingWrite implements ReplicaInput {
     }
 
     private static DiskSpace of(List<? extends Transaction.Op> operations) {
-      return operations.stream().allMatch(Command.Delete.class::isInstance) ? FREED : USED;
+      for (Transaction.Op each : operations) {
+        if (each instanceof Command.Write write && of(write) == USED) {
+          return USED;
+        }
+      }
+      return FREED;
     }
   }
 

@@ -93,6 +93,16 @@ public final class DeadlineWatch implements Runnable {
    */
   public void request(
       Peers peers, long node, byte[] payload, long deadlineNanos, PeerResponseHandler handler) {
+    request(peers, node, payload, deadlineNanos, NEVER, handler);
+  }
+
+  void request(
+      Peers peers,
+      long node,
+      byte[] payload,
+      long deadlineNanos,
+      BooleanSupplier isOver,
+      PeerResponseHandler handler) {
     long id = nextId.getAndIncrement();
     var answered = new AtomicBoolean();
     PendingRequest request =
@@ -105,7 +115,7 @@ public final class DeadlineWatch implements Runnable {
               handler.answered(response);
             });
     if (!answered.get()) {
-      requests.put(id, new Watched(request, deadlineNanos, NEVER));
+      requests.put(id, new Watched(request, deadlineNanos, isOver));
       wakeIfIdle();
       if (answered.get()) { // meanwhile
         requests.remove(id);
@@ -150,6 +160,11 @@ public final class DeadlineWatch implements Runnable {
     long alarm = add(() -> LockSupport.unpark(waiting), untilNanos);
     LockSupport.park(this);
     remove(alarm);
+  }
+
+  /** Runs a task that doesn't block on this watch's thread, after a short pause. */
+  void runSoon(Runnable task) {
+    var _ = add(task::run, clock.nanos() + SWEEP_NANOS / 4);
   }
 
   /** Returns an id for {@link #remove}. */

@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
@@ -137,12 +136,12 @@ public final class ForwardHandler implements RequestHandler {
       reply.send(ReplyCodec.encode(new Outcome.FeatureNotEnabled()));
       return;
     }
-    shard.offer(
-        new PendingWrite(
-            write.command(),
-            write.diskSpace(),
-            deadline,
-            end -> reply.send(ReplyCodec.encode(forSender(end)), UNKNOWN)));
+    shard.beginWrite(
+        write.command(),
+        write.diskSpace(),
+        deadline,
+        RequestTrace.current(),
+        end -> reply.send(ReplyCodec.encode(forSender(end)), UNKNOWN));
   }
 
   /**

@@ -72,13 +72,18 @@ public final class LocalShard implements Shard {
   @Override
   public WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos) {
     var end = new ResultWaiter<WriteResult>();
-    offer(new PendingWrite(command, diskSpace, deadlineNanos, end));
+    beginWrite(command, diskSpace, deadlineNanos, RequestTrace.current(), end);
     return end.await();
   }
 
-  /** Accepts a write, or ends it at once if it can't. */
-  void offer(PendingWrite plain) {
-    Optional<RequestTrace> trace = RequestTrace.current();
+  @Override
+  public void beginWrite(
+      byte[] command,
+      PendingWrite.DiskSpace diskSpace,
+      long deadlineNanos,
+      Optional<RequestTrace> trace,
+      Consumer<WriteResult> end) {
+    var plain = new PendingWrite(command, diskSpace, deadlineNanos, end);
     trace.ifPresent(RequestTrace::asksHere);
     PendingWrite write = trace.isPresent() ? plain.traced(clock, trace.get()::add) : plain;
     if (write.diskSpace() == PendingWrite.DiskSpace.USED

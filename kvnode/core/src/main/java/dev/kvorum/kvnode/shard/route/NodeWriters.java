@@ -119,7 +119,7 @@ final class NodeWriters {
   private static boolean fitsWriter(Command command) {
     return switch (command) {
       case Command.Write _ -> true;
-      case Transaction transaction -> !transaction.hasReads();
+      case Transaction transaction -> !transaction.hasReads() && !transaction.isReadOnly();
       case WriteGroup(List<Command.Write> writes, _) ->
           writes.size() <= WriterRequest.WRITES_MAX
               && writes.stream().map(write -> ByteBuffer.wrap(write.key())).distinct().count()

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
@@ -73,10 +74,34 @@ final class RemoteShard implements Shard {
 
   @Override
   public WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos) {
-    PeerResponse peerResponse =
+    return resultOf(
         sendRequest(
             new ForwardedRequest.Write(shard, remaining(deadlineNanos), diskSpace, command),
-            deadlineNanos);
+            deadlineNanos));
+  }
+
+  @Override
+  public void beginWrite(
+      byte[] command,
+      PendingWrite.DiskSpace diskSpace,
+      long deadlineNanos,
+      Optional<RequestTrace> trace,
+      Consumer<WriteResult> end) {
+    byte[] payload =
+        RequestCodec.encode(
+            new ForwardedRequest.Write(shard, remaining(deadlineNanos), diskSpace, command));
+    Optional<TracedForward> traced = TracedForward.begin(trace, node);
+    watch.request(
+        peers,
+        node,
+        traced.isPresent() ? traced.get().wrap(payload) : payload,
+        deadlineNanos + GRACE_NANOS,
+        isGivenUp,
+        response ->
+            end.accept(resultOf(traced.isPresent() ? traced.get().end(response) : response)));
+  }
+
+  private static WriteResult resultOf(PeerResponse peerResponse) {
     return switch (peerResponse) {
       case PeerResponse.Replied(byte[] reply) ->
           tryDecode(reply, ReplyCodec::writeEnd)
@@ -244,11 +269,10 @@ final class RemoteShard implements Shard {
 
   private PeerResponse sendRequest(ForwardedRequest request, long deadlineNanos) {
     byte[] payload = RequestCodec.encode(request);
-    Optional<RequestTrace> trace = RequestTrace.current();
-    Optional<NodeContext> here = trace.flatMap(RequestTrace::router);
-    return here.isPresent() && hasStages(request)
-        ? new TracedForward(trace.orElseThrow(), here.get(), node)
-            .send(payload, traced -> exchange(traced, deadlineNanos))
+    Optional<TracedForward> traced =
+        hasStages(request) ? TracedForward.begin(RequestTrace.current(), node) : Optional.empty();
+    return traced.isPresent()
+        ? traced.get().end(exchange(traced.get().wrap(payload), deadlineNanos))
         : exchange(payload, deadlineNanos);
   }
 

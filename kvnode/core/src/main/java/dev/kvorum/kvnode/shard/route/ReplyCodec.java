@@ -139,6 +139,7 @@ public final class ReplyCodec {
       case Outcome.Forgotten(long fence) -> out.u8(37).u64(fence);
       case Outcome.Finished(HashRange owned) -> out.u8(38).hashes(owned);
       case Outcome.PartlyOwned(HashRange owned) -> out.u8(39).hashes(owned);
+      case Outcome.MayDeadlock _ -> out.u8(40);
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
           throw new IllegalArgumentException("no replica with a leader answers " + outcome);
     };
@@ -438,6 +439,7 @@ public final class ReplyCodec {
       case 37 -> new Outcome.Forgotten(in.getLong());
       case 38 -> new Outcome.Finished(WireBuffer.hashes(in));
       case 39 -> new Outcome.PartlyOwned(WireBuffer.hashes(in));
+      case 40 -> new Outcome.MayDeadlock();
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 /**
  * Sends one request until a shard serves it or its deadline passes, while shards split, merge, move
  * and elect leaders. {@link RetryState} decides on each next attempt, and {@link WriteRequest}
- * whether a write may be sent again at all. Blocks the request's thread.
+ * whether a write may be sent again at all. {@link #run} blocks the request's thread, and {@link
+ * StepSender} needs none.
  *
  * @param <T> what an attempt is sent to: a shard, or all shards of a keyspace
  */
@@ -128,36 +129,65 @@ public final class RequestRetry<T> {
 
   public <O> O run(Request<T, O> request, long deadlineNanos) {
     Optional<RequestTrace> trace = RequestTrace.current();
-    if (trace.isPresent()) {
-      trace.get().beginRoute(shared.owners().node());
-    }
     while (true) {
       long mapVersion = shared.owners().version();
-      Optional<T> target = owner.get().map(state::target);
+      Optional<T> target = nextTarget(trace);
       if (target.isEmpty()) {
         return request.withoutTarget();
       }
-      if (trace.isPresent() && target.get() instanceof ShardDescriptor shard) {
-        trace.get().beginAttempt(shard.id());
+      Attempt<O> attempt = request.send(target.get(), countAttempt(), deadlineNanos);
+      Optional<O> outcome = outcomeAfter(attempt, request, deadlineNanos, trace);
+      if (outcome.isPresent()) {
+        return outcome.get();
       }
-      Attempt<O> attempt = request.send(target.get(), state.countAttempt(), deadlineNanos);
-      if (trace.isPresent()) {
-        trace.get().result(resultOf(attempt));
-      }
-      if (attempt instanceof Attempt.Done<O>(O outcome, boolean served)) {
-        countOutcome(served);
-        return outcome;
-      }
-      if (shared.clock().nanos() - deadlineNanos >= 0) {
-        countOutcome(false);
-        return attempt instanceof Attempt.Locked<O>(O outcome) ? outcome : request.timedOut();
-      }
-      switch (state.after(attempt, target.get())) {
-        case FOLLOW_REDIRECT -> {}
-        case TRY_SUCCESSOR -> beginRetrying();
-        case BACK_OFF -> backOff(mapVersion);
+      if (backsOffAfter(attempt, target.get())) {
+        shared
+            .waiters()
+            .pause(mapVersion, shared.clock().nanos() - retryingSinceNanos.orElseThrow());
       }
     }
+  }
+
+  Optional<T> nextTarget(Optional<RequestTrace> trace) {
+    if (trace.isPresent()) {
+      trace.get().beginRoute(shared.owners().node());
+    }
+    Optional<T> target = owner.get().map(state::target);
+    if (trace.isPresent() && target.orElse(null) instanceof ShardDescriptor shard) {
+      trace.get().beginAttempt(shard.id());
+    }
+    return target;
+  }
+
+  int countAttempt() {
+    return state.countAttempt();
+  }
+
+  /** Empty if another attempt follows. */
+  <O> Optional<O> outcomeAfter(
+      Attempt<O> attempt, Request<T, O> request, long deadlineNanos, Optional<RequestTrace> trace) {
+    if (trace.isPresent()) {
+      trace.get().result(resultOf(attempt));
+    }
+    if (attempt instanceof Attempt.Done<O>(O outcome, boolean served)) {
+      countOutcome(served);
+      return Optional.of(outcome);
+    }
+    if (shared.clock().nanos() - deadlineNanos < 0) {
+      return Optional.empty();
+    }
+    countOutcome(false);
+    return Optional.of(
+        attempt instanceof Attempt.Locked<O>(O outcome) ? outcome : request.timedOut());
+  }
+
+  /** Whether the next attempt waits first. */
+  boolean backsOffAfter(Attempt<?> attempt, T target) {
+    RetryState.Next next = state.after(attempt, target);
+    if (next != RetryState.Next.FOLLOW_REDIRECT && retryingSinceNanos.isEmpty()) {
+      retryingSinceNanos = Optional.of(shared.clock().nanos());
+    }
+    return next == RetryState.Next.BACK_OFF;
   }
 
   private static String resultOf(Attempt<?> attempt) {
@@ -170,17 +200,6 @@ public final class RequestRetry<T> {
       case Attempt.NoLeader<?> _ -> "no-leader";
       case Attempt.Redirected<?> _ -> "not-leader";
     };
-  }
-
-  private void beginRetrying() {
-    if (retryingSinceNanos.isEmpty()) {
-      retryingSinceNanos = Optional.of(shared.clock().nanos());
-    }
-  }
-
-  private void backOff(long mapVersion) {
-    beginRetrying();
-    shared.waiters().pause(mapVersion, shared.clock().nanos() - retryingSinceNanos.orElseThrow());
   }
 
   private void countOutcome(boolean served) {

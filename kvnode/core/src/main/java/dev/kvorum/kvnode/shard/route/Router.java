@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /** Finds the shard of a key and a replica that can serve it, and retries within the deadline. */
@@ -41,6 +42,7 @@ public final class Router implements KeyValueStore {
   private final ReplicaSelector replicas;
   private final NodeWriters writers;
   private final Executor threads;
+  private final DeadlineWatch watch;
   private final RequestRetry.Shared shared;
 
   /** For requests that don't count as clients' requests: the node's own, and those of watches. */
@@ -62,6 +64,7 @@ public final class Router implements KeyValueStore {
     replicas = new ReplicaSelector(node, isSilent, watch);
     writers = new NodeWriters(map, replicas, runId);
     this.threads = threads;
+    this.watch = watch;
     shared =
         new RequestRetry.Shared(
             new ShardOwners(node), new ClusterMapWaiters(map, node.clock()), stats, node.clock());
@@ -221,15 +224,25 @@ public final class Router implements KeyValueStore {
 
   /**
    * Sends a step of a transaction to the shard of its hash, and repeats it until it is answered.
+   * Returns at once.
+   *
+   * @param result is called once, on any thread; must not block
    */
-  public StepResult send(long keyspace, TransactionStep step, long deadlineNanos) {
-    return sendWhile(() -> true, keyspace, step, deadlineNanos);
+  public void send(
+      long keyspace, TransactionStep step, long deadlineNanos, Consumer<StepResult> result) {
+    sendWhile(() -> true, keyspace, step, deadlineNanos, Optional.empty(), result);
   }
 
-  public StepResult sendWhile(
-      BooleanSupplier maySend, long keyspace, TransactionStep step, long deadlineNanos) {
+  public void sendWhile(
+      BooleanSupplier maySend,
+      long keyspace,
+      TransactionStep step,
+      long deadlineNanos,
+      Optional<RequestTrace> trace,
+      Consumer<StepResult> result) {
     if (!map.allows(step.featureLevel())) {
-      return new StepResult(notAllowed(step.featureLevel()), false);
+      result.accept(new StepResult(notAllowed(step.featureLevel()), false));
+      return;
     }
     // Only the first copy of a decision returns what it has read.
     boolean losesValues =
@@ -245,14 +258,13 @@ public final class Router implements KeyValueStore {
     if (step instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
       request.failOnLocks();
     }
-    Outcome.OfWrite outcome =
+    RequestRetry<ShardDescriptor> retry =
         RequestRetry.ofKeyWhile(
-                step instanceof TransactionStep.Decide ? shared : uncounted,
-                keyspace,
-                step.hash(),
-                maySend)
-            .run(request, deadlineNanos);
-    return new StepResult(outcome, request.mayBeApplied());
+            step instanceof TransactionStep.Decide ? shared : uncounted,
+            keyspace,
+            step.hash(),
+            maySend);
+    new StepSender(retry, request, watch, deadlineNanos, trace, result).send();
   }
 
   /**

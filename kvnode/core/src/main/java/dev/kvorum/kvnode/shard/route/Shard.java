@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Access to one shard, by the replica here or one on another node. Calls block their virtual
@@ -19,6 +21,18 @@ public sealed interface Shard permits LocalShard, RemoteShard {
    * @param command encoded
    */
   WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos);
+
+  /**
+   * As {@link #write}, but returns at once.
+   *
+   * @param end is called once, on any thread; must not block
+   */
+  void beginWrite(
+      byte[] command,
+      PendingWrite.DiskSpace diskSpace,
+      long deadlineNanos,
+      Optional<RequestTrace> trace,
+      Consumer<WriteResult> end);
 
   ShardRead read(byte[] key, Consistency consistency, long deadlineNanos);
 

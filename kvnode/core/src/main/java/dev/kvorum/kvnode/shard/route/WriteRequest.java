@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,8 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     /** Also after a part of its time, as a leader may hang and still not count as silent. */
     IF_LOST_OR_SLOW
   }
+
+  private static final WriteResult NO_LEADER = new WriteResult.NotLeader(OptionalLong.empty());
 
   private final Optional<Command> ofClient;
   private final Supplier<byte[]> command;
@@ -87,15 +90,46 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    long until =
-        repeat == Repeat.IF_LOST_OR_SLOW
-            ? replicas.attemptUntil(deadlineNanos, attempt)
-            : deadlineNanos;
-    WriteResult end =
+    long until = until(attempt, deadlineNanos);
+    return after(
+        shard,
         replicas
             .selectLeader(shard, attempt)
             .map(leader -> write(shard, leader, until))
-            .orElseGet(() -> new WriteResult.NotLeader(OptionalLong.empty()));
+            .orElse(NO_LEADER));
+  }
+
+  /** As {@link #send} for a write that may be repeated, but returns at once. */
+  void begin(
+      ShardDescriptor shard,
+      int attempt,
+      long deadlineNanos,
+      Optional<RequestTrace> trace,
+      Consumer<Attempt<Outcome.OfWrite>> end) {
+    Optional<Shard> found = replicas.selectLeader(shard, attempt);
+    if (found.isEmpty()) {
+      end.accept(after(shard, NO_LEADER));
+      return;
+    }
+    Shard leader =
+        found.get() instanceof RemoteShard remote
+            ? replicas.untilReplaced(shard, remote)
+            : found.get();
+    leader.beginWrite(
+        command.get(),
+        diskSpace,
+        until(attempt, deadlineNanos),
+        trace,
+        result -> end.accept(after(shard, result)));
+  }
+
+  private long until(int attempt, long deadlineNanos) {
+    return repeat == Repeat.IF_LOST_OR_SLOW
+        ? replicas.attemptUntil(deadlineNanos, attempt)
+        : deadlineNanos;
+  }
+
+  private Attempt<Outcome.OfWrite> after(ShardDescriptor shard, WriteResult end) {
     return switch (end) {
       case WriteResult.Ended(Outcome.OfWrite outcome) -> ended(shard, outcome);
       case WriteResult.KeyNotInShard _ -> new Attempt.NotOwner<>();

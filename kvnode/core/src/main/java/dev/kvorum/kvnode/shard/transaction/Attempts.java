@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
@@ -28,15 +27,18 @@ final class Attempts {
   private static final long FORGET_NANOS = Duration.ofMillis(200).toNanos();
   private static final int IDS_PER_ENTRY_MAX = 2048;
 
+  /** Decisions that stay for the sake of an older attempt. More of them could fill the home. */
+  private static final int KEPT_MAX = 1024;
+
   private record Attempt(long keyspace, AttemptId id) {}
 
   private record Home(long keyspace, long shard) {}
 
   private final NodeContext node;
   private final Router router;
-  private final Executor threads;
+
   private final int run;
-  private final AtomicLong lastNumber;
+  private final AtomicLong lastNumber = new AtomicLong();
 
   /** When each open attempt has begun. */
   private final Map<Attempt, Long> open = new ConcurrentHashMap<>();
@@ -44,18 +46,19 @@ final class Attempts {
   private final Queue<Attempt> finished = new ConcurrentLinkedQueue<>();
   private long nextForgetNanos;
 
-  Attempts(NodeContext node, Router router, Executor threads, long runId) {
+  Attempts(NodeContext node, Router router, long runId) {
     this.node = node;
     this.router = router;
-    this.threads = threads;
+
     run = Long.hashCode(runId);
-    // Most likely above the numbers of earlier starts; otherwise a fence tells where to go on.
-    lastNumber = new AtomicLong(TimeUnit.MILLISECONDS.toMicros(node.clock().wallMillis()));
     nextForgetNanos = node.clock().nanos();
   }
 
   AttemptId begin(long keyspace, int homeHash, int serialParts) {
-    var id = new AttemptId(node.self(), run, lastNumber.incrementAndGet(), homeHash, serialParts);
+    // Most likely above the numbers of earlier starts; otherwise a fence tells where to go on.
+    long micros = TimeUnit.MILLISECONDS.toMicros(node.clock().wallMillis());
+    long number = lastNumber.updateAndGet(last -> Math.max(last + 1, micros));
+    var id = new AttemptId(node.self(), run, number, homeHash, serialParts);
     open.put(new Attempt(keyspace, id), node.clock().nanos());
     return id;
   }
@@ -80,18 +83,20 @@ final class Attempts {
     }
     nextForgetNanos = now + FORGET_NANOS;
     Map<Home, Long> firstOpen = firstOpen(now);
+    Map<Home, Integer> kept = new HashMap<>();
     Map<Home, List<AttemptId>> byHome = new LinkedHashMap<>();
     for (Iterator<Attempt> each = finished.iterator(); each.hasNext(); ) {
       Attempt next = each.next();
       Optional<Home> home = homeOf(next);
       if (home.isEmpty()
-          || next.id().number() < firstOpen.getOrDefault(home.get(), Long.MAX_VALUE)) {
+          || next.id().number() < firstOpen.getOrDefault(home.get(), Long.MAX_VALUE)
+          || kept.merge(home.get(), 1, Integer::sum) > KEPT_MAX) {
         each.remove();
         home.ifPresent(
             found -> byHome.computeIfAbsent(found, _ -> new ArrayList<>()).add(next.id()));
       }
     }
-    byHome.forEach((home, ids) -> threads.execute(() -> forget(home, ids)));
+    byHome.forEach(this::forget);
   }
 
   /** A fence above an open attempt would abort it. Recovery aborts the old ones anyway. */
@@ -112,9 +117,9 @@ final class Attempts {
   }
 
   private void forget(Home home, List<AttemptId> ids) {
-    var steps = new Steps(router, home.keyspace(), threads, node.clock());
+    var steps = new Steps(router, home.keyspace(), node.clock(), () -> {});
     ids.stream()
         .gather(Gatherers.windowFixed(IDS_PER_ENTRY_MAX))
-        .forEach(some -> steps.send(new TransactionStep.Forget(some)));
+        .forEach(some -> steps.send(new TransactionStep.Forget(some), _ -> {}));
   }
 }

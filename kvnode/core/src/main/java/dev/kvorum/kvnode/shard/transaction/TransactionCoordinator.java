@@ -1,34 +1,51 @@
 package dev.kvorum.kvnode.shard.transaction;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import dev.kvorum.kvnode.shard.route.NodeContext;
+import dev.kvorum.kvnode.shard.route.ResultWaiter;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.TransactionStats;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** Carries out this node's transactions whose keys are in several partitions. Any thread. */
 public final class TransactionCoordinator {
+  /**
+   * For all attempts, however large the heap: more of them would only wait in the shards, until
+   * recovery aborts them.
+   */
+  private static final int BYTES_MAX = 8 << 20;
+
+  private static final int PART_BYTES = 4 << 10;
+  private static final int OPERATION_BYTES = 1 << 10;
+
+  /** Each finish has the tickets of all parts. */
+  private static final int TICKET_BYTES = Integer.BYTES + Long.BYTES;
+
   private final NodeContext node;
   private final Router router;
-  private final Executor threads;
+  private final MemoryQueue memory;
   private final Attempts attempts;
   private final TransactionStats stats;
 
   /**
-   * @param threads runs each task on a virtual thread of its own
    * @param runId differs for each start of each node
    */
-  public TransactionCoordinator(NodeContext node, Router router, Executor threads, long runId) {
+  public TransactionCoordinator(NodeContext node, Router router, HeapBudget heap, long runId) {
     this.node = node;
     this.router = router;
-    this.threads = threads;
-    attempts = new Attempts(node, router, threads, runId);
+    memory =
+        new MemoryQueue(
+            heap.account(HeapShare.REQUESTS), BYTES_MAX, heap.requestOverdraft(), node.clock());
+    attempts = new Attempts(node, router, runId);
     stats = node.local().transactions();
   }
 
@@ -39,7 +56,9 @@ public final class TransactionCoordinator {
 
   /** Makes attempts until one has a result, but each only if the one before has not committed. */
   public Outcome.OfWrite commit(String keyspace, Transaction transaction, long deadlineNanos) {
-    var plan = new TransactionPlan(transaction);
+    var plan =
+        new TransactionPlan(
+            transaction, deadlineNanos, node.map().allows(FeatureLevel.WAITING_BY_AGE));
     boolean hasCrossed = false;
     Optional<Outcome.OfWrite> outcome;
     do {
@@ -52,8 +71,7 @@ public final class TransactionCoordinator {
           stats.countRestart();
         }
         hasCrossed = true;
-        var steps = new Steps(router, found.get().id(), threads, node.clock());
-        outcome = new TransactionAttempt(steps, attempts, plan, parts, deadlineNanos).run();
+        outcome = attempt(found.get().id(), plan, parts);
       }
     } while (outcome.isEmpty() && node.clock().nanos() - deadlineNanos < 0);
     Outcome.OfWrite result = plan.result(outcome);
@@ -61,6 +79,37 @@ public final class TransactionCoordinator {
       stats.count(endOf(result));
     }
     return router.isClosed(keyspace, result) ? new Outcome.KeyspaceNotReady() : result;
+  }
+
+  /** It waits for memory for half of its time at most: a later start would likely be in vain. */
+  private Optional<Outcome.OfWrite> attempt(
+      long keyspace, TransactionPlan plan, List<TransactionPart> parts) {
+    long bytes = heapBytes(plan.transaction(), parts.size());
+    long now = node.clock().nanos();
+    if (!memory.reserve(bytes, now + (plan.deadlineNanos() - now) / 2)) {
+      return Optional.of(new Outcome.Busy());
+    }
+    var result = new ResultWaiter<Optional<Outcome.OfWrite>>();
+    Runnable whenDone =
+        () -> {
+          memory.release(bytes);
+          result.accept(Optional.of(new Outcome.Unknown())); // only after an exception
+        };
+    var steps = new Steps(router, keyspace, node.clock(), whenDone);
+    steps.begin(() -> new TransactionAttempt(steps, attempts, plan, parts, result).begin());
+    return result.await();
+  }
+
+  private static long heapBytes(Transaction transaction, long parts) {
+    long bytes = parts * PART_BYTES;
+    for (Transaction.Op each : transaction.operations()) {
+      bytes +=
+          OPERATION_BYTES
+              + parts * TICKET_BYTES
+              + each.key().length
+              + (each instanceof Command.Put put ? put.value().length : 0);
+    }
+    return bytes;
   }
 
   /** The router says why. */

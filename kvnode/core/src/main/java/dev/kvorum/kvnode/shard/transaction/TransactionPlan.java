@@ -18,26 +18,54 @@ import java.util.TreeSet;
 
 /** How the next attempt of a transaction goes, by what the attempts before have met. */
 final class TransactionPlan {
+  /** Then a transaction goes by hash, where no other one can make it begin again. */
+  private static final int ATTEMPTS_BY_AGE_MAX = 4;
+
+  /** How an attempt takes its locks without a deadlock (safety rule T9). */
+  enum Order {
+    /** One part after the other; each waits for any lock. */
+    BY_HASH,
+    /** All parts at once; they wait for older attempts that do the same. */
+    BY_AGE,
+    /** All parts at once, while the cluster can't wait by age. */
+    WITHOUT_WAITING
+  }
+
   private final Transaction transaction;
+  private final long deadlineNanos;
+  private final boolean canWaitByAge;
 
   /** The hashes at which shards have said that they begin or end, ahead of the map. */
   private final Set<Long> boundaries = new HashSet<>();
 
   private boolean isInOrder;
-  private boolean hasMetLock;
+  private int conflicts;
   private boolean mayBeCommitted;
 
-  TransactionPlan(Transaction transaction) {
+  TransactionPlan(Transaction transaction, long deadlineNanos, boolean canWaitByAge) {
     this.transaction = transaction;
+    this.deadlineNanos = deadlineNanos;
+    this.canWaitByAge = canWaitByAge;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** That has the same feature level as waiting by age. */
+  boolean sparesHistory() {
+    return canWaitByAge;
   }
 
   Transaction transaction() {
     return transaction;
   }
 
-  /** Whether the parts are prepared one after the other, and may wait for locks. */
-  boolean isInOrder() {
-    return isInOrder;
+  Order order(int parts) {
+    if (isInOrder || parts == 2 || conflicts >= (canWaitByAge ? ATTEMPTS_BY_AGE_MAX : 1)) {
+      return Order.BY_HASH;
+    }
+    return canWaitByAge ? Order.BY_AGE : Order.WITHOUT_WAITING;
   }
 
   void goInOrder() {
@@ -64,10 +92,7 @@ final class TransactionPlan {
     switch (answer) {
       case Outcome.PartlyOwned(HashRange owned) ->
           boundaries.addAll(List.of(owned.from(), owned.to()));
-      case Outcome.Locked _ -> {
-        hasMetLock = true;
-        goInOrder();
-      }
+      case Outcome.Locked _, Outcome.MayDeadlock _ -> conflicts++;
       default -> {
         return Optional.of(answer);
       }
@@ -88,7 +113,7 @@ final class TransactionPlan {
     // A prepare that still waits for a lock at the deadline looks like one without a leader.
     Outcome.OfWrite outcome =
         last.filter(answer -> !(answer instanceof Outcome.NoLeader))
-            .orElseGet(() -> hasMetLock ? new Outcome.Locked() : new Outcome.NoLeader());
+            .orElseGet(() -> conflicts > 0 ? new Outcome.Locked() : new Outcome.NoLeader());
     return mayBeCommitted && outcome instanceof Outcome.Refusal ? new Outcome.Unknown() : outcome;
   }
 }

@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -39,7 +39,7 @@ public final class TransactionRecovery {
   /** Between two tries for one attempt. */
   private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** For the attempts of one home: one without a majority must not take all threads. */
+  /** For the attempts of one home: one without a majority must not take all places. */
   private static final int TASKS_OF_HOME_MAX = 32;
 
   private static final int TASKS_MAX = 512;
@@ -62,21 +62,17 @@ public final class TransactionRecovery {
   private final NodeContext node;
   private final Router router;
   private final LongPredicate isSilent;
-  private final Executor threads;
+
   private final AtomicInteger tasks = new AtomicInteger();
   private final Map<Long, Integer> tasksByHome = new ConcurrentHashMap<>();
   private Map<Item, Progress> known = Map.of();
   private long nextSweepNanos;
 
-  /**
-   * @param threads runs each task on a virtual thread of its own
-   */
-  public TransactionRecovery(
-      NodeContext node, Router router, LongPredicate isSilent, Executor threads) {
+  public TransactionRecovery(NodeContext node, Router router, LongPredicate isSilent) {
     this.node = node;
     this.router = router;
     this.isSilent = isSilent;
-    this.threads = threads;
+
     nextSweepNanos = node.clock().nanos();
   }
 
@@ -85,7 +81,9 @@ public final class TransactionRecovery {
    * attempt that may wait at many parts gets longer, until the fence of a later one would abort it.
    */
   static long lockNanos(AttemptId attempt) {
-    return Math.clamp(attempt.serialParts() * PART_NANOS, LOCK_NANOS, DECISION_NANOS);
+    return attempt.waitsByAge()
+        ? DECISION_NANOS
+        : Math.clamp(attempt.serialParts() * PART_NANOS, LOCK_NANOS, DECISION_NANOS);
   }
 
   /** At every tick: a quiescent replica gets none of its own. */
@@ -130,20 +128,24 @@ public final class TransactionRecovery {
           || replica.machine().shardState().filter(ShardState::isServing).isEmpty()) {
         return;
       }
-      var steps = new Steps(router, keyspace.get().id(), threads, node.clock());
+      long keyspaceId = keyspace.get().id();
       for (AttemptId attempt : tables.locks().attempts()) {
         Progress progress = see(new Item(shard, attempt, false));
         long ageNanos = now - progress.sinceNanos;
         if (ageNanos >= lockNanos(attempt) || isSilent.test(attempt.node())) {
           long home =
               node.map()
-                  .locate(steps.keyspace(), attempt.homeHash())
+                  .locate(keyspaceId, attempt.homeHash())
                   .map(ShardDescriptor::id)
                   .orElse(shard);
           noteLock(
               shard,
               new TransactionStats.OldestLock(TimeUnit.NANOSECONDS.toMillis(ageNanos), home));
-          begin(progress, home, () -> resolve(steps, attempt, tables.locks().hashesOf(attempt)));
+          begin(
+              progress,
+              keyspaceId,
+              home,
+              steps -> resolve(steps, attempt, tables.locks().hashesOf(attempt)));
         }
       }
       tables
@@ -153,7 +155,11 @@ public final class TransactionRecovery {
               (attempt, decided) -> {
                 Progress progress = see(new Item(shard, attempt, true));
                 if (now - progress.sinceNanos >= DECISION_NANOS) {
-                  begin(progress, shard, () -> carryOut(steps, attempt, decided.tickets()));
+                  begin(
+                      progress,
+                      keyspaceId,
+                      shard,
+                      steps -> carryOut(steps, attempt, decided.tickets()));
                 }
               });
     }
@@ -171,7 +177,7 @@ public final class TransactionRecovery {
           BinaryOperator.maxBy(Comparator.comparingLong(TransactionStats.OldestLock::ageMillis)));
     }
 
-    private void begin(Progress progress, long home, Runnable task) {
+    private void begin(Progress progress, long keyspace, long home, Consumer<Steps> task) {
       if (progress.isUnderWay
           || now - progress.nextTryNanos < 0
           || tasks.get() >= TASKS_MAX
@@ -181,31 +187,36 @@ public final class TransactionRecovery {
       progress.isUnderWay = true;
       tasks.incrementAndGet();
       tasksByHome.merge(home, 1, Integer::sum);
-      threads.execute(
+      Runnable whenDone =
           () -> {
-            try {
-              task.run();
-            } finally {
-              tasksByHome.computeIfPresent(home, (_, count) -> count == 1 ? null : count - 1);
-              tasks.decrementAndGet();
-              progress.nextTryNanos = node.clock().nanos() + PAUSE_NANOS;
-              progress.isUnderWay = false;
-            }
-          });
+            tasksByHome.computeIfPresent(home, (_, count) -> count == 1 ? null : count - 1);
+            tasks.decrementAndGet();
+            progress.nextTryNanos = node.clock().nanos() + PAUSE_NANOS;
+            progress.isUnderWay = false;
+          };
+      var steps = new Steps(router, keyspace, node.clock(), whenDone);
+      steps.begin(() -> task.accept(steps));
     }
   }
 
   private static void resolve(Steps steps, AttemptId attempt, List<Integer> hashes) {
-    switch (steps.send(new TransactionStep.Resolve(attempt))) {
-      case Outcome.Decided decided -> steps.finish(attempt, hashes, decided.tickets());
-      case Outcome.Forgotten _ -> steps.finish(attempt, hashes, Tickets.NONE);
-      default -> {} // the next try asks again
-    }
+    steps.send(
+        new TransactionStep.Resolve(attempt),
+        answer -> {
+          switch (answer) {
+            case Outcome.Decided decided ->
+                steps.finish(attempt, hashes, decided.tickets(), () -> {});
+            case Outcome.Forgotten _ -> steps.finish(attempt, hashes, Tickets.NONE, () -> {});
+            default -> {} // the next try asks again
+          }
+        });
   }
 
   private static void carryOut(Steps steps, AttemptId attempt, Tickets tickets) {
-    if (steps.finish(attempt, tickets.byHash().keySet(), tickets)) {
-      steps.send(new TransactionStep.Forget(List.of(attempt)));
-    }
+    steps.finish(
+        attempt,
+        tickets.hashes(),
+        tickets,
+        () -> steps.send(new TransactionStep.Forget(List.of(attempt)), _ -> {}));
   }
 }

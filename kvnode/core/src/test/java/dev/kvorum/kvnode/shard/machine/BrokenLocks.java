@@ -8,7 +8,7 @@ final class BrokenLocks {
   private BrokenLocks() {}
 
   static boolean commitsAnyTicket(Tickets tickets, int hash, long ticket) {
-    return tickets.byHash().containsKey(hash);
+    return tickets.hashes().contains(hash);
   }
 
   static void addUnderReserved(ChangeIndex index, ChangedRow row, long version, Batch batch) {

@@ -313,7 +313,7 @@ class LockingTest {
   }
 
   private static Prepare prepare(long number, Op... operations) {
-    return new Prepare(attempt(number), List.of(operations), ROOM, true);
+    return new Prepare(attempt(number), List.of(operations), ROOM, true, false);
   }
 
   private static Decide decide(Prepare prepare, Outcome.Prepared prepared, Op last) {

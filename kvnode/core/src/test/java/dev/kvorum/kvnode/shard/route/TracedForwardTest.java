@@ -42,7 +42,7 @@ class TracedForwardTest {
   private TestGroup group;
   private ForwardHandler handler;
   private RequestTrace trace;
-  private TracedForward forward;
+  private NodeContext here;
 
   @BeforeEach
   void open(@TempDir Path folder) {
@@ -53,8 +53,7 @@ class TracedForwardTest {
     group.leader().engine.afterGet = () -> group.clock.passMillis(7);
     handler = new ForwardHandler(local, group.map, Set.of(), group.clock, Runnable::run);
     trace = new RequestTrace(group.clock);
-    var here = new NodeContext(999, group.map, local, new FakePeers(), group.clock);
-    forward = new TracedForward(trace, here, group.leader().node);
+    here = new NodeContext(999, group.map, local, new FakePeers(), group.clock);
   }
 
   @AfterEach
@@ -67,7 +66,7 @@ class TracedForwardTest {
     raiseLevel();
     long sent = group.clock.nanos();
 
-    PeerResponse response = forward.send(READ, this::overSlowNetwork);
+    PeerResponse response = send(READ, this::overSlowNetwork);
 
     assertArrayEquals(MISSING, ((PeerResponse.Replied) response).payload());
     assertEquals(
@@ -83,7 +82,7 @@ class TracedForwardTest {
   void belowLevelThreeThePlainRequestGoes() {
     long sent = group.clock.nanos();
 
-    forward.send(
+    send(
         READ,
         request -> {
           assertFalse(TraceCodec.isTracedRequest(request));
@@ -99,7 +98,7 @@ class TracedForwardTest {
   void aStageOfALaterVersionDoesNotCostTheReply() {
     var unknown = new Stage(Stage.Kind.ENGINE, 0, 1, "not/known");
     byte[] reply = TraceCodec.encode(new TraceCodec.TracedReply(1, List.of(unknown), MISSING));
-    PeerResponse response = forward.send(READ, _ -> new PeerResponse.Replied(reply));
+    PeerResponse response = send(READ, _ -> new PeerResponse.Replied(reply));
     assertArrayEquals(MISSING, ((PeerResponse.Replied) response).payload());
     assertEquals("node=0 includes=remote", trace.stages().getFirst().detail());
   }
@@ -108,7 +107,7 @@ class TracedForwardTest {
   void aReplyThatCannotBeReadIsLost() {
     Function<byte[], PeerResponse> cutOff = _ -> new PeerResponse.Replied(new byte[] {1, 75, 0});
 
-    assertInstanceOf(PeerResponse.Lost.class, forward.send(READ, cutOff));
+    assertInstanceOf(PeerResponse.Lost.class, send(READ, cutOff));
   }
 
   /** Otherwise a write whose plain reply would arrive has an unknown outcome. */
@@ -150,5 +149,10 @@ class TracedForwardTest {
     var raise = new RaiseLevel(FeatureLevel.TRACES, nodes);
     group.map.update(raise.applyTo(Optional.of(before)).orElseThrow());
     group.map.setEnforcedLevel(FeatureLevel.TRACES);
+  }
+
+  private PeerResponse send(byte[] request, Function<byte[], PeerResponse> exchange) {
+    var forward = new TracedForward(trace, here, group.leader().node, group.clock.nanos());
+    return forward.end(exchange.apply(forward.wrap(request)));
   }
 }

@@ -9,14 +9,15 @@ import java.util.Optional;
 final class BrokenAttempts {
   private BrokenAttempts() {}
 
-  static Optional<?> decideIfAllHolds(TransactionAttempt attempt)
-      throws ReflectiveOperationException {
+  static void decideIfAllHolds(TransactionAttempt attempt) throws ReflectiveOperationException {
     List<Outcome> others = ((TransactionStep.Decide) call(attempt, "decision")).others();
     if (others.stream().noneMatch(Outcome.PreconditionFailed.class::isInstance)) {
-      return (Optional<?>) call(attempt, "decide");
+      call(attempt, "decide");
+      return;
     }
-    call(attempt, "release");
-    return Optional.of(new Outcome.NotCommitted(others));
+    var abort = TransactionAttempt.class.getDeclaredMethod("abort", Optional.class);
+    abort.setAccessible(true);
+    abort.invoke(attempt, Optional.of(new Outcome.NotCommitted(others)));
   }
 
   private static Object call(TransactionAttempt attempt, String name)

@@ -158,7 +158,10 @@ public final class TransactionHistory {
     long hash = Integer.toUnsignedLong(prepare.hash());
     long highest = highestPrepared.merge(prepare.attempt(), hash, Math::max);
     SimFailure.check(
-        !prepares.add(prepare.attempt() + " " + hash) || !prepare.waits() || hash == highest,
+        !prepares.add(prepare.attempt() + " " + hash)
+            || !prepare.waits()
+            || prepare.attempt().waitsByAge()
+            || hash == highest,
         "an attempt waits only above its locks",
         prepare.attempt());
   }

@@ -85,6 +85,10 @@ final class StepReplays {
                 node.serveAdmin(
                     core ->
                         core.router()
-                            .send(sent.keyspace(), sent.step(), node.clock().nanos() + SECOND)));
+                            .send(
+                                sent.keyspace(),
+                                sent.step(),
+                                node.clock().nanos() + SECOND,
+                                _ -> {})));
   }
 }

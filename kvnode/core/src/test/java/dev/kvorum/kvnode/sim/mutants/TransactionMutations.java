@@ -49,7 +49,7 @@ final class TransactionMutations {
   static Mutation failsWithoutAskingTheHome() {
     return Mutation.replaces(
         ATTEMPT,
-        "run",
+        "prepared",
         ATTEMPT + ".decide",
         (code, call) ->
             callStatic(code, call, "shard.transaction.BrokenAttempts", "decideIfAllHolds"));
@@ -81,11 +81,7 @@ final class TransactionMutations {
   }
 
   static Mutation waitsOutOfOrder() {
-    return Mutation.replaces(
-        ATTEMPT,
-        "lambda$prepareAtOnce$0",
-        ATTEMPT + ".prepare",
-        (code, call) -> code.pop().iconst_1().with(call));
+    return Mutation.returns("shard.machine.command.AttemptId", "waitsByAge", false);
   }
 
   static Mutation indexesUnderTheReservedVersion() {

@@ -264,12 +264,12 @@ class TransactionRulesTest {
   private void lock(Transaction.Op operation, int serialParts) {
     var step =
         new TransactionStep.Prepare(
-            new AttemptId(42, 1, 1, -1, serialParts), List.of(operation), 0, true);
+            new AttemptId(42, 1, 1, -1, serialParts), List.of(operation), 0, true, true);
     List<StepResult> results = new ArrayList<>();
     SimNode node = cluster.node(0);
     node.serveAdmin(
         core ->
-            results.add(core.router().send(Keyspace.FIRST, step, node.clock().nanos() + SECOND)));
+            core.router().send(Keyspace.FIRST, step, node.clock().nanos() + SECOND, results::add));
     cluster.until("the key is locked", () -> !results.isEmpty());
     assertInstanceOf(Outcome.Prepared.class, results.getFirst().outcome());
   }

@@ -52,7 +52,11 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
   }
 
   static int featureLevel(List<? extends Transaction.Op> operations) {
-    return operations.stream().mapToInt(Command::featureLevelOf).max().orElse(FeatureLevel.FIRST);
+    int level = FeatureLevel.FIRST;
+    for (Transaction.Op each : operations) {
+      level = Math.max(level, featureLevelOf(each));
+    }
+    return level;
   }
 
   private static int featureLevelOf(Transaction.Op operation) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -9,10 +10,11 @@ import java.util.List;
  */
 public record KeyAccess(byte[] key, boolean isExclusive) {
   static List<KeyAccess> of(List<? extends Transaction.Op> operations) {
-    return operations.stream()
-        .map(
-            each ->
-                new KeyAccess(each.key(), each instanceof Command.Write || each.checksDeadline()))
-        .toList();
+    List<KeyAccess> accesses = new ArrayList<>(operations.size());
+    for (Transaction.Op each : operations) {
+      accesses.add(
+          new KeyAccess(each.key(), each instanceof Command.Write || each.checksDeadline()));
+    }
+    return accesses;
   }
 }

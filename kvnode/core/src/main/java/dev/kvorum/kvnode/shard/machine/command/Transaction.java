@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
 import dev.kvorum.kvnode.meta.PartitionKey;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -67,11 +66,11 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
       throw new IllegalArgumentException("a transaction of " + operations.size() + " operations");
     }
 
-    Set<ByteBuffer> written = new HashSet<>();
+    Set<HashedKey> written = HashSet.newHashSet(operations.size());
     for (int i = 0; i < operations.size(); i++) {
       Op operation = operations.get(i);
 
-      if (operation instanceof Command.Write && !written.add(ByteBuffer.wrap(operation.key()))) {
+      if (operation instanceof Command.Write && !written.add(new HashedKey(operation.key()))) {
         throw new WrittenTwiceException(i);
       }
     }
@@ -109,10 +108,21 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
         .findFirst();
   }
 
-  /** Not if it reads: a repeat after its own writes would find what they have left. */
+  /** Not if it reads and writes: a repeat after its own writes would find what they have left. */
   @Override
   public boolean isRepeatable() {
-    return requestId.isPresent() && !hasReads();
+    return requestId.isPresent() && !hasReads() || isReadOnly();
+  }
+
+  public boolean isReadOnly() {
+    return operations.stream().noneMatch(Command.Write.class::isInstance);
+  }
+
+  /** One that only reads needs no request id, and so leaves no record. */
+  public Transaction withoutNeedlessId() {
+    return requestId.isPresent() && isReadOnly()
+        ? new Transaction(operations, Optional.empty())
+        : this;
   }
 
   public boolean hasReads() {

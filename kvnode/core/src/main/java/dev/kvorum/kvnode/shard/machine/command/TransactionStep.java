@@ -38,15 +38,27 @@ public sealed interface TransactionStep extends Proposal {
    *
    * @param readBytesMax of the values of its gets
    * @param waits whether it may wait for a lock (safety rule T9)
+   * @param sparesHistory whether the limit of the history leaves out the versions that it reserves
    */
   record Prepare(
-      AttemptId attempt, List<Transaction.Op> operations, int readBytesMax, boolean waits)
+      AttemptId attempt,
+      List<Transaction.Op> operations,
+      int readBytesMax,
+      boolean waits,
+      boolean sparesHistory)
       implements TransactionStep {
     public Prepare {
       operations = List.copyOf(operations);
       if (operations.isEmpty()) {
         throw new IllegalArgumentException("a part without operations");
       }
+    }
+
+    @Override
+    public int featureLevel() {
+      return Math.max(
+          TransactionStep.super.featureLevel(),
+          sparesHistory ? FeatureLevel.WAITING_BY_AGE : FeatureLevel.FIRST);
     }
 
     @Override

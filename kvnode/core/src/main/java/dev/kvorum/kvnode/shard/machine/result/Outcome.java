@@ -175,6 +175,9 @@ public sealed interface Outcome {
   /** Nothing was done: the shard owns only some of the keys. */
   record PartlyOwned(HashRange owned) implements OfStep {}
 
+  /** Nothing was done: to wait for a key might deadlock the attempt. */
+  record MayDeadlock() implements OfStep {}
+
   /** A transaction has locked a key. */
   record Locked() implements Refusal {}
 

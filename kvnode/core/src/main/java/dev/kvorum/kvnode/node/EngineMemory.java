@@ -17,6 +17,7 @@ final class EngineMemory {
 
   private static final long ROW_CACHE_BYTES_MAX = 16 << 20;
 
+  private static final long JOINED_BATCHES_BYTES_MAX = 4 << 20;
   private static final int ROW_PARTS = 8;
   private static final int GAP_PARTS = 1;
   private static final int BLOCK_PARTS = 1;
@@ -57,6 +58,11 @@ final class EngineMemory {
   MemoryShare addBufferedStore() {
     bufferedStores.incrementAndGet();
     return divided(writeBuffers, bufferedStores::get);
+  }
+
+  /** RocksDB does without it when the heap is short. */
+  MemoryShare joinedBatches() {
+    return borrowing(0, JOINED_BATCHES_BYTES_MAX);
   }
 
   LevelDbTables.Memory levelDb() {

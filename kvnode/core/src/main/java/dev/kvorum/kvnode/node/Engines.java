@@ -175,7 +175,8 @@ final class Engines implements AutoCloseable {
               RocksDbStore.open(
                   folder,
                   RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes),
-                  damaged);
+                  damaged,
+                  memory.joinedBatches());
       case LMDB -> buffered(new LmdbTables(this::dirtyPageBytes));
       case LEVELDB -> buffered(new LevelDbTables(memory.levelDb()));
     };

@@ -115,7 +115,7 @@ public final class JsonLines {
   public static int utf8Length(byte[] bytes) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer rest = ByteBuffer.wrap(bytes);
-    CharBuffer ignored = CharBuffer.allocate(COPIED_BYTES_MAX);
+    CharBuffer ignored = CharBuffer.allocate(Math.min(bytes.length, COPIED_BYTES_MAX));
     while (decoder.decode(rest, ignored.clear(), true).isOverflow()) {}
     return rest.position();
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -21,6 +22,7 @@ public final class Batch {
   public record Delete(byte[] key) implements Change {}
 
   private final List<Change> changes = new ArrayList<>();
+  private final BitSet temporary = new BitSet(0);
   private final long appliedIndex;
   private final Warmth warmth;
 
@@ -49,6 +51,24 @@ public final class Batch {
 
   public Batch put(byte[] key, byte[] value) {
     return add(new Put(key, value));
+  }
+
+  /**
+   * Puts a key that <b>doesn't exist</b>, and will likely be deleted within a second. An engine may
+   * then write neither change.
+   */
+  public Batch putTemporary(byte[] key, byte[] value) {
+    temporary.set(changes.size());
+    return put(key, value);
+  }
+
+  public boolean hasTemporary() {
+    return !temporary.isEmpty();
+  }
+
+  /** Whether one of the {@link #changes} comes from {@link #putTemporary}. */
+  public boolean isTemporary(int change) {
+    return temporary.get(change);
   }
 
   public Batch delete(byte[] key) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -20,6 +21,17 @@ public final class MemoryShare {
   /** A fixed limit without an account. */
   public static MemoryShare of(long limitBytes) {
     return new MemoryShare(() -> limitBytes, _ -> {});
+  }
+
+  /** The same share for several users, whose limit is what they have left of it. */
+  public MemoryShare remainder() {
+    var taken = new AtomicLong();
+    return new MemoryShare(
+        () -> limitBytes() - taken.get(),
+        bytes -> {
+          taken.addAndGet(bytes);
+          add(bytes);
+        });
   }
 
   /** May change at any time. The user follows at its next write or maintenance. */

@@ -53,8 +53,9 @@ public final class DecisionTable {
     return heapBytes;
   }
 
+  /** The attempt has no decision yet. */
   void add(AttemptId attempt, Outcome.Decided decided, Batch batch) {
-    batch.put(EngineKeys.decision(attempt), encode(attempt, decided));
+    batch.putTemporary(EngineKeys.decision(attempt), encode(attempt, decided));
     remember(attempt, decided);
   }
 
@@ -91,7 +92,9 @@ public final class DecisionTable {
   }
 
   void absorb(DecisionTable donor, Batch batch) {
-    donor.decisions.forEach((attempt, decided) -> add(attempt, decided, batch));
+    donor.decisions.forEach(
+        (attempt, decided) -> batch.put(EngineKeys.decision(attempt), encode(attempt, decided)));
+    donor.decisions.forEach(this::remember);
     if (donor.firstHash < firstHash) {
       fences.keySet().forEach(node -> batch.delete(EngineKeys.fence(firstHash, node)));
       firstHash = donor.firstHash;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
-import dev.kvorum.kvnode.shard.machine.command.HashedKey;
 import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,13 +112,15 @@ public final class LockTable {
     return heapBytes;
   }
 
+  /** The attempt has no locks in these partitions yet. */
   void add(AttemptId attempt, List<PartitionLocks> added, Batch batch) {
-    added.forEach(locks -> batch.put(locks.engineKey(), locks.encode()));
+    added.forEach(locks -> batch.putTemporary(locks.engineKey(), locks.encode()));
     remember(attempt, added);
   }
 
   void absorb(LockTable donor, Batch batch) {
-    donor.byAttempt.forEach((attempt, locks) -> add(attempt, locks, batch));
+    donor.all().forEach(locks -> batch.put(locks.engineKey(), locks.encode()));
+    donor.byAttempt.forEach(this::remember);
   }
 
   /** Returns the locks that the attempt had. */

@@ -20,21 +20,25 @@ public final class StepCodec {
   private static final byte FORGET = 16;
   private static final byte PREPARE_SPARING_HISTORY = 17;
 
+  /** Of a step without its operations. */
+  private static final int USUAL_BYTES = 256;
+
   private StepCodec() {}
 
   public static byte[] encode(TransactionStep step) {
-    WireBuffer out = new WireBuffer().u8(CommandCodec.VERSION).u64(0);
+    WireBuffer out =
+        new WireBuffer(USUAL_BYTES + TransactionCodec.expectedBytes(step.operations()))
+            .u8(CommandCodec.VERSION)
+            .u64(0);
     switch (step) {
-      case TransactionStep.Prepare prepare ->
-          attempt(
-                  prepare.attempt(),
-                  out.u8(prepare.sparesHistory() ? PREPARE_SPARING_HISTORY : PREPARE))
-              .raw(TransactionCodec.encode(prepare.operations()))
-              .u32(prepare.readBytesMax())
-              .u8(prepare.waits() ? 1 : 0);
+      case TransactionStep.Prepare prepare -> {
+        out.u8(prepare.sparesHistory() ? PREPARE_SPARING_HISTORY : PREPARE);
+        TransactionCodec.encode(prepare.operations(), attempt(prepare.attempt(), out))
+            .u32(prepare.readBytesMax())
+            .u8(prepare.waits() ? 1 : 0);
+      }
       case TransactionStep.Decide decide -> {
-        attempt(decide.attempt(), out.u8(DECIDE))
-            .raw(TransactionCodec.encode(decide.operations()))
+        TransactionCodec.encode(decide.operations(), attempt(decide.attempt(), out.u8(DECIDE)))
             .u32(decide.operations().size());
         decide.part().positions().forEach(out::u32);
         KeptOutcomes.encode(decide.others(), out.u32(decide.readBytesMax()));

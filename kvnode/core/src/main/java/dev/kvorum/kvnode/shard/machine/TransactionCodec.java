@@ -18,18 +18,35 @@ final class TransactionCodec {
 
   private static final byte GET = 16;
   private static final byte CHECK = 17;
+  private static final int HEAD_BYTES = 32;
 
   private TransactionCodec() {}
 
   static byte[] encode(List<? extends Op> operations) {
-    var out = new WireBuffer().u32(operations.size());
+    return encode(operations, new WireBuffer(expectedBytes(operations))).done();
+  }
+
+  /** About the size of their encoding, so that a buffer needn't grow. */
+  static int expectedBytes(List<? extends Op> operations) {
+    int bytes = 0;
+    for (Op each : operations) {
+      bytes +=
+          HEAD_BYTES
+              + each.key().length
+              + (each instanceof Command.Put put ? put.value().length : 0);
+    }
+    return bytes;
+  }
+
+  static WireBuffer encode(List<? extends Op> operations, WireBuffer out) {
+    out.u32(operations.size());
     for (Op operation : operations) {
       encodeWithoutValue(operation, out);
       if (operation instanceof Command.Put put) {
         out.raw(put.value());
       }
     }
-    return out.done();
+    return out;
   }
 
   /** All of an operation but the bytes of a put's value, which follow. */

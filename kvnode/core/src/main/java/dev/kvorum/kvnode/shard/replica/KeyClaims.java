@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.shard.machine.command.HashedKey;
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import java.util.HashMap;
 import java.util.List;

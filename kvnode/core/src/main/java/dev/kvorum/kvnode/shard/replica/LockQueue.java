@@ -224,14 +224,16 @@ final class LockQueue {
       // A copy, or a second part after a merge, would wait for its own attempt.
       case TransactionStep.Prepare prepare when hasLocks(prepare.attempt()) ->
           isLockedBy(next.accesses(), holder -> !holder.equals(prepare.attempt()));
-      case TransactionStep.Prepare _ ->
-          next.accesses().stream()
-              .anyMatch(
-                  each ->
-                      isLocked(each)
-                          || wanted.conflictsWith(each)
-                          || wantedByAge.conflictsWith(each));
-      default -> next.accesses().stream().anyMatch(this::isLocked);
+      default -> {
+        boolean queues = next.proposal() instanceof TransactionStep.Prepare;
+        for (KeyAccess each : next.accesses()) {
+          if (isLocked(each)
+              || queues && (wanted.conflictsWith(each) || wantedByAge.conflictsWith(each))) {
+            yield true;
+          }
+        }
+        yield false;
+      }
     };
   }
 

@@ -74,6 +74,21 @@ final class BacklogEngine extends DelegatingEngine {
     }
   }
 
+  /**
+   * As {@link #apply}, but it neither waits nor fails: the next {@link #hasRoom} reports an error.
+   */
+  synchronized void applyOrHold(Batch batch) {
+    try {
+      if (hasRoom()) {
+        super.apply(batch);
+      } else {
+        hold(batch);
+      }
+    } catch (EngineException _) {
+      hold(batch);
+    }
+  }
+
   @Override
   public boolean hasRoom() {
     if (!super.hasRoom()) {

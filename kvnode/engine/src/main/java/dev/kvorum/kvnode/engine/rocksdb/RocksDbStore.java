@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.EngineStore;
+import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class RocksDbStore implements EngineStore {
 
   private final SharedDatabase sharedDatabase;
   private final Map<Long, ColumnFamily> families = new HashMap<>();
-  private final Map<Long, Engine> open = new HashMap<>();
+  private final Map<Long, CoalescingEngine> open = new HashMap<>();
 
   /**
    * The families of replicas that can't be opened, by replica. They stay until they are dropped.
@@ -53,9 +54,11 @@ public final class RocksDbStore implements EngineStore {
   private final Set<Long> uncompacted = new HashSet<>();
 
   private final IndexUpgrade indexUpgrade;
+  private final MemoryShare joinedBatches;
   private boolean closed;
 
-  private RocksDbStore(SharedDatabase sharedDatabase, RocksDbOptions options) {
+  private RocksDbStore(SharedDatabase sharedDatabase, RocksDbOptions options, MemoryShare heap) {
+    joinedBatches = heap.remainder();
     indexUpgrade = new IndexUpgrade(options.blockCacheBytes());
     this.sharedDatabase = sharedDatabase;
   }
@@ -65,17 +68,19 @@ public final class RocksDbStore implements EngineStore {
    * have left. The parent of the directory must exist.
    */
   public static RocksDbStore open(Path directory, RocksDbOptions options) {
-    return open(directory, options, Set.of());
+    return open(directory, options, Set.of(), MemoryShare.of(options.memtableBytes()));
   }
 
   /**
    * @param damaged replicas whose files are not compacted
+   * @param heap for batches that are joined before they are written
    */
-  public static RocksDbStore open(Path directory, RocksDbOptions options, Set<Long> damaged) {
+  public static RocksDbStore open(
+      Path directory, RocksDbOptions options, Set<Long> damaged, MemoryShare heap) {
     make(directory);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     RocksDbStore store =
-        new RocksDbStore(SharedDatabase.open(directory, options, damaged, handles), options);
+        new RocksDbStore(SharedDatabase.open(directory, options, damaged, handles), options, heap);
     store.uncompacted.addAll(damaged);
     try {
       for (ColumnFamilyHandle handle : handles.subList(1, handles.size())) {
@@ -107,7 +112,9 @@ public final class RocksDbStore implements EngineStore {
     if (uncompacted.remove(replica)) {
       columnFamily.notePausedCompactions(); // maintenance resumes them
     }
-    Engine engine = new BacklogEngine(new RocksDbEngine(this, columnFamily));
+    var engine =
+        new CoalescingEngine(
+            new BacklogEngine(new RocksDbEngine(this, columnFamily)), joinedBatches);
     open.put(replica, engine);
     return engine;
   }
@@ -145,7 +152,9 @@ public final class RocksDbStore implements EngineStore {
     sharedDatabase.adaptDeletions(freeBytes);
     long roomBytes = freeBytes - FamilyCompaction.SPARE_BYTES;
     List<ColumnFamily> used;
+    List<CoalescingEngine> engines;
     synchronized (this) {
+      engines = List.copyOf(open.values());
       used =
           families.values().stream()
               .filter(family -> open.containsKey(family.name().replica()))
@@ -153,6 +162,7 @@ public final class RocksDbStore implements EngineStore {
               .toList();
     }
     try {
+      engines.forEach(CoalescingEngine::writePending);
       used.forEach(family -> family.adaptCompactions(roomBytes, keptFreeBytes));
       indexUpgrade.advance(used, roomBytes - keptFreeBytes);
     } finally {

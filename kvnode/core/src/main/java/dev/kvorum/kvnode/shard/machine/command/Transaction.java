@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Reads and writes that take effect together or not at all. Reads and conditions are about the keys
@@ -103,9 +103,12 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
   /** The index of the first operation whose key is in another partition than the first key. */
   public OptionalInt firstInOtherPartition() {
     int first = PartitionKey.hash(operations.getFirst().key());
-    return IntStream.range(1, operations.size())
-        .filter(i -> PartitionKey.hash(operations.get(i).key()) != first)
-        .findFirst();
+    for (int i = 1; i < operations.size(); i++) {
+      if (PartitionKey.hash(operations.get(i).key()) != first) {
+        return OptionalInt.of(i);
+      }
+    }
+    return OptionalInt.empty();
   }
 
   /** Not if it reads and writes: a repeat after its own writes would find what they have left. */

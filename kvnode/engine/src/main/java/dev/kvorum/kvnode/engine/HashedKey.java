@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.engine.memory;
+package dev.kvorum.kvnode.engine;
 
 import java.util.Arrays;
 
@@ -6,7 +6,7 @@ import java.util.Arrays;
  * A byte array as key of a hash map. It is comparable, so that maliciously colliding keys cost a
  * tree search and not a scan of a list.
  */
-record HashedKey(byte[] bytes) implements Comparable<HashedKey> {
+public record HashedKey(byte[] bytes) implements Comparable<HashedKey> {
 
   @Override
   public boolean equals(Object other) {

@@ -1,0 +1,167 @@
+package dev.kvorum.kvnode.engine.rocksdb;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.DelegatingEngine;
+import dev.kvorum.kvnode.engine.HashedKey;
+import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.MemoryShare;
+import dev.kvorum.kvnode.engine.View;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Joins batches on the heap, from one with {@linkplain Batch#putTemporary temporary keys} on, so
+ * that most of those keys never reach RocksDB. It writes the rest as one batch, so a crash leaves
+ * the state of some applied index. A view has that written first.
+ */
+final class CoalescingEngine extends DelegatingEngine {
+  /** RocksDB takes so much within a few milliseconds. */
+  private static final int BYTES_MAX = 512 << 10;
+
+  private static final int CHANGE_OVERHEAD_BYTES = 128;
+
+  /**
+   * @param isNew whether RocksDB certainly lacks the key
+   */
+  private record Pending(Batch.Change change, boolean isNew) {}
+
+  private final BacklogEngine below;
+  private final MemoryShare memory;
+
+  // Guarded by this object.
+  private Map<HashedKey, Pending> pending = new HashMap<>();
+  private long bytes;
+
+  private volatile long pendingIndex;
+  private volatile boolean hasPending;
+
+  /**
+   * @param memory its limit is what all engines together may still take
+   */
+  CoalescingEngine(BacklogEngine below, MemoryShare memory) {
+    super(below);
+    this.below = below;
+    this.memory = memory;
+  }
+
+  @Override
+  public Optional<byte[]> get(byte[] key) {
+    if (hasPending) {
+      synchronized (this) {
+        Pending found = pending.get(new HashedKey(key));
+        if (found != null) {
+          return found.change() instanceof Batch.Put put
+              ? Optional.of(put.value())
+              : Optional.empty();
+        }
+      }
+    }
+    return super.get(key);
+  }
+
+  @Override
+  public View view() {
+    writePending();
+    return super.view();
+  }
+
+  @Override
+  public void apply(Batch batch) {
+    if (!(hasPending || batch.hasTemporary()) || !tryJoin(batch)) {
+      writePending();
+      super.apply(batch);
+    }
+  }
+
+  private synchronized boolean tryJoin(Batch batch) {
+    long added = 0;
+    for (Batch.Change change : batch.changes()) {
+      added += bytesOf(change);
+    }
+    if (batch.isCold()
+        || batch.appliedIndex() < appliedIndex()
+        || added > Math.min(BYTES_MAX - bytes, memory.limitBytes())) {
+      return false;
+    }
+    long before = bytes;
+    for (int i = 0; i < batch.changes().size(); i++) {
+      add(batch.changes().get(i), batch.isTemporary(i));
+    }
+    memory.add(bytes - before);
+    pendingIndex = batch.appliedIndex();
+    hasPending = true;
+    return true;
+  }
+
+  private void add(Batch.Change change, boolean isTemporary) {
+    pending.compute(
+        new HashedKey(change.key()),
+        (_, earlier) -> {
+          bytes -= earlier == null ? 0 : bytesOf(earlier.change());
+          boolean isNew = earlier == null ? isTemporary : earlier.isNew();
+          if (isNew && change instanceof Batch.Delete) {
+            return null;
+          }
+          bytes += bytesOf(change);
+          return new Pending(change, isNew);
+        });
+  }
+
+  private static long bytesOf(Batch.Change change) {
+    return CHANGE_OVERHEAD_BYTES
+        + 2L * change.key().length
+        + (change instanceof Batch.Put put ? put.value().length : 0);
+  }
+
+  /** In the order of the keys, which a memtable takes fastest. Any thread. */
+  void writePending() {
+    if (!hasPending) {
+      return;
+    }
+    synchronized (this) {
+      if (hasPending) {
+        var batch = new Batch(pendingIndex);
+        pending.entrySet().stream()
+            .sorted(Map.Entry.comparingByKey())
+            .forEachOrdered(each -> batch.add(each.getValue().change()));
+        below.applyOrHold(batch);
+        pending = new HashMap<>();
+        memory.add(-bytes);
+        bytes = 0;
+        hasPending = false;
+      }
+    }
+  }
+
+  @Override
+  public long appliedIndex() {
+    return hasPending ? pendingIndex : super.appliedIndex();
+  }
+
+  @Override
+  public void flush() {
+    writePending();
+    super.flush();
+  }
+
+  @Override
+  public void compact(BooleanSupplier isCancelled) {
+    writePending();
+    super.compact(isCancelled);
+  }
+
+  @Override
+  public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
+    writePending();
+    super.restore(pairs, appliedIndex);
+  }
+
+  @Override
+  public void close() {
+    writePending();
+    super.close();
+  }
+}

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
@@ -191,7 +192,7 @@ public final class NodeReporter {
   }
 
   private LeaderlessReport leaderless(RaftReplica replica) {
-    RegisterState known = replica.machine().registerState();
+    RegisterState known = replica.machine().registers().orElseThrow().registerState();
     return new LeaderlessReport(
         known.comparedEpoch(),
         known.wholeEpoch(),
@@ -219,9 +220,9 @@ public final class NodeReporter {
    */
   private List<ShardClock> clock(RaftReplica replica) {
     StateMachine machine = replica.machine();
-    return knowDetails.getAsBoolean() || machine.hasDeadlines()
-        ? List.of(
-            new ShardClock(replica.stampMillis(), machine.stampMillis(), machine.hasDeadlines()))
+    boolean hasDeadlines = machine.keyValues().filter(KeyValueMachine::hasDeadlines).isPresent();
+    return knowDetails.getAsBoolean() || hasDeadlines
+        ? List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), hasDeadlines))
         : List.of();
   }
 

@@ -8,8 +8,8 @@ import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
-import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -104,11 +104,11 @@ final class ShardReconciler {
   private void logTime(Merge merge, long now) {
     Optional<RaftReplica> receiver =
         local.replicaOfShard(merge.receiver()).filter(RaftReplica::leads);
-    Optional<StateMachine> donor =
+    Optional<KeyValueMachine> donor =
         local
             .replicaOfShard(merge.donor())
-            .map(RaftReplica::machine)
-            .filter(StateMachine::hasDeadlines);
+            .flatMap(replica -> replica.machine().keyValues())
+            .filter(KeyValueMachine::hasDeadlines);
     if (receiver.isPresent() && donor.isPresent()) {
       byte[] command = CommandCodec.catchUp(donor.get().stampMillis());
       receiver

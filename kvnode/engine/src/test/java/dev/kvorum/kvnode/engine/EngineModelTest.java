@@ -32,6 +32,7 @@ class EngineModelTest {
   private EngineSubject kind;
   private EngineStore store;
   private Engine engine;
+  private byte[] temporary = {1};
   private EngineModel engineModel = new EngineModel();
   private final Map<Long, EngineModel> history = new HashMap<>();
   private final List<Pinned> pinned = new ArrayList<>();
@@ -75,7 +76,15 @@ class EngineModelTest {
   }
 
   private void apply() {
-    Batch batch = EngineSeeds.batch(random, engineModel.appliedIndex() + random.nextInt(1, 3));
+    var batch = new Batch(engineModel.appliedIndex() + random.nextInt(1, 3));
+    byte[] key = random.nextBoolean() ? temporary : EngineSeeds.key(random);
+    if (engineModel.get(key).isPresent()) {
+      batch.delete(key);
+    } else if (random.nextBoolean()) {
+      temporary = key;
+      batch.putTemporary(key, key);
+    }
+    EngineSeeds.batch(random, 0).changes().forEach(batch::add);
     engine.apply(batch);
     engineModel.apply(batch);
     remember();

@@ -50,7 +50,7 @@ final class ReplicaCatchUp {
   ReplicaCatchUp(RaftReplica replica, Absences absences) {
     this.replica = replica;
     this.absences = absences;
-    journal = replica.machine().journal().orElseThrow();
+    journal = replica.machine().registers().orElseThrow().journal();
   }
 
   /** Whether the replica has all writes of the nodes that it reaches, by their journals. */
@@ -68,7 +68,7 @@ final class ReplicaCatchUp {
    */
   boolean suffices(ShardDescriptor shard) {
     return absences.node().map().allows(FeatureLevel.JOURNALS)
-        && replica.machine().registerState().wholeEpoch() == shard.epoch()
+        && replica.machine().registers().orElseThrow().registerState().wholeEpoch() == shard.epoch()
         && gaps(shard).isEmpty();
   }
 

@@ -179,7 +179,7 @@ final class ReplicaComparison {
    * @param isWhole whether it was compared with all others
    */
   boolean recordEnd(boolean isWhole) {
-    RegisterState known = replica.machine().registerState();
+    RegisterState known = replica.machine().registers().orElseThrow().registerState();
     boolean isKnown =
         known.comparedEpoch() == shard.epoch()
             && (!isWhole || known.wholeEpoch() == shard.epoch())
@@ -192,7 +192,9 @@ final class ReplicaComparison {
    * walk, where one page would have to skip all of them. Returns false if that didn't end.
    */
   boolean forgetDeletions() {
-    boolean isDone = replica.machine().registerState().comparedEpoch() == shard.epoch();
+    boolean isDone =
+        replica.machine().registers().orElseThrow().registerState().comparedEpoch()
+            == shard.epoch();
     if (isDone || shard.deletions().forgotten() == 0) {
       return true;
     }

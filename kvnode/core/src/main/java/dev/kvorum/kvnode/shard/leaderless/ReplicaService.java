@@ -189,7 +189,7 @@ public final class ReplicaService implements RequestHandler {
 
   /** The time is above all writes that the replica refuses as too old. */
   private Function<List<RegisterValue>, ReplicaReply> versionsOf(RaftReplica replica) {
-    long closed = replica.machine().registerState().bounds().closed();
+    long closed = replica.machine().registers().orElseThrow().registerState().bounds().closed();
     return values -> {
       List<RegisterValue> withoutValues = new ArrayList<>(values);
       withoutValues.replaceAll(ReplicaService::withoutValue);

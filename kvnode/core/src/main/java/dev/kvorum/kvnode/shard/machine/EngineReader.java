@@ -55,7 +55,7 @@ public final class EngineReader {
    */
   public EngineReader(StateMachine machine, LongSupplier nowMillis) {
     this.machine = machine;
-    locks = machine.transactions().map(TransactionTables::locks).orElseGet(LockTable::new);
+    locks = machine.keyValues().map(keys -> keys.transactions().locks()).orElseGet(LockTable::new);
     this.nowMillis = nowMillis;
   }
 
@@ -65,7 +65,7 @@ public final class EngineReader {
    */
   public LongPredicate locksSoFar() {
     Optional<ShardState> state = machine.shardState();
-    long version = machine.version();
+    long version = machine.keyValues().map(KeyValueMachine::version).orElse(0L);
     return ticket -> ticket <= version || state.filter(machine::isStillIn).isEmpty();
   }
 

@@ -99,27 +99,36 @@ public final class KeyValueMachine implements StateMachine {
     return publishedStampMillis;
   }
 
-  @Override
+  /**
+   * The stamp from which on keys may have expired; {@link StoredValue#NEVER} if there are none with
+   * a TTL. Thread-safe.
+   */
   public long nextExpiryMillis() {
     return nextExpiryMillis;
   }
 
-  @Override
+  /** Whether keys may have a TTL, also in a frozen shard, where none expires. Thread-safe. */
   public boolean hasDeadlines() {
     return hasFrozenDeadlines || nextExpiryMillis != StoredValue.NEVER;
   }
 
-  @Override
+  /**
+   * As {@link #nextExpiryMillis}, for expired keys and for changes that are no longer to be kept:
+   * the leader proposes to remove both at once. Thread-safe.
+   */
   public long nextRemovalMillis() {
     return Math.min(nextExpiryMillis, changeIndex.dueMillis());
   }
 
-  @Override
+  /** The stamp of the oldest change in the history, or {@link StoredValue#NEVER}. Thread-safe. */
   public long oldestChangeMillis() {
     return changeIndex.oldestStampMillis();
   }
 
-  @Override
+  /**
+   * The stamp from which on {@link CommandCodec#cleanUp} has work beyond {@link
+   * #nextRemovalMillis}.
+   */
   public long nextCleanupMillis() {
     if (published.filter(ShardState::isServing).isEmpty()) {
       return StoredValue.NEVER;
@@ -132,12 +141,17 @@ public final class KeyValueMachine implements StateMachine {
     return new KeyValueFootprint(requestTables, transactions);
   }
 
-  @Override
-  public Optional<TransactionTables> transactions() {
-    return Optional.of(transactions);
+  /** Thread-safe. */
+  public TransactionTables transactions() {
+    return transactions;
   }
 
   @Override
+  public Optional<KeyValueMachine> keyValues() {
+    return Optional.of(this);
+  }
+
+  /** How many expired keys this machine has removed. Thread-safe. */
   public long expiredKeys() {
     return expiryIndex.expiredKeys();
   }
@@ -147,12 +161,15 @@ public final class KeyValueMachine implements StateMachine {
     return CommandCodec.featureLevel(command);
   }
 
-  @Override
+  /** The mark of a command that a follower's node has forwarded. */
   public Optional<ForwardId> forwardId(byte[] command) {
     return CommandCodec.forwardIdOf(command);
   }
 
-  @Override
+  /**
+   * The first command that a new leader proposes for the shard, if no applied entry shows that the
+   * shard has begun. It may have begun all the same: a second such command changes nothing.
+   */
   public Optional<byte[]> firstCommand() {
     return state.isPresent()
         ? Optional.empty()
@@ -162,17 +179,20 @@ public final class KeyValueMachine implements StateMachine {
                     new ShardCommand.Begin(first.epoch(), first.shard(), first.range())));
   }
 
-  @Override
+  /**
+   * Reads changes of keys. Empty if this replica has applied less than the client may have seen:
+   * another one may answer, or this one when it has caught up. Thread-safe.
+   */
   public Optional<ShardChanges> changes(ChangesRequest request) {
     return changeReader.page(request);
   }
 
-  @Override
+  /** The last version that the engine has for certain. Thread-safe. */
   public long version() {
     return publishedVersion;
   }
 
-  @Override
+  /** From now on tells this listener of changes of keys. Called before the first entry. */
   public void tellChanges(ChangeListener listener) {
     changeListener = listener;
     listener.reset(counters.version());
@@ -183,12 +203,15 @@ public final class KeyValueMachine implements StateMachine {
     CommandCodec.stamp(command, stamp);
   }
 
-  @Override
+  /**
+   * Whether other replicas here still read this engine. Then its content must not be replaced, and
+   * no snapshot may take its place.
+   */
   public boolean isNeeded() {
     return shardLineage.isNeeded(engine);
   }
 
-  @Override
+  /** A durable snapshot has the state as of an index. */
   public void settled(long index) {
     shardLineage.settled(engine, index);
   }

@@ -31,7 +31,9 @@ public record LockPage(List<PartitionLocks> locks, Optional<String> next) {
         .shardState()
         .map(ShardState::range)
         .filter(own -> own.contains(hashOf(cursor)))
-        .map(own -> read(machine.transactions().orElseThrow().locks(), own, homes, cursor));
+        .map(
+            own ->
+                read(machine.keyValues().orElseThrow().transactions().locks(), own, homes, cursor));
   }
 
   private static LockPage read(

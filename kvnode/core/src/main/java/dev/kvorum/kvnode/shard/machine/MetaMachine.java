@@ -8,7 +8,6 @@ import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,32 +49,9 @@ public final class MetaMachine implements StateMachine {
   }
 
   @Override
-  public long nextRemovalMillis() {
-    return StoredValue.NEVER;
-  }
-
-  @Override
-  public long nextExpiryMillis() {
-    return StoredValue.NEVER;
-  }
-
-  @Override
-  public long expiredKeys() {
-    return 0;
-  }
-
-  @Override
   public int featureLevel(byte[] command) {
     return MetaJson.decode(command, MetaCommand.class).featureLevel();
   }
-
-  @Override
-  public Optional<ShardChanges> changes(ChangesRequest request) {
-    return Optional.of(new ShardChanges.KeyNotInShard());
-  }
-
-  @Override
-  public void tellChanges(ChangeListener listener) {}
 
   @Override
   public void stamp(byte[] command, long stamp) {}
@@ -86,23 +62,9 @@ public final class MetaMachine implements StateMachine {
   }
 
   @Override
-  public Optional<byte[]> firstCommand() {
-    return Optional.empty();
-  }
-
-  @Override
   public int ready(List<Entry> entries) {
     return entries.size();
   }
-
-  /** Nothing reads the engine directly. */
-  @Override
-  public boolean isNeeded() {
-    return false;
-  }
-
-  @Override
-  public void settled(long index) {}
 
   @Override
   public boolean unload() {

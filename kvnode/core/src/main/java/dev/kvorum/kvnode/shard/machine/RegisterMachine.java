@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -233,9 +232,14 @@ public final class RegisterMachine implements StateMachine {
     journal.reset(stored.orElse(new StoredJournal(begin, List.of(), Map.of())));
   }
 
+  /** Thread-safe. */
+  public KeyJournal journal() {
+    return journal;
+  }
+
   @Override
-  public Optional<KeyJournal> journal() {
-    return Optional.of(journal);
+  public Optional<RegisterMachine> registers() {
+    return Optional.of(this);
   }
 
   /** Only deletions are ever removed, and only a shard that had some gets bounds for them. */
@@ -244,30 +248,15 @@ public final class RegisterMachine implements StateMachine {
     return hasHadRows || !registerState.bounds().equals(DeletionBounds.NONE);
   }
 
-  @Override
+  /** Thread-safe. */
   public RegisterState registerState() {
     return registerState;
-  }
-
-  /** Nothing else reads the engine. */
-  @Override
-  public boolean isNeeded() {
-    return false;
   }
 
   @Override
   public boolean unload() {
     published = Optional.empty();
     return true;
-  }
-
-  @Override
-  public void settled(long index) {}
-
-  /** The map has the first epoch, and this replica enters it as any other. */
-  @Override
-  public Optional<byte[]> firstCommand() {
-    return Optional.empty();
   }
 
   @Override
@@ -282,27 +271,4 @@ public final class RegisterMachine implements StateMachine {
   public long stampMillis() {
     return 0;
   }
-
-  @Override
-  public long nextExpiryMillis() {
-    return StoredValue.NEVER;
-  }
-
-  @Override
-  public long nextRemovalMillis() {
-    return StoredValue.NEVER;
-  }
-
-  @Override
-  public long expiredKeys() {
-    return 0;
-  }
-
-  @Override
-  public Optional<ShardChanges> changes(ChangesRequest request) {
-    return Optional.of(new ShardChanges.KeyNotInShard());
-  }
-
-  @Override
-  public void tellChanges(ChangeListener listener) {}
 }

@@ -40,7 +40,7 @@ public final class RegisterReader {
             .engine()
             .get(EngineKeys.data(key))
             .map(RegisterValue::decode)
-            .filter(value -> !value.isForgotten(machine.registerState().bounds()))
+            .filter(value -> !value.isForgotten(registerState().bounds()))
             .orElse(RegisterValue.NOTHING);
     return machine.shardState().equals(before) ? Optional.of(found) : Optional.empty();
   }
@@ -73,7 +73,7 @@ public final class RegisterReader {
 
   /** Empty if the replica isn't in this epoch. */
   public Optional<KeyJournal> journal(long epoch) {
-    return stateIn(epoch).flatMap(_ -> machine.journal());
+    return stateIn(epoch).flatMap(_ -> machine.registers()).map(RegisterMachine::journal);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class RegisterReader {
 
   private RegisterPage page(KeyRange range, Direction direction, int rowsMax, int bytesMax) {
     List<RegisterPage.Row> rows = new ArrayList<>();
-    DeletionBounds bounds = machine.registerState().bounds();
+    DeletionBounds bounds = registerState().bounds();
     long bytes = 0;
     try (View view = machine.engine().view();
         Cursor pairs = view.scan(EngineKeys.data(range), direction)) {
@@ -115,7 +115,7 @@ public final class RegisterReader {
 
   /** The first keys of a range whose deletions are forgotten, and can be removed. */
   public List<byte[]> forgotten(KeyRange range, int keysMax) {
-    DeletionBounds bounds = machine.registerState().bounds();
+    DeletionBounds bounds = registerState().bounds();
     List<byte[]> keys = new ArrayList<>();
     try (View view = machine.engine().view();
         Cursor pairs = view.scan(EngineKeys.data(range), Direction.FORWARD)) {
@@ -131,7 +131,7 @@ public final class RegisterReader {
 
   /** Whether the replica has once compared all its keys with a majority. */
   public boolean hasSwept() {
-    return machine.registerState().comparedEpoch() > 0;
+    return registerState().comparedEpoch() > 0;
   }
 
   private Optional<ShardState> stateIn(long epoch) {
@@ -141,5 +141,9 @@ public final class RegisterReader {
   /** Answers of two epochs are never counted together (rule L6). */
   static boolean isIn(ShardState state, long epoch) {
     return state.epoch() == epoch;
+  }
+
+  private RegisterState registerState() {
+    return machine.registers().orElseThrow().registerState();
   }
 }

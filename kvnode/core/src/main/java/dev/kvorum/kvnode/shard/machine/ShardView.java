@@ -56,7 +56,8 @@ public final class ShardView implements AutoCloseable {
     if (state.isEmpty()) {
       view.close();
     }
-    return state.map(found -> new ShardView(view, found, machine.transactions().orElseThrow()));
+    return state.map(
+        found -> new ShardView(view, found, machine.keyValues().orElseThrow().transactions()));
   }
 
   /** The attempts that have prepared writes here. The views of their homes know if they commit. */

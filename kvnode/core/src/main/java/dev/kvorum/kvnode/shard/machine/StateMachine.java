@@ -2,8 +2,6 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.raft.Entry;
-import dev.kvorum.kvnode.shard.machine.command.ForwardId;
-import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
@@ -28,23 +26,24 @@ public interface StateMachine {
 
   /**
    * The engine's content is about to be replaced on another thread: publishes no state until {@link
-   * #reload}. Returns false, and changes nothing, if the engine {@link #isNeeded}.
+   * #reload}. Returns false, and changes nothing, if the engine {@link KeyValueMachine#isNeeded}.
    */
   boolean unload();
-
-  /**
-   * Whether other replicas here still read this engine. Then its content must not be replaced, and
-   * no snapshot may take its place.
-   */
-  boolean isNeeded();
-
-  /** A durable snapshot has the state as of an index. */
-  void settled(long index);
 
   /** The engine was opened or replaced: loads the state that is kept in memory again. */
   void reload();
 
   Engine engine();
+
+  /** This machine, if its shard has keys and a leader. */
+  default Optional<KeyValueMachine> keyValues() {
+    return Optional.empty();
+  }
+
+  /** This machine, if its shard is leaderless. */
+  default Optional<RegisterMachine> registers() {
+    return Optional.empty();
+  }
 
   /**
    * The shard's state as of the last entry applied. Empty where it isn't known, and for a moment
@@ -75,61 +74,8 @@ public interface StateMachine {
     return stampMillis() != 0;
   }
 
-  /**
-   * The stamp from which on keys may have expired; {@link StoredValue#NEVER} if there are none with
-   * a TTL. Thread-safe.
-   */
-  long nextExpiryMillis();
-
-  /** Whether keys may have a TTL, also in a frozen shard, where none expires. Thread-safe. */
-  default boolean hasDeadlines() {
-    return false;
-  }
-
-  /**
-   * The same for expired keys and for changes that are no longer to be kept: the leader proposes to
-   * remove both at once. Thread-safe.
-   */
-  long nextRemovalMillis();
-
-  /**
-   * The stamp from which on {@link CommandCodec#cleanUp} has work beyond {@link
-   * #nextRemovalMillis}.
-   */
-  default long nextCleanupMillis() {
-    return StoredValue.NEVER;
-  }
-
   default Footprint footprint() {
     return Footprint.NONE;
-  }
-
-  /** The last version that the engine has for certain; 0 without versions. Thread-safe. */
-  default long version() {
-    return 0;
-  }
-
-  /** Only a shard with keys and a leader has them. Thread-safe. */
-  default Optional<TransactionTables> transactions() {
-    return Optional.empty();
-  }
-
-  /** The stamp of the oldest change in the history, or {@link StoredValue#NEVER}. Thread-safe. */
-  default long oldestChangeMillis() {
-    return StoredValue.NEVER;
-  }
-
-  /** How many expired keys this machine has removed. Thread-safe. */
-  long expiredKeys();
-
-  /** Of a leaderless replica. Thread-safe. */
-  default RegisterState registerState() {
-    return RegisterState.NEW;
-  }
-
-  /** Only a leaderless replica has one. Thread-safe. */
-  default Optional<KeyJournal> journal() {
-    return Optional.empty();
   }
 
   /**
@@ -139,26 +85,6 @@ public interface StateMachine {
    * @throws IllegalArgumentException if {@link #apply} would not understand it
    */
   int featureLevel(byte[] command);
-
-  /**
-   * The first command that a new leader proposes for the shard, if no applied entry shows that the
-   * shard has begun. It may have begun all the same: a second such command changes nothing.
-   */
-  Optional<byte[]> firstCommand();
-
-  /**
-   * Reads changes of keys. Empty if this replica has applied less than the client may have seen:
-   * another one may answer, or this one when it has caught up. Thread-safe.
-   */
-  Optional<ShardChanges> changes(ChangesRequest request);
-
-  /** From now on tells this listener of changes of keys. Called before the first entry. */
-  void tellChanges(ChangeListener listener);
-
-  /** The mark of a command that a follower's node has forwarded. */
-  default Optional<ForwardId> forwardId(byte[] command) {
-    return Optional.empty();
-  }
 
   /** Completes a command before it is proposed, with the leader's stamp. */
   void stamp(byte[] command, long stamp);

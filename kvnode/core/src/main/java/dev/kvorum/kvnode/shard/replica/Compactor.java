@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -185,7 +186,7 @@ final class Compactor {
         context.background().execute(() -> flush(core, engine, checkpoint));
       }
       case IN_SNAPSHOTS -> {
-        if (!machine.isNeeded()) {
+        if (machine.keyValues().filter(KeyValueMachine::isNeeded).isEmpty()) {
           underWay = true;
           long bytes = engine.sizeBytes();
           snapshots.begin(
@@ -262,7 +263,8 @@ final class Compactor {
 
   private void compacted(LogBase.State written, StateMachine machine, Checkpoint checkpoint) {
     baseState = written;
-    machine.settled(checkpoint.mark().position().index());
+    long index = checkpoint.mark().position().index();
+    machine.keyValues().ifPresent(keys -> keys.settled(index));
     end(checkpoint.mark());
   }
 

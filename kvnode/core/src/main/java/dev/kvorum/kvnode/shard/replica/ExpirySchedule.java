@@ -3,9 +3,11 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -37,7 +39,7 @@ final class ExpirySchedule {
   /** Idempotency records are dropped this late, so that one command drops many. */
   private static final long CLEANUP_DELAY_MILLIS = 1_000;
 
-  private final StateMachine machine;
+  private final Optional<KeyValueMachine> machine;
   private final ClusterMap map;
   private long begunNanos;
   private long restUntilNanos;
@@ -45,13 +47,13 @@ final class ExpirySchedule {
 
   ExpirySchedule(StateMachine machine, ClusterMap map, long nowNanos) {
     this.map = map;
-    this.machine = machine;
+    this.machine = machine.keyValues();
     begunNanos = nowNanos;
     restUntilNanos = nowNanos;
   }
 
   boolean hasWork() {
-    return nextMillis() != StoredValue.NEVER;
+    return machine.isPresent() && nextMillis() != StoredValue.NEVER;
   }
 
   /**
@@ -69,15 +71,17 @@ final class ExpirySchedule {
   }
 
   private long nextMillis() {
-    long cleanup = machine.nextCleanupMillis();
+    long cleanup = machine.orElseThrow().nextCleanupMillis();
     return cleanup != StoredValue.NEVER && map.allows(FeatureLevel.CLEANUPS)
-        ? Math.min(machine.nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
-        : machine.nextRemovalMillis();
+        ? Math.min(machine.orElseThrow().nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
+        : machine.orElseThrow().nextRemovalMillis();
   }
 
   /** How many rows a command with this stamp looks at. */
   private int rows(long stampMillis) {
-    return stampMillis - LATE_MILLIS > machine.nextRemovalMillis() ? ROWS_WHEN_LATE : ROWS;
+    return stampMillis - LATE_MILLIS > machine.orElseThrow().nextRemovalMillis()
+        ? ROWS_WHEN_LATE
+        : ROWS;
   }
 
   void begin(long nowNanos) {
@@ -98,7 +102,7 @@ final class ExpirySchedule {
   private long dueNanos(long stampMillis, long nowNanos) {
     long unloggedMillis =
         Math.clamp(
-            (machine.nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART,
+            (machine.orElseThrow().nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART,
             UNLOGGED_MILLIS_MIN,
             HOUR_MILLIS);
     long untilLogged = Math.max(0, begunNanos + unloggedMillis * NANOS_PER_MILLI - nowNanos);

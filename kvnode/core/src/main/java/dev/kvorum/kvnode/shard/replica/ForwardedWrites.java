@@ -69,7 +69,7 @@ public final class ForwardedWrites {
   private Optional<Write> find(Entry entry) {
     return open.isEmpty() || entry.kind() != EntryKind.COMMAND
         ? Optional.empty()
-        : machine.forwardId(entry.data()).map(open::get);
+        : machine.keyValues().flatMap(keys -> keys.forwardId(entry.data())).map(open::get);
   }
 
   /** One attempt of a write. Thread-safe. */

@@ -8,7 +8,6 @@ import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.LockTable;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
-import dev.kvorum.kvnode.shard.machine.TransactionTables;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import dev.kvorum.kvnode.shard.machine.command.Proposal;
@@ -34,6 +33,9 @@ final class LockQueue {
   /** After this time a write no longer keeps others from its free keys: its lock may be stuck. */
   private static final long CLAIM_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Longer for an attempt that must begin again if a younger one takes such a key. */
+  private static final long CLAIM_BY_AGE_NANOS = Duration.ofSeconds(5).toNanos();
+
   /** The heap of a write that waits, besides its command and its keys. */
   private static final int WAITING_BYTES = 512;
 
@@ -55,7 +57,7 @@ final class LockQueue {
     }
 
     boolean hasWaitedLong(long now) {
-      return now - sinceNanos >= CLAIM_NANOS;
+      return now - sinceNanos >= (byAge().isPresent() ? CLAIM_BY_AGE_NANOS : CLAIM_NANOS);
     }
   }
 
@@ -82,7 +84,7 @@ final class LockQueue {
   private boolean mayRelease;
 
   LockQueue(StateMachine machine, RaftCore core, WriteHold hold, ReplicaContext context) {
-    locks = machine.transactions().map(TransactionTables::locks);
+    locks = machine.keyValues().map(keys -> keys.transactions().locks());
     this.core = core;
     this.hold = hold;
     queuedMax = context.limits().queuedMax();
@@ -165,7 +167,7 @@ final class LockQueue {
               }
               return isOver;
             });
-    mayRelease |= !waiting.isEmpty() && waiting.getFirst().hasWaitedLong(now);
+    mayRelease |= waiting.stream().anyMatch(each -> each.hasWaitedLong(now));
     if (waiting.isEmpty()) {
       wanted.clear();
       wantedByAge.clear();

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StampClock;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -111,7 +112,11 @@ final class Proposals implements StateMachine.Applied {
    */
   private boolean isForAnotherTerm(PendingWrite write) {
     return !write.isOfShard()
-        && machine.forwardId(write.command()).filter(id -> id.term() != core.term()).isPresent();
+        && machine
+            .keyValues()
+            .flatMap(keys -> keys.forwardId(write.command()))
+            .filter(id -> id.term() != core.term())
+            .isPresent();
   }
 
   private void admit(PendingWrite write) {
@@ -166,7 +171,7 @@ final class Proposals implements StateMachine.Applied {
     }
     if (openedInTerm != core.term() && core.acceptsProposals()) {
       openedInTerm = core.term();
-      machine.firstCommand().ifPresent(core::proposeForShard);
+      machine.keyValues().flatMap(KeyValueMachine::firstCommand).ifPresent(core::proposeForShard);
     }
   }
 

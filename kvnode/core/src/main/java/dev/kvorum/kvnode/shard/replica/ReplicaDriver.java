@@ -100,7 +100,7 @@ final class ReplicaDriver {
     published.engine(install, compactor);
     events = new ReplicaEvents(options.shard(), context.events(), core.status(), now);
     changeWaiters = new ChangeWaiters(context.clock());
-    machine.tellChanges(changeWaiters);
+    machine.keyValues().ifPresent(keys -> keys.tellChanges(changeWaiters));
   }
 
   /** Thread-safe. */

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Message.SnapshotChunk;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +121,7 @@ final class SnapshotInstall {
    * @param mayReplace false keeps the engine's files as they are
    */
   void receive(SnapshotChunk chunk, RaftCore core, boolean mayReplace) {
-    if (!mayReplace || machine.isNeeded()) {
+    if (!mayReplace || isEngineNeeded()) {
       incoming.putOff(chunk, core);
     } else {
       incoming.receive(chunk, core, (last, file, splits) -> received(last, file, splits, core));
@@ -142,7 +143,7 @@ final class SnapshotInstall {
     // A split that is in this replica's log has to be applied first, as only that makes the child.
     // Otherwise the child's keys are lost if all replicas in turn lose power before they have made
     // it, and then receive a snapshot without them.
-    if (machine.isNeeded()
+    if (isEngineNeeded()
         || splits.reversed().stream().anyMatch(core::markCommitted)
         || !machine.unload()) { // readers no longer get the old state
       cleanUp();
@@ -176,5 +177,9 @@ final class SnapshotInstall {
     compactor.restored();
     incoming.restored();
     compactor.clean();
+  }
+
+  private boolean isEngineNeeded() {
+    return machine.keyValues().filter(KeyValueMachine::isNeeded).isPresent();
   }
 }

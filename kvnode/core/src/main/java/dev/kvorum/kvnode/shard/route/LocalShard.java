@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -245,7 +246,11 @@ public final class LocalShard implements Shard {
 
   /** Empty if this replica has applied less than the client may have seen. */
   private Optional<ShardChanges> readChanges(ChangesRequest request, long deadlineNanos) {
-    return inEngine(() -> replica.machine().changes(request), deadlineNanos)
+    Optional<KeyValueMachine> keys = replica.machine().keyValues();
+    if (keys.isEmpty()) {
+      return Optional.of(new ShardChanges.KeyNotInShard());
+    }
+    return inEngine(() -> keys.get().changes(request), deadlineNanos)
         .orElseGet(() -> Optional.of(ShardChanges.refused(new Outcome.Busy())));
   }
 

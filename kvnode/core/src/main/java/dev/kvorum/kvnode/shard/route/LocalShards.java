@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
@@ -78,7 +79,7 @@ public final class LocalShards {
   public void saveJournals() {
     for (RaftReplica replica : leaderless.values()) {
       try {
-        replica.machine().journal().orElseThrow().save(replica.machine().engine());
+        replica.machine().registers().orElseThrow().journal().save(replica.machine().engine());
       } catch (EngineException e) {
         e.throwUnlessDamage(); // the other replicas sweep instead
       }
@@ -117,7 +118,7 @@ public final class LocalShards {
   public void remove(RaftReplica replica) {
     leaderless.remove(replica.shard(), replica);
     sweeps.remove(replica.id());
-    replica.machine().journal().ifPresent(KeyJournal::clear);
+    replica.machine().registers().map(RegisterMachine::journal).ifPresent(KeyJournal::clear);
     byReplica.remove(replica.id(), replica);
     byShard.computeIfPresent(
         replica.shard(), (_, shard) -> shard.replica() == replica ? null : shard);

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -302,7 +303,7 @@ public final class NodeView implements NodeControl {
   }
 
   private Sweep sweep(RaftReplica replica) {
-    RegisterState known = replica.machine().registerState();
+    RegisterState known = replica.machine().registers().orElseThrow().registerState();
     return new Sweep(
         local.sweeps().isCurrent(replica),
         local.sweeps().millisSinceSweep(replica.id()),
@@ -322,9 +323,9 @@ public final class NodeView implements NodeControl {
         replica.engineBytes(),
         replica.queued(),
         status.quiet(),
-        replica.machine().expiredKeys(),
-        Math.max(0, replica.stampMillis() - replica.machine().nextExpiryMillis()),
-        Math.max(0, replica.stampMillis() - replica.machine().oldestChangeMillis()),
+        replica.machine().keyValues().map(KeyValueMachine::expiredKeys).orElse(0L),
+        millisSince(replica, KeyValueMachine::nextExpiryMillis),
+        millisSince(replica, KeyValueMachine::oldestChangeMillis),
         sweep);
   }
 
@@ -363,5 +364,14 @@ public final class NodeView implements NodeControl {
 
   private static String names(List<Long> nodes) {
     return String.join(", ", nodes.stream().map(Long::toUnsignedString).toList());
+  }
+
+  private static long millisSince(RaftReplica replica, Function<KeyValueMachine, Long> stamp) {
+    return replica
+        .machine()
+        .keyValues()
+        .map(stamp)
+        .map(millis -> Math.max(0, replica.stampMillis() - millis))
+        .orElse(0L);
   }
 }

@@ -244,15 +244,11 @@ public final class Router implements KeyValueStore {
       result.accept(new StepResult(notAllowed(step.featureLevel()), false));
       return;
     }
-    // Only the first copy of a decision returns what it has read.
-    boolean losesValues =
-        step instanceof TransactionStep.Decide
-            && step.operations().stream().anyMatch(Transaction.Get.class::isInstance);
     var request =
         new WriteRequest(
             () -> StepCodec.encode(step),
             PendingWrite.DiskSpace.of(step),
-            losesValues ? Repeat.IF_LOST : Repeat.IF_LOST_OR_SLOW,
+            repeatOf(step),
             replicas,
             Outcome.KeyspaceNotReady::new);
     if (step instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
@@ -265,6 +261,18 @@ public final class Router implements KeyValueStore {
             step.hash(),
             maySend);
     new StepSender(retry, request, watch, deadlineNanos, trace, result).send();
+  }
+
+  private static Repeat repeatOf(TransactionStep step) {
+    return switch (step) {
+      // Only the first copy returns what it has read.
+      case TransactionStep.Decide _
+          when step.operations().stream().anyMatch(Transaction.Get.class::isInstance) ->
+          Repeat.IF_LOST;
+      // Younger attempts would take its keys between two copies.
+      case TransactionStep.Prepare prepare when prepare.attempt().waitsByAge() -> Repeat.IF_LOST;
+      default -> Repeat.IF_LOST_OR_SLOW;
+    };
   }
 
   /**

@@ -18,8 +18,6 @@ import java.util.TreeSet;
 
 /** How the next attempt of a transaction goes, by what the attempts before have met. */
 final class TransactionPlan {
-  /** Then a transaction goes by hash, where no other one can make it begin again. */
-  private static final int ATTEMPTS_BY_AGE_MAX = 4;
 
   /** How an attempt takes its locks without a deadlock (safety rule T9). */
   enum Order {
@@ -61,8 +59,12 @@ final class TransactionPlan {
     return transaction;
   }
 
+  /**
+   * By hash no other attempt can make it begin again, but that takes a round for each part. So it
+   * first loses as many.
+   */
   Order order(int parts) {
-    if (isInOrder || parts == 2 || conflicts >= (canWaitByAge ? ATTEMPTS_BY_AGE_MAX : 1)) {
+    if (isInOrder || parts == 2 || conflicts >= (canWaitByAge ? parts : 1)) {
       return Order.BY_HASH;
     }
     return canWaitByAge ? Order.BY_AGE : Order.WITHOUT_WAITING;

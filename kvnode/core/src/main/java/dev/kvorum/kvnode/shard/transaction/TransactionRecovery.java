@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.transaction;
 
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
@@ -86,6 +87,14 @@ public final class TransactionRecovery {
         : Math.clamp(attempt.serialParts() * PART_NANOS, LOCK_NANOS, DECISION_NANOS);
   }
 
+  /** Its number tells when it has begun, which may be long before this leader has seen it. */
+  private boolean isOverdue(AttemptId attempt, long seenNanos) {
+    long ageMillis = node.clock().wallMillis() - TimeUnit.MICROSECONDS.toMillis(attempt.number());
+    boolean isOld =
+        attempt.waitsByAge() && TimeUnit.MILLISECONDS.toNanos(ageMillis) >= lockNanos(attempt);
+    return seenNanos >= (isOld ? LOCK_NANOS : lockNanos(attempt));
+  }
+
   /** At every tick: a quiescent replica gets none of its own. */
   public void tick(long now) {
     if (now - nextSweepNanos < 0) {
@@ -97,7 +106,8 @@ public final class TransactionRecovery {
       if (replica.leads()) {
         replica
             .machine()
-            .transactions()
+            .keyValues()
+            .map(KeyValueMachine::transactions)
             .filter(tables -> !tables.isEmpty())
             .ifPresent(tables -> sweep.visit(replica, tables));
       }
@@ -132,7 +142,7 @@ public final class TransactionRecovery {
       for (AttemptId attempt : tables.locks().attempts()) {
         Progress progress = see(new Item(shard, attempt, false));
         long ageNanos = now - progress.sinceNanos;
-        if (ageNanos >= lockNanos(attempt) || isSilent.test(attempt.node())) {
+        if (isOverdue(attempt, ageNanos) || isSilent.test(attempt.node())) {
           long home =
               node.map()
                   .locate(keyspaceId, attempt.homeHash())

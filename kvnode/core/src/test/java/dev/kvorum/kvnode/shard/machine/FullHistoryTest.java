@@ -13,14 +13,20 @@ import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,12 +108,27 @@ class FullHistoryTest {
         increment(from));
   }
 
-  @Test
-  void valuesOfAMebibyteFillNoMoreThanTheStatedSize() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void abortedTransactionsUseNoHistoryFromTheirLevelOn(boolean spares) {
+    long from = keep(HistoryKeeps.VALUES);
+    log.apply(put("a", "1"));
+    abort(2_000, spares);
+    machine.reload();
+    log.apply(put("a", "2"));
+    assertEquals(spares, machine.nextRemovalMillis() > log.nowMillis());
+    log.expire(100);
+    assertEquals(spares, ask(from, WatchedChanges.ALL) instanceof ChangesResult.Page);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void valuesOfAMebibyteFillNoMoreThanTheStatedSize(int abortsBetween) {
     long from = keep(HistoryKeeps.VALUES);
     String value = "v".repeat(1 << 20);
     for (int i = 0; i < 300; i++) {
       log.apply(put("a", value));
+      abort(abortsBetween, true);
       if (machine.nextRemovalMillis() <= log.nowMillis()) {
         log.expire(100);
       }
@@ -134,6 +155,19 @@ class FullHistoryTest {
     byte[] bytes = new WireBuffer().settings(settings).done();
     assertEquals(settings, WireBuffer.settings(WireBuffer.in(bytes)));
     return HexFormat.of().formatHex(bytes);
+  }
+
+  /** Each reserves 512 versions. */
+  private void abort(int count, boolean spares) {
+    List<Transaction.Op> puts =
+        IntStream.range(1, 512)
+            .<Transaction.Op>mapToObj(i -> put("{k}" + i, "", new Condition.Present()))
+            .toList();
+    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, true, spares);
+    for (int i = 0; i < count; i++) {
+      log.apply(prepare);
+      log.apply(new TransactionStep.Finish(prepare.attempt(), prepare.hash(), Tickets.NONE));
+    }
   }
 
   private int valuesInHistory() {

@@ -116,7 +116,7 @@ class LockingTest {
     assertInstanceOf(Outcome.Missing.class, read("gone"));
     log.apply(new Forget(List.of(prepare.attempt())));
     machine.reload();
-    assertTrue(machine.transactions().orElseThrow().isEmpty());
+    assertTrue(machine.transactions().isEmpty());
     assertEquals(0, machine.footprint().idempotencyBytes());
   }
 

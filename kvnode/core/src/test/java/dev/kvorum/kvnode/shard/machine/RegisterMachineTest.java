@@ -66,7 +66,7 @@ class RegisterMachineTest {
     }
 
     KeyJournal journal() {
-      return machine.journal().orElseThrow();
+      return machine.journal();
     }
 
     String values(long epoch) {

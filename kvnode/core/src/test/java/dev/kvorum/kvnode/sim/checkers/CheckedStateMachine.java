@@ -9,21 +9,15 @@ import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
-import dev.kvorum.kvnode.shard.machine.ChangeListener;
-import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Footprint;
-import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterState;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.TransactionTables;
-import dev.kvorum.kvnode.shard.machine.command.ForwardId;
-import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
@@ -162,23 +156,8 @@ public record CheckedStateMachine(
   }
 
   @Override
-  public Optional<byte[]> firstCommand() {
-    return machine.firstCommand();
-  }
-
-  @Override
   public Optional<ShardState> shardState() {
     return machine.shardState();
-  }
-
-  @Override
-  public boolean isNeeded() {
-    return machine.isNeeded();
-  }
-
-  @Override
-  public void settled(long index) {
-    machine.settled(index);
   }
 
   @Override
@@ -204,43 +183,8 @@ public record CheckedStateMachine(
   }
 
   @Override
-  public long nextRemovalMillis() {
-    return machine.nextRemovalMillis();
-  }
-
-  @Override
-  public long nextCleanupMillis() {
-    return machine.nextCleanupMillis();
-  }
-
-  @Override
   public Footprint footprint() {
     return machine.footprint();
-  }
-
-  @Override
-  public Optional<TransactionTables> transactions() {
-    return machine.transactions();
-  }
-
-  @Override
-  public long version() {
-    return machine.version();
-  }
-
-  @Override
-  public boolean hasDeadlines() {
-    return machine.hasDeadlines();
-  }
-
-  @Override
-  public long nextExpiryMillis() {
-    return machine.nextExpiryMillis();
-  }
-
-  @Override
-  public long expiredKeys() {
-    return machine.expiredKeys();
   }
 
   @Override
@@ -249,38 +193,23 @@ public record CheckedStateMachine(
   }
 
   @Override
-  public RegisterState registerState() {
-    return machine.registerState();
-  }
-
-  @Override
-  public Optional<KeyJournal> journal() {
-    return machine.journal();
-  }
-
-  @Override
   public int featureLevel(byte[] command) {
     return machine.featureLevel(command);
-  }
-
-  @Override
-  public Optional<ForwardId> forwardId(byte[] command) {
-    return machine.forwardId(command);
-  }
-
-  @Override
-  public Optional<ShardChanges> changes(ChangesRequest request) {
-    return machine.changes(request);
-  }
-
-  @Override
-  public void tellChanges(ChangeListener listener) {
-    machine.tellChanges(listener);
   }
 
   @Override
   public void stamp(byte[] command, long stamp) {
     node.shardTimeChecker().stamped(replica, stamp);
     machine.stamp(command, stamp);
+  }
+
+  @Override
+  public Optional<KeyValueMachine> keyValues() {
+    return machine.keyValues();
+  }
+
+  @Override
+  public Optional<RegisterMachine> registers() {
+    return machine.registers();
   }
 }

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -78,7 +79,9 @@ public final class ConvergenceChecker {
           "%s still has deletions: %s"
               .formatted(
                   shard,
-                  replicas.stream().map(replica -> replica.machine().registerState()).toList()));
+                  replicas.stream()
+                      .map(replica -> replica.machine().registers().orElseThrow().registerState())
+                      .toList()));
     }
     return replicas.stream()
         .filter(replica -> !values(replica).equals(values(replicas.getFirst())))
@@ -170,7 +173,12 @@ public final class ConvergenceChecker {
         .filter(replica -> replica.machine().shardState().filter(ShardState::isServing).isPresent())
         .filter(
             replica ->
-                replica.machine().transactions().filter(tables -> !tables.isEmpty()).isPresent())
+                replica
+                    .machine()
+                    .keyValues()
+                    .map(KeyValueMachine::transactions)
+                    .filter(tables -> !tables.isEmpty())
+                    .isPresent())
         .findFirst()
         .map(replica -> "replica " + replica.id() + " has locks or decisions");
   }
@@ -184,7 +192,12 @@ public final class ConvergenceChecker {
         .flatMap(node -> node.replicas().stream())
         .filter(
             replica ->
-                replica.leads() && replica.machine().nextRemovalMillis() != StoredValue.NEVER)
+                replica.leads()
+                    && replica
+                        .machine()
+                        .keyValues()
+                        .filter(keys -> keys.nextRemovalMillis() != StoredValue.NEVER)
+                        .isPresent())
         .findFirst()
         .map(replica -> "replica " + replica.id() + " has keys that are to expire, or old changes");
   }
@@ -272,7 +285,7 @@ public final class ConvergenceChecker {
   }
 
   private static boolean hasDeletions(RaftReplica replica) {
-    return replica.machine().registerState().deletions() > 0;
+    return replica.machine().registers().orElseThrow().registerState().deletions() > 0;
   }
 
   public static void forEach(

@@ -110,13 +110,14 @@ public final class RegisterHistory {
               copy.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
           // Not the command's positions: a replica refuses those of another epoch.
           case RegisterCommand.Followed _ ->
-              journals.followed(replica, machine.journal().orElseThrow().state().followed());
+              journals.followed(
+                  replica, machine.registers().orElseThrow().journal().state().followed());
           case RegisterCommand.Enter _, RegisterCommand.Compared _, RegisterCommand.Forget _ -> {}
         }
       }
     }
     if (entries.getLast().index() > before) {
-      journals.reached(replica, machine.journal().orElseThrow().state().end());
+      journals.reached(replica, machine.registers().orElseThrow().journal().state().end());
     }
   }
 

@@ -186,7 +186,8 @@ class LeaderlessReturnTest {
     cluster.join(away);
 
     assertHasAllOnceCurrent(missed);
-    assertTrue(replica(away).machine().registerState().comparedEpoch() > 0);
+    assertTrue(
+        replica(away).machine().registers().orElseThrow().registerState().comparedEpoch() > 0);
   }
 
   /** Journals prove nothing about rows that an engine has lost. */

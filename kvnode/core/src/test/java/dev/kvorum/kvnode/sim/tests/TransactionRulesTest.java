@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -18,11 +19,15 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -34,9 +39,11 @@ import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -146,6 +153,67 @@ class TransactionRulesTest {
     assertEquals(Set.of(), attempts());
   }
 
+  /** A deadlock would last until recovery, which begins after 2 s. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void ruleT9_transactionsThatShareKeysNeverWaitForEachOtherInACircle(int seed) {
+    cluster.raiseLevel();
+    cluster.reshard(6);
+    cluster.pass(20_000);
+    var random = new Random(seed);
+    for (int round = 0; round < 20; round++) {
+      long began = cluster.now();
+      List<Transaction> some = new ArrayList<>();
+      for (int i = 0; i < 9; i++) {
+        List<Transaction.Op> puts = new ArrayList<>(putAll("x").operations());
+        Collections.shuffle(puts, random);
+        some.add(new Transaction(puts.subList(0, random.nextInt(1, 9)), Optional.empty()));
+      }
+      writeAtOnce(some).forEach(outcome -> assertInstanceOf(Outcome.Committed.class, outcome));
+      assertTrue(cluster.now() - began < 1_500 * MILLI);
+    }
+  }
+
+  @Test
+  void anAttemptKeepsItsMemoryUntilItsLastStep() {
+    cluster.raiseLevel();
+    HeapAccount requests = cluster.node(0).heap.account(HeapShare.REQUESTS);
+    cluster.write(putAll("x"));
+    cluster.others(cluster.node(0)).forEach(cluster::kill);
+    assertEquals(new Outcome.NoLeader(), cluster.write(cluster.node(0), putAll("y")));
+    assertTrue(requests.usedBytes() > 0, "it still tries to release its locks");
+    cluster.pass(3_000);
+    assertEquals(0, requests.usedBytes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 12})
+  void aBatchThatOnlyReadsLeavesNoRecordAndWorksOnAFullDiskAsOneThatDeletes(int keys) {
+    cluster.raiseLevel();
+    cluster.write(putAll("x"));
+    cluster.nodes().forEach(TransactionRulesTest::fillDisk);
+    cluster.pass(3_000);
+    assertEquals(new Outcome.DiskFull(), cluster.write(putAll("y")));
+    List<Transaction.Op> lines = new ArrayList<>();
+    for (String key : KEYS.subList(0, keys)) {
+      lines.add(new Transaction.Get(bytes(key)));
+      lines.add(new Transaction.Check(bytes(key), new Condition.Present()));
+    }
+    for (RequestId id : List.of(new IdempotencyKey(bytes("id")), ScriptedLog.writer(1, 1))) {
+      assertInstanceOf(
+          Outcome.Committed.class, cluster.write(new Transaction(lines, Optional.of(id))));
+    }
+    cluster.pass(1_000);
+    assertEquals(
+        0,
+        cluster.node(0).replicas().stream()
+            .mapToLong(replica -> replica.machine().footprint().idempotencyBytes())
+            .sum());
+    lines.add(Commands.delete("txn0"));
+    assertInstanceOf(
+        Outcome.Committed.class, cluster.write(new Transaction(lines, Optional.empty())));
+  }
+
   @Test
   void aCommitIsFinishedAboveTheQuotaWhichRefusesNewTransactions() {
     killTheCoordinatorAfterItsCommit();
@@ -165,8 +233,7 @@ class TransactionRulesTest {
 
     for (SimNode node : cluster.others(cluster.node(0))) {
       if (isDisk) {
-        long lowBytes = DiskSpaceLimits.of(DirectedCluster.WAL).lowBytes();
-        node.disk().faults().limitCapacity(node.disk().usedBytes() + lowBytes / 2);
+        fillDisk(node);
       } else {
         Stream.of(HeapShare.MEMORY_ENGINE, HeapShare.IDEMPOTENCY)
             .map(node.heap::account)
@@ -251,6 +318,24 @@ class TransactionRulesTest {
     cluster.kill(cluster.node(0));
   }
 
+  private static void fillDisk(SimNode node) {
+    long lowBytes = DiskSpaceLimits.of(DirectedCluster.WAL).lowBytes();
+    node.disk().faults().limitCapacity(node.disk().usedBytes() + lowBytes / 2);
+  }
+
+  /** Through all nodes, beginning with the first. */
+  private List<Outcome.OfWrite> writeAtOnce(List<Transaction> transactions) {
+    List<List<Outcome.OfWrite>> answers = new ArrayList<>();
+    for (Transaction each : transactions) {
+      answers.add(
+          cluster.begin(
+              cluster.node(answers.size() % 3),
+              (store, deadline) -> store.write(DEFAULT, each, deadline)));
+    }
+    cluster.until("all are answered", () -> answers.stream().noneMatch(List::isEmpty));
+    return answers.stream().map(List::getFirst).toList();
+  }
+
   private int putsInASecond(Consumer<SimNode> besideEach) {
     int puts = 0;
     for (long end = cluster.now() + SECOND; cluster.now() < end; puts++) {
@@ -293,7 +378,8 @@ class TransactionRulesTest {
   private Stream<TransactionTables> tables() {
     return cluster.nodes().stream()
         .flatMap(node -> node.replicas().stream())
-        .flatMap(replica -> replica.machine().transactions().stream());
+        .flatMap(
+            replica -> replica.machine().keyValues().map(KeyValueMachine::transactions).stream());
   }
 
   private Set<AttemptId> attempts() {

@@ -4,8 +4,13 @@ import dev.kvorum.client.admin.AdminLevel;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A user with its rights and tokens. */
-public record User(String name, List<Grant> grants, AdminLevel admin, List<StoredToken> tokens) {
+/** A user with its rights, tokens and limits. */
+public record User(
+    String name,
+    List<Grant> grants,
+    AdminLevel admin,
+    List<StoredToken> tokens,
+    RateLimits limits) {
 
   public static final int GRANTS_MAX = 16;
   public static final int TOKENS_MAX = 4;
@@ -19,12 +24,21 @@ public record User(String name, List<Grant> grants, AdminLevel admin, List<Store
     tokens = List.copyOf(tokens);
   }
 
+  /** One without limits. */
+  public User(String name, List<Grant> grants, AdminLevel admin, List<StoredToken> tokens) {
+    this(name, grants, admin, tokens, RateLimits.NONE);
+  }
+
   /** A token is none, so that one that is passed as a name by mistake isn't stored. */
   public static boolean isName(String text) {
     return NAME.matcher(text).matches() && !text.startsWith(Token.PREFIX);
   }
 
   public User withTokens(List<StoredToken> changed) {
-    return new User(name, grants, admin, changed);
+    return new User(name, grants, admin, changed, limits);
+  }
+
+  public User with(RateLimits changed) {
+    return new User(name, grants, admin, tokens, changed);
   }
 }

@@ -127,6 +127,13 @@ public final class KeyspaceRequests {
     return change(keyspace, new SetQuota(keyspace, bytes), found -> found.quotaBytes() == bytes);
   }
 
+  public AdminRequestOutcome setLogWrites(long keyspace, boolean logWrites) {
+    return change(
+        keyspace,
+        new KeyspaceCommand.SetLogWrites(keyspace, logWrites),
+        found -> found.logWrites() == logWrites);
+  }
+
   /** Returns once meta has the new factor; the replicas follow. */
   public AdminRequestOutcome setReplicationFactor(long keyspace, int replicas) {
     return control.submit(

@@ -137,6 +137,15 @@ public final class FeatureLevel {
    */
   public static final int WAITING_BY_AGE = 5;
 
+  /** Users' limits of requests and bytes. */
+  public static final int RATE_LIMITS = 5;
+
+  /** Keyspaces that log their writes. */
+  public static final int WRITE_LOGS = 5;
+
+  /** Nodes that know it tell who uses them, whichever level the cluster uses. */
+  public static final int USAGE = 5;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 5;
 

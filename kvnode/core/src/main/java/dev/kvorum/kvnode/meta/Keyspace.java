@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  * @param mode how its replicas agree
  * @param awaitsName whether it takes its {@link #plainName} as soon as the keyspace that has it is
  *     closed
+ * @param logWrites whether nodes log the writes that clients send them
  */
 public record Keyspace(
     String name,
@@ -33,7 +34,8 @@ public record Keyspace(
     @OmittedIfDefault boolean full,
     @OmittedIfDefault long hoursLeft,
     @OmittedIfDefault KeyspaceMode mode,
-    @OmittedIfDefault boolean awaitsName) {
+    @OmittedIfDefault boolean awaitsName,
+    @OmittedIfDefault boolean logWrites) {
   /** The id of the keyspace that the cluster was formed with. */
   public static final long FIRST = 0;
 
@@ -59,6 +61,7 @@ public record Keyspace(
         false,
         0,
         KeyspaceMode.RAFT,
+        false,
         false);
   }
 
@@ -121,14 +124,18 @@ public record Keyspace(
   }
 
   Keyspace withReplicationFactor(int replicas) {
-    return changed(replicas, awaitsName);
+    return changed(replicas, awaitsName, logWrites);
   }
 
   Keyspace awaitingName(boolean awaits) {
-    return changed(replicationFactor, awaits);
+    return changed(replicationFactor, awaits, logWrites);
   }
 
-  private Keyspace changed(int replicas, boolean awaits) {
+  Keyspace loggingWrites(boolean logs) {
+    return changed(replicationFactor, awaitsName, logs);
+  }
+
+  private Keyspace changed(int replicas, boolean awaits, boolean logs) {
     return new Keyspace(
         name,
         engine,
@@ -141,7 +148,8 @@ public record Keyspace(
         full,
         hoursLeft,
         mode,
-        awaits);
+        awaits,
+        logs);
   }
 
   /** The keyspace when it is opened: its writes get versions above this one. */
@@ -169,6 +177,7 @@ public record Keyspace(
         isFull,
         newHoursLeft,
         mode,
-        awaitsName);
+        awaitsName,
+        logWrites);
   }
 }

@@ -117,6 +117,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
                   false,
                   0,
                   mode,
+                  false,
                   false));
       ClusterState after = before.with(keyspace).with(next);
       if (keyspace.isLeaderless()) {
@@ -188,6 +189,19 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     /** After a higher quota the balancer judges anew. */
     private boolean isStillFull(Keyspace found) {
       return found.full() && bytes > 0 && bytes <= found.quotaBytes();
+    }
+  }
+
+  /** Turns the log of writes on or off. */
+  record SetLogWrites(long keyspace, boolean logWrites) implements KeyspaceCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.WRITE_LOGS;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return changeOpen(before, keyspace, found -> found.loggingWrites(logWrites));
     }
   }
 

@@ -129,6 +129,7 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
       return before
           .keyspace(keyspace)
           .filter(found -> isPossible(before, found))
+          .map(found -> withLogOfHolder(before, found))
           .map(found -> KeyspaceCommand.open(withFreeName(before, found), found, atMillis))
           .orElse(before);
     }
@@ -138,6 +139,13 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
           && RestoreGuardCommand.holderToCheck(state, keyspace.id()).isEmpty()
           && state.keyspace(keyspace.plainName()).stream()
               .allMatch(holder -> FreeName.isPossible(state, holder));
+    }
+
+    /** A restore must not end a log of writes unnoticed. */
+    private static Keyspace withLogOfHolder(ClusterState before, Keyspace successor) {
+      return before.keyspace(successor.plainName()).filter(Keyspace::logWrites).isPresent()
+          ? successor.loggingWrites(true)
+          : successor;
     }
 
     private static ClusterState withFreeName(ClusterState before, Keyspace successor) {

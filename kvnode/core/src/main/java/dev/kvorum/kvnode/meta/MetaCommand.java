@@ -52,6 +52,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = KeyspaceCommand.SetHistory.class, name = "set-history"),
   @JsonSubTypes.Type(value = KeyspaceCommand.SetHistoryKeeps.class, name = "set-history-keeps"),
   @JsonSubTypes.Type(value = KeyspaceCommand.SetQuota.class, name = "set-quota"),
+  @JsonSubTypes.Type(value = KeyspaceCommand.SetLogWrites.class, name = "set-log-writes"),
   @JsonSubTypes.Type(
       value = KeyspaceCommand.SetReplicationFactor.class,
       name = "set-replication-factor"),
@@ -78,6 +79,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = RestoreRecordCommand.Progress.class, name = "restore-progressed"),
   @JsonSubTypes.Type(value = RestoreRecordCommand.Fail.class, name = "restore-failed"),
   @JsonSubTypes.Type(value = UserCommand.PutUser.class, name = "put-user"),
+  @JsonSubTypes.Type(value = UserCommand.SetLimits.class, name = "set-limits"),
   @JsonSubTypes.Type(value = UserCommand.RemoveUser.class, name = "remove-user"),
   @JsonSubTypes.Type(value = UserCommand.AddToken.class, name = "add-token"),
   @JsonSubTypes.Type(value = UserCommand.RevokeToken.class, name = "revoke-token"),

@@ -10,7 +10,12 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.AccessState;
+import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.RateLimits;
+import dev.kvorum.kvnode.access.StoredToken;
+import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
@@ -35,6 +40,7 @@ public final class MetaJson {
           // Methods such as isSettled() are no fields.
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+          .addMixIn(User.class, UserMembers.class)
           .annotationIntrospector(new DefaultsOfParameters())
           .injectableValues(
               new InjectableValues.Std()
@@ -50,9 +56,18 @@ public final class MetaJson {
                   .addValue(DeletionBounds.class, DeletionBounds.NONE)
                   .addValue(ShardComparison.class, ShardComparison.NONE)
                   .addValue(Topology.class, Topology.NONE)
+                  .addValue(RateLimits.class, RateLimits.NONE)
                   .addValue(NodeCapacity.class, NodeCapacity.UNKNOWN)
                   .addValue(AccessState.class, AccessState.EMPTY))
           .build();
+
+  /** The annotations of {@link User}, whose package knows no JSON. */
+  record UserMembers(
+      String name,
+      List<Grant> grants,
+      AdminLevel admin,
+      List<StoredToken> tokens,
+      @OmittedIfDefault RateLimits limits) {}
 
   /** Leaves the first feature level out of the text, as nodes of 0.1.0 don't know the member. */
   static final class IsFirstLevel {
@@ -95,6 +110,7 @@ public final class MetaJson {
             DeletionBounds.NONE,
             ShardComparison.NONE,
             Topology.NONE,
+            RateLimits.NONE,
             NodeCapacity.UNKNOWN,
             AccessState.EMPTY);
 

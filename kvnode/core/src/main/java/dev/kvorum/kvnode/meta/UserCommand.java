@@ -5,6 +5,7 @@ import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -42,7 +43,7 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
         : before;
   }
 
-  /** Makes a user, or replaces its rights; its tokens stay. */
+  /** Makes a user, or replaces its rights; its tokens and limits stay. */
   record PutUser(long revision, String name, List<Grant> grants, AdminLevel admin)
       implements UserCommand {
 
@@ -61,12 +62,39 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
     @Override
     public AccessState change(AccessState access) {
       return access.with(
-          new User(name, grants, admin, access.user(name).map(User::tokens).orElse(List.of())));
+          access
+              .user(name)
+              .map(known -> new User(name, grants, admin, known.tokens(), known.limits()))
+              .orElseGet(() -> new User(name, grants, admin, List.of())));
     }
 
     @Override
     public boolean hasEffect(AccessState before, AccessState now) {
       return change(now).equals(now);
+    }
+  }
+
+  record SetLimits(long revision, String name, RateLimits limits) implements UserCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.RATE_LIMITS;
+    }
+
+    @Override
+    public Optional<RequestRefusal> refusal(AccessState access) {
+      return access.user(name).isPresent()
+          ? tooLarge(change(access))
+          : Optional.of(unknownUser(name));
+    }
+
+    @Override
+    public AccessState change(AccessState access) {
+      return access.with(access.user(name).orElseThrow().with(limits));
+    }
+
+    @Override
+    public boolean hasEffect(AccessState before, AccessState now) {
+      return now.user(name).filter(user -> user.limits().equals(limits)).isPresent();
     }
   }
 

@@ -18,6 +18,9 @@ public record OverviewRequest(long start, long sample, long event) {
   /** Asks only for the name of the node's phase, which costs it little. */
   public static final OverviewRequest PHASE = new OverviewRequest(-1, 0, 0);
 
+  /** Asks only who has used the node in the last minute. For nodes that know feature level 5. */
+  public static final OverviewRequest USAGE = new OverviewRequest(-2, 0, 0);
+
   private static final int BYTES = 1 + 3 * Long.BYTES;
 
   byte[] encode() {

@@ -31,6 +31,7 @@ class DroppedKeyspaceTimerTest {
             false,
             hoursLeft,
             KeyspaceMode.RAFT,
+            false,
             false),
         new Keyspace(
             "b",
@@ -44,6 +45,7 @@ class DroppedKeyspaceTimerTest {
             false,
             hoursLeft,
             KeyspaceMode.RAFT,
+            false,
             false));
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.engine.EngineKind;
@@ -220,6 +221,8 @@ class MetaJsonTest {
         new KeyspaceCommand.SetHistory(1, 3_600_000),
         new KeyspaceCommand.SetHistoryKeeps(1, HistoryKeeps.VALUES),
         new KeyspaceCommand.SetQuota(1, 1 << 20),
+        new KeyspaceCommand.SetLogWrites(1, true),
+        new UserCommand.SetLimits(1, "orders", new RateLimits(500, 1 << 20)),
         new KeyspaceCommand.Drop(1, 168, AT),
         new KeyspaceCommand.Undrop(1, AT),
         new KeyspaceStep.Configure(1, List.of(3L)),

@@ -72,6 +72,16 @@ class RestoreCommandTest {
   }
 
   @Test
+  void aReplacementKeepsTheLogOfWritesOn() {
+    loadForDefault();
+    cluster
+        .does(new KeyspaceCommand.SetLogWrites(Keyspace.FIRST, true))
+        .does(new RestoreCommand.Replace(1, 0, AT));
+    configure(Keyspace.FIRST, 1).does(new KeyspaceStep.TakeName(1, AT));
+    assertTrue(cluster.state.keyspace(1).orElseThrow().logWrites());
+  }
+
+  @Test
   void aReplacedKeyspaceCanTakeItsNameBack() {
     loadForDefault();
     cluster.does(new RestoreCommand.Replace(1, 0, AT));

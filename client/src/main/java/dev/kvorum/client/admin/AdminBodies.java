@@ -21,7 +21,30 @@ public final class AdminBodies {
       Optional<Long> quotaBytes,
       Optional<String> mode,
       Optional<String> engine,
-      Optional<Integer> replicationFactor) {
+      Optional<Integer> replicationFactor,
+      Optional<Boolean> logWrites) {
+    /** Those that a backup has. */
+    public KeyspaceSettings(
+        Optional<Integer> shards,
+        Optional<String> defaultTtl,
+        Optional<String> history,
+        Optional<String> historyKeeps,
+        Optional<Long> quotaBytes,
+        Optional<String> mode,
+        Optional<String> engine,
+        Optional<Integer> replicationFactor) {
+      this(
+          shards,
+          defaultTtl,
+          history,
+          historyKeeps,
+          quotaBytes,
+          mode,
+          engine,
+          replicationFactor,
+          Optional.empty());
+    }
+
     public static KeyspaceSettings ofSize(Optional<Integer> shards, Optional<Integer> replicas) {
       Optional<String> none = Optional.empty();
       return new KeyspaceSettings(shards, none, none, none, Optional.empty(), none, none, replicas);

@@ -50,6 +50,7 @@ public final class AdminJson {
           Map.entry(StatusInfo.class, StatusInfo::new),
           Map.entry(StopPermit.class, StopPermit::new),
           Map.entry(TokenInfo.class, TokenInfo::new),
+          Map.entry(TopInfo.class, TopInfo::new),
           Map.entry(UndecidedWrites.class, UndecidedWrites::new),
           Map.entry(UpgradeInfo.class, UpgradeInfo::new),
           Map.entry(UserInfo.class, UserInfo::new),

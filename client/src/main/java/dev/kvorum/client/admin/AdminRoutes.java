@@ -39,6 +39,9 @@ public final class AdminRoutes {
       route("GET /admin/overview", VIEW, Void.class, WarningList.class, "answeredBy")
           .withParameters("since");
 
+  public static final AdminRoute<Void, TopInfo> TOP =
+      route("GET /admin/top", VIEW, Void.class, TopInfo.class, "missingNodes")
+          .withParameters("sort", "limit");
   public static final AdminRoute<Void, CallerInfo> ME =
       route("GET /admin/me", VIEW, Void.class, CallerInfo.class, "grants");
   public static final AdminRoute<Void, UpgradeInfo> UPGRADE =
@@ -150,6 +153,8 @@ public final class AdminRoutes {
       route("GET /admin/users/{name}", VIEW, Void.class, UserInfo.class, "tokens");
   public static final AdminRoute<UserRights, UserInfo> PUT_USER =
       route("PUT /admin/users/{name}", ALL, UserRights.class, UserInfo.class, "tokens");
+  public static final AdminRoute<UserInfo.Limits, UserInfo> SET_LIMITS =
+      route("PUT /admin/users/{name}/limits", ALL, UserInfo.Limits.class, UserInfo.class, "tokens");
   public static final AdminRoute<Void, RemovedUser> REMOVE_USER =
       route("DELETE /admin/users/{name}", ALL, Void.class, RemovedUser.class, "silentNodes");
   public static final AdminRoute<NewToken, CreatedToken> ADD_TOKEN =

@@ -131,6 +131,7 @@ class AdminJsonTest {
             "orders",
             List.of(new UserInfo.Grant("default", "o/", List.of("read"))),
             Optional.of("view"),
+            Optional.empty(),
             List.of(new TokenInfo("0123456789ab", "CI", "2026-01-01T00:00:00Z", Optional.empty())),
             Optional.empty()),
         read(json, UserInfo.class));

@@ -15,6 +15,7 @@ import io.helidon.common.socket.HelidonSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +59,8 @@ public final class HttpServers implements AutoCloseable {
       NodeControl node,
       ClusterControl cluster,
       Metrics metrics) {
-    var servers = new HttpServers(new PortServices(options, store, node, cluster, metrics));
+    var servers =
+        new HttpServers(new PortServices(options, store, node, cluster, metrics, Map::of));
     try {
       servers.open(options, metrics);
       return servers;
@@ -144,6 +146,7 @@ public final class HttpServers implements AutoCloseable {
     announceDrain();
     int cutOff = close(clients, deadline);
     close(admins, SHORT_GRACE);
+    services.close();
     return new Drained(cutOff);
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.PathRoutes.Route;
 import dev.kvorum.kvnode.http.admin.AdminService;
@@ -19,14 +20,22 @@ import dev.kvorum.kvnode.http.console.ConsoleService;
 import dev.kvorum.kvnode.http.kv.AwaitedRestore;
 import dev.kvorum.kvnode.http.kv.KvService;
 import dev.kvorum.kvnode.http.kv.RoutesService;
+import dev.kvorum.kvnode.http.kv.UsageFilter;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.MeteredStore;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.metrics.MetricsService;
+import dev.kvorum.kvnode.http.usage.Accounting;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
+import dev.kvorum.kvnode.http.usage.RateLimiter;
+import dev.kvorum.kvnode.http.usage.WriteLog;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * The services on each of a node's ports. Only {@code /health}, {@code /metrics}, {@code
@@ -54,6 +63,7 @@ final class PortServices {
   private final AuditLog audit = new AuditLog();
   private final HttpSecurity security;
   private final Gate gate;
+  private final WriteLog writeLog;
   private final Listener.Resources clientResources;
   private final Service keys;
   private final Service watches;
@@ -69,30 +79,37 @@ final class PortServices {
       KeyValueStore store,
       NodeControl node,
       ClusterControl cluster,
-      Metrics metrics) {
+      Metrics metrics,
+      Supplier<Map<Tenant, Map<String, Long>>> holdings) {
     security = options.security();
     var authenticator =
         new Authenticator(cluster::state, security.certificates(), InstantSource.system());
     gate = new Gate(security.access(), authenticator, audit, metrics);
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
+    Clock clock = cluster.overview().clock();
+    var usage = new NodeUsage(clock, cluster::state, holdings);
+    metrics.watchUsers(usage::totals);
+    writeLog = new WriteLog(options.tracing().writeLog(), clock, metrics::writeLogDropped);
+    // Users' refusals have a log of their own, whose kinds strangers can't use up.
+    var filter =
+        new UsageFilter(
+            new Accounting(
+                usage, new RateLimiter(clock, cluster::state), writeLog, new AuditLog()));
+    Gate.Guarded kv =
+        KvService.of(
+            new MeteredStore(store, metrics),
+            cluster::state,
+            options,
+            clientResources.memory(),
+            metrics);
     keys =
         new AwaitedRestore(
             cluster::state,
-            gate.guard(
-                new RoutesService(
-                    node,
-                    options.limits(),
-                    KvService.of(
-                        new MeteredStore(store, metrics),
-                        cluster::state,
-                        options,
-                        clientResources.memory(),
-                        metrics))));
+            gate.guard(filter.ofKeys(new RoutesService(node, options.limits(), kv))));
+    var watch = new WatchService(store, options.heap(), draining::get, metrics);
     watches =
-        new AwaitedRestore(
-            cluster::state,
-            gate.guard(new WatchService(store, options.heap(), draining::get, metrics)));
-    admin = new AdminService(node, cluster, options, audit, metrics);
+        new AwaitedRestore(cluster::state, gate.guard(filter.ofWatches(watch, draining::get)));
+    admin = new AdminService(node, cluster, options, audit, metrics, usage);
     metricsService = new MetricsService(metrics);
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
@@ -109,6 +126,11 @@ final class PortServices {
   /** From now on the node is not ready, and watches end. */
   void drain() {
     draining.set(true);
+  }
+
+  /** Comes after the last request. */
+  void close() {
+    writeLog.close();
   }
 
   Service plainClient() {

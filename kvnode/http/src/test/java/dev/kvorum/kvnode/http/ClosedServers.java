@@ -11,11 +11,13 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
+import dev.kvorum.kvnode.http.common.HttpTracing;
 import dev.kvorum.kvnode.meta.UserCommand;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tls.TestCa;
 import dev.kvorum.kvnode.tls.TlsSettings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +35,7 @@ public final class ClosedServers implements AutoCloseable {
 
   public final TestServers ports;
   public final KeyFiles files;
+  final ByteArrayOutputStream writeLog = new ByteArrayOutputStream();
   private final Path folder;
 
   public ClosedServers(Path folder, AccessMode mode) throws IOException {
@@ -46,7 +49,12 @@ public final class ClosedServers implements AutoCloseable {
     LiveTls tls = TestCa.live(TlsSettings.Mode.REQUIRED, files, InstantSource.system());
     var security =
         new HttpSecurity(Optional.of(new HttpSecurity.TlsPorts(tls, 0, 0, clientsNeedTls)), mode);
-    ports = new TestServers(HttpOptions.onAnyPort().with(security).with(limits));
+    HttpOptions options = HttpOptions.onAnyPort().with(security).with(limits);
+    HttpTracing none = options.tracing();
+    ports =
+        new TestServers(
+            options.with(
+                new HttpTracing(none.slowRequest(), none.events(), none.spans(), writeLog)));
     ports.cluster.change(ports.cluster.levels.command(ports.cluster.state()));
   }
 

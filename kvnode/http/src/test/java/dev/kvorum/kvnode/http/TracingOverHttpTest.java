@@ -120,7 +120,8 @@ class TracingOverHttpTest {
           log.with("slow request").stream()
               .map(line -> line.replaceAll("(millis=|peer:)[0-9.]+", "$1N"))
               .toList();
-      String plain = "slow request operation=put keyspace=default shard=1 status=201 millis=N";
+      String plain =
+          "slow request operation=put keyspace=default shard=1 status=201 millis=N user=(anonymous)";
       assertEquals(13, lines.size());
       assertEquals(13, events.recent().after(0).size());
       assertEquals(plain, lines.getFirst());

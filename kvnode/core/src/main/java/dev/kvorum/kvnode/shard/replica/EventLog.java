@@ -37,7 +37,13 @@ public final class EventLog {
    * @param stages as one word; empty unless it was traced
    */
   public record SlowRequest(
-      String operation, String keyspace, int hash, int status, long nanos, String stages) {}
+      String user,
+      String operation,
+      String keyspace,
+      int hash,
+      int status,
+      long nanos,
+      String stages) {}
 
   private final Clock clock;
   private final ClusterMap map;
@@ -145,7 +151,8 @@ public final class EventLog {
             + map.locate(request.keyspace(), request.hash())
                 .map(shard -> " keyspace=" + request.keyspace() + " shard=" + shard.id())
                 .orElse("") // an unknown name may be a misplaced key
-            + (" status=" + request.status() + millis(request.nanos()));
+            + (" status=" + request.status() + millis(request.nanos()))
+            + (" user=" + request.user());
     long now = clock.nanos();
     boolean isLogged =
         request.stages().isEmpty()

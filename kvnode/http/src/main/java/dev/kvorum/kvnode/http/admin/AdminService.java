@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.usage.ClusterUsage;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import io.helidon.webserver.http.ServerRequest;
 
@@ -20,7 +22,8 @@ public final class AdminService implements Gate.Guarded {
       ClusterControl cluster,
       HttpOptions options,
       AuditLog audit,
-      Metrics metrics) {
+      Metrics metrics,
+      NodeUsage usage) {
     router = new AdminRouter(audit);
     var memory = new RequestMemory(options.heap());
     new NodeService(node, cluster, options).bind(router);
@@ -29,7 +32,8 @@ public final class AdminService implements Gate.Guarded {
     new KeyspaceService(cluster).bind(router);
     new LossService(cluster).bind(router);
     new UserService(cluster).bind(router);
-    new OverviewService(node, cluster, options, metrics).bind(router);
+    new OverviewService(node, cluster, options, metrics, usage).bind(router);
+    new TopService(cluster, new ClusterUsage(node, cluster, usage)).bind(router);
     new CutService(cluster, metrics, options.limits(), memory).bind(router);
     new RestoreService(cluster, options.limits(), memory).bind(router);
     new RestoreRecordService(cluster).bind(router);

@@ -38,7 +38,8 @@ record KeyspaceBody(
     OptionalLong historyMillis,
     Optional<HistoryKeeps> historyKeeps,
     OptionalLong quotaBytes,
-    Optional<KeyspaceMode> mode) {
+    Optional<KeyspaceMode> mode,
+    Optional<Boolean> logWrites) {
   private static final String FORM =
       "The body is an object such as {\"shards\":4,\"defaultTtl\":\"1h\",\"quotaBytes\":0}.";
   private static final Duration HISTORY_MIN = Duration.ofMinutes(1);
@@ -48,8 +49,11 @@ record KeyspaceBody(
     return of(JsonRequestBody.read(request, AdminBodies.KeyspaceSettings.class, FORM));
   }
 
-  /** The settings as a member of another body. */
+  /** The settings in the body of a restore. */
   static KeyspaceBody ofMember(JsonNode json) {
+    if (json.has("logWrites")) {
+      throw JsonRequestBody.bad("A restore takes no logWrites: set it when the keyspace serves.");
+    }
     return of(JsonRequestBody.check(json, AdminBodies.KeyspaceSettings.class, FORM));
   }
 
@@ -62,7 +66,8 @@ record KeyspaceBody(
         history(json.path("history")),
         oneOf(HistoryKeeps.values(), "historyKeeps", json.path("historyKeeps")),
         quota(json.path("quotaBytes")),
-        mode(json.path("mode")));
+        mode(json.path("mode")),
+        logWrites(json.path("logWrites")));
   }
 
   /** Refuses a history with values in an engine that has all on the heap. */
@@ -151,5 +156,15 @@ record KeyspaceBody(
       throw JsonRequestBody.bad("quotaBytes is a number of bytes, or 0 for none.");
     }
     return OptionalLong.of(value.longValue());
+  }
+
+  private static Optional<Boolean> logWrites(JsonNode value) {
+    if (value.isMissingNode()) {
+      return Optional.empty();
+    }
+    if (!value.isBoolean()) {
+      throw JsonRequestBody.bad("logWrites is true or false.");
+    }
+    return Optional.of(value.booleanValue());
   }
 }

@@ -42,6 +42,7 @@ final class KeyspaceJson {
         keyspace.quotaBytes(),
         DurationText.of(Duration.ofMillis(keyspace.settings().historyMillis())),
         Labels.word(keyspace.settings().historyKeeps()),
+        keyspace.logWrites(),
         (int) ReplicationProgress.pendingShards(state, keyspace),
         keyspace.quotaBytes() > 0 ? Optional.of(keyspace.full()) : Optional.empty(),
         keyspace.settings().closed() ? Optional.of(keyspace.hoursLeft()) : Optional.empty(),

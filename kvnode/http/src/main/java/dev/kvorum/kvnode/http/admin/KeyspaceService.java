@@ -88,6 +88,10 @@ final class KeyspaceService {
     if (existing.isEmpty() && onlyChanges) {
       return Answer.problem(unknown(state, name));
     }
+    boolean logsWrites = body.logWrites().orElse(false);
+    if (logsWrites && state.level() < FeatureLevel.WRITE_LOGS) {
+      return Answer.refused(new Outcome.FeatureNotEnabled());
+    }
     if (existing.isPresent()) {
       return change(existing.get(), body);
     }
@@ -99,10 +103,27 @@ final class KeyspaceService {
     }
     checkHasHistory(body, 0);
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
+    if (logsWrites) {
+      made = withWriteLog(made, name);
+    }
     return made instanceof AdminRequestOutcome.Refused
             && state().keyspaceByNameOrId(name).isPresent()
         ? put(name, body, onlyMakes, onlyChanges) // somebody else was faster
         : answer(made, name);
+  }
+
+  /** Turns on the log of a keyspace, if it was made. */
+  private AdminRequestOutcome withWriteLog(AdminRequestOutcome made, String name) {
+    boolean serves = made instanceof AdminRequestOutcome.Created;
+    if (!serves && !(made instanceof AdminRequestOutcome.Accepted)) {
+      return made;
+    }
+    return switch (cluster.keyspaces().setLogWrites(known(state(), name).id(), true)) {
+      case AdminRequestOutcome.Done(ClusterState now) ->
+          serves ? new AdminRequestOutcome.Created(now) : new AdminRequestOutcome.Accepted(now);
+      // A refusal would say that nothing was done.
+      default -> new AdminRequestOutcome.NotCommitted(new Outcome.Unknown());
+    };
   }
 
   private static boolean isStar(ServerRequest request, HeaderName header) {
@@ -158,6 +179,10 @@ final class KeyspaceService {
         .filter(_ -> body.extendsHistory() || state().level() >= FeatureLevel.FULL_HISTORIES)
         .ifPresent(
             keeps -> changes.add(() -> cluster.keyspaces().setHistoryKeeps(keyspace.id(), keeps)));
+    body.logWrites()
+        .filter(_ -> state().level() >= FeatureLevel.WRITE_LOGS)
+        .ifPresent(
+            logs -> changes.add(() -> cluster.keyspaces().setLogWrites(keyspace.id(), logs)));
     body.quotaBytes()
         .ifPresent(bytes -> changes.add(() -> cluster.keyspaces().setQuota(keyspace.id(), bytes)));
     body.defaultTtlMillis()

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.overview.OverviewRounds;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -36,10 +37,15 @@ final class OverviewService {
   private final AccessMode access;
   private final OverviewRounds rounds;
 
-  OverviewService(NodeControl node, ClusterControl cluster, HttpOptions options, Metrics metrics) {
+  OverviewService(
+      NodeControl node,
+      ClusterControl cluster,
+      HttpOptions options,
+      Metrics metrics,
+      NodeUsage usage) {
     this.cluster = cluster;
     access = options.security().access();
-    rounds = new OverviewRounds(node, cluster, options, metrics, this::addMembers);
+    rounds = new OverviewRounds(node, cluster, options, metrics, usage, this::addMembers);
   }
 
   void bind(AdminRouter router) {

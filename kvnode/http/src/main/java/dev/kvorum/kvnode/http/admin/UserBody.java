@@ -5,6 +5,7 @@ import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
@@ -34,6 +35,9 @@ final class UserBody {
   private static final String TOKEN =
       "The body is empty, or an object such as {\"expiresInSeconds\":86400,\"note\":\"for CI\"}.";
 
+  private static final String LIMITS =
+      "The body is an object such as {\"requestsPerSecond\":500,\"bytesPerSecond\":1048576}.";
+
   private UserBody() {}
 
   /** A user without tokens. */
@@ -53,6 +57,21 @@ final class UserBody {
         grants.valueStream().map(UserBody::grant).distinct().toList(),
         admin(body.path("admin")),
         List.of());
+  }
+
+  static RateLimits limits(ServerRequest request) {
+    JsonNode body = JsonRequestBody.read(request, UserInfo.Limits.class, LIMITS);
+    return new RateLimits(limit(body, "requestsPerSecond"), limit(body, "bytesPerSecond"));
+  }
+
+  private static long limit(JsonNode body, String member) {
+    JsonNode value = body.path(member);
+    if (body.has(member)
+        && (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < 0)) {
+      throw JsonRequestBody.bad(
+          "'%s' is a positive whole number, or 0 for no limit.".formatted(member));
+    }
+    return value.asLong();
   }
 
   /** A token with its secret, and what the cluster keeps of it. */

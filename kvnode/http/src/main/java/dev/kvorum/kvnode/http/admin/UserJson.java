@@ -6,6 +6,7 @@ import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.admin.TokenInfo;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;
@@ -25,8 +26,13 @@ final class UserJson {
         user.name(),
         rights.grants(),
         rights.admin(),
+        Optional.of(of(user.limits())).filter(limits -> !limits.equals(UserInfo.Limits.NONE)),
         user.tokens().stream().map(UserJson::of).toList(),
         silentNodes);
+  }
+
+  static UserInfo.Limits of(RateLimits limits) {
+    return new UserInfo.Limits(limits.requestsPerSecond(), limits.bytesPerSecond());
   }
 
   static TokenInfo of(StoredToken token) {

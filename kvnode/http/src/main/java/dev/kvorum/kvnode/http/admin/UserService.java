@@ -10,6 +10,7 @@ import dev.kvorum.client.admin.TokenInfo;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.access.AccessState;
+import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** Lists and changes users and their tokens, on any node. */
 record UserService(ClusterControl cluster) {
@@ -38,6 +40,9 @@ record UserService(ClusterControl cluster) {
     router.on(AdminRoutes.USER, call -> show(userName(call.name())));
     router.on(
         AdminRoutes.PUT_USER, call -> put(userName(call.name()), call.request(), call.audit()));
+    router.on(
+        AdminRoutes.SET_LIMITS,
+        call -> setLimits(userName(call.name()), call.request(), call.audit()));
     router.on(AdminRoutes.REMOVE_USER, call -> remove(userName(call.name())));
     router.on(
         AdminRoutes.ADD_TOKEN,
@@ -65,12 +70,21 @@ record UserService(ClusterControl cluster) {
   private Answer<UserInfo> put(String name, ServerRequest request, AuditEntry audit) {
     User wanted = UserBody.user(name, request);
     audit.add(UserJson.rights(wanted));
-    UserRequests.Result result =
-        cluster
-            .users()
-            .change(
-                revision ->
-                    new UserCommand.PutUser(revision, name, wanted.grants(), wanted.admin()));
+    return change(
+        name,
+        revision -> new UserCommand.PutUser(revision, name, wanted.grants(), wanted.admin()),
+        audit);
+  }
+
+  private Answer<UserInfo> setLimits(String name, ServerRequest request, AuditEntry audit) {
+    RateLimits limits = UserBody.limits(request);
+    audit.add(UserJson.of(limits));
+    return change(name, revision -> new UserCommand.SetLimits(revision, name, limits), audit);
+  }
+
+  private Answer<UserInfo> change(
+      String name, LongFunction<UserCommand> command, AuditEntry audit) {
+    UserRequests.Result result = cluster.users().change(command);
     if (result.outcome() instanceof AdminRequestOutcome.Done(ClusterState now)
         && now.access().equals(result.before())) {
       audit.markUnchanged();

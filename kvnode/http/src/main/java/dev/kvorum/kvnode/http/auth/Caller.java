@@ -20,6 +20,8 @@ public final class Caller {
   private final Principal principal;
   private final ServerRequest request;
   private boolean recorded;
+  private Optional<byte[]> key = Optional.empty();
+  private Optional<KeyRange> deletedRange = Optional.empty();
 
   Caller(Gate gate, Principal principal, ServerRequest request) {
     this.gate = gate;
@@ -36,6 +38,16 @@ public final class Caller {
     return gate.isEnforced() ? principal : Principal.ANONYMOUS;
   }
 
+  /** The key of a request for one, once {@link #require} has passed it. */
+  public Optional<byte[]> key() {
+    return key;
+  }
+
+  /** The range that {@link #requireDelete} has passed. */
+  public Optional<KeyRange> deletedRange() {
+    return deletedRange;
+  }
+
   /** Comes before all else, so that no answer tells whether the keyspace exists. */
   public void requireSomeRight(String keyspace) {
     if (!passes(principal.mayUse(keyspace))) {
@@ -47,6 +59,7 @@ public final class Caller {
     if (!passes(principal.may(right, keyspace, key))) {
       throw forbidden("").asException();
     }
+    this.key = Optional.of(key);
   }
 
   /** A range is refused as a whole, never filtered (safety rule S8). */
@@ -64,6 +77,7 @@ public final class Caller {
               " The deletion of a range has to stay within one prefix that it may read and write.")
           .asException();
     }
+    deletedRange = Optional.of(range);
   }
 
   public void requireAdmin(AdminLevel needed) {

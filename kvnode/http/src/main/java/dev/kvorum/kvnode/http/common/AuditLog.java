@@ -94,7 +94,7 @@ public final class AuditLog {
   }
 
   /** Never a name, which would need DNS. */
-  private static String address(SocketAddress client) {
+  public static String address(SocketAddress client) {
     return client instanceof InetSocketAddress known
         ? known.getAddress().getHostAddress()
         : "unknown";

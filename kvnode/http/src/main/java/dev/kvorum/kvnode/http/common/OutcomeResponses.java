@@ -1,5 +1,9 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.client.http.DurationText;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
@@ -11,6 +15,8 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -117,7 +123,7 @@ public final class OutcomeResponses {
       problem(
           ProblemType.QUOTA_EXCEEDED,
           "Nothing was written. Reads and deletions go on: delete keys, or raise the quota by 'kv"
-              + " keyspaces set'.");
+              + " keyspaces set'. If the keyspace has a history, that counts too: shorten it.");
   private static final HttpResponse.Whole MEMORY_FULL =
       problem(
           ProblemType.MEMORY_FULL,
@@ -202,6 +208,28 @@ public final class OutcomeResponses {
       case Outcome.NotDone() -> NOT_DONE;
       case Outcome.ValuesTooLarge() -> VALUES_TOO_LARGE;
     };
+  }
+
+  /** Corrects the advice of a 507: deletions free nothing while a history has the values. */
+  public static HttpResponse namingHistory(HttpResponse response, Keyspace keyspace) {
+    ShardSettings settings = keyspace.settings();
+    if (response.status() != QUOTA_EXCEEDED.status()
+        || settings.historyKeeps() != HistoryKeeps.VALUES
+        || settings.historyMillis() == 0
+        || !(response instanceof HttpResponse.Whole whole)
+        || !Arrays.equals(whole.body(), QUOTA_EXCEEDED.body())) {
+      return response;
+    }
+    String detail =
+        ("Nothing was written. The keyspace's history keeps overwritten and deleted values for %s,"
+                + " and they count towards the quota. Shorten it by 'kv keyspaces set %s --history"
+                + " TIME', or raise --quota. Reads and deletions go on.")
+            .formatted(
+                DurationText.of(Duration.ofMillis(settings.historyMillis())), keyspace.name());
+    return new HttpResponse.Whole(
+        whole.status(),
+        whole.headers(),
+        Problems.body(Problem.of(ProblemType.QUOTA_EXCEEDED, detail)));
   }
 
   public static HttpResponse.Whole ofRead(Outcome.OfRead outcome, Preconditions preconditions) {

@@ -49,6 +49,7 @@ public enum ProblemType {
   IDEMPOTENCY_KEY_REUSED(
       Status.UNPROCESSABLE_CONTENT_422, "The idempotency key belongs to another request"),
   TOO_MANY_WRITES(Status.UNPROCESSABLE_CONTENT_422, "The writer's request has too many writes"),
+  RATE_LIMITED(Status.TOO_MANY_REQUESTS_429, "The user is above its rate limit"),
   INTERNAL_ERROR(Status.INTERNAL_SERVER_ERROR_500, "The node failed to answer"),
   NOT_AVAILABLE(Status.NOT_IMPLEMENTED_501, "This is not available yet"),
   BUSY(Status.SERVICE_UNAVAILABLE_503, "The node has too much to do"),

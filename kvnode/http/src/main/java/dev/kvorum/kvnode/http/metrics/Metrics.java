@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.metrics;
 
+import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.connection.Connections;
@@ -17,11 +18,13 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * A node's metrics for Prometheus. Recording is cheap: every labelled child is looked up once.
@@ -82,6 +85,11 @@ public final class Metrics {
           .register(registry);
   private final Counter spansDropped =
       Counter.build("kvorum_spans_dropped_total", "Spans that the collector has not taken.")
+          .register(registry);
+  private final Counter writeLogDropped =
+      Counter.build(
+              "kvorum_write_log_dropped_lines_total",
+              "Lines of the log of writes that standard output has not taken.")
           .register(registry);
   private final Gauge watches =
       Gauge.build("kvorum_watches", "Clients that watch a keyspace through this node.")
@@ -192,6 +200,10 @@ public final class Metrics {
     spansDropped.inc(count);
   }
 
+  public void writeLogDropped(long lines) {
+    writeLogDropped.inc(lines);
+  }
+
   public void accessRefused(String reason) {
     refused.labels(reason).inc();
   }
@@ -202,6 +214,10 @@ public final class Metrics {
 
   public void watch(LiveTls certificates) {
     new CertificateCollector(certificates).register(registry);
+  }
+
+  public void watchUsers(Supplier<Map<String, TopInfo.Counts>> totals) {
+    new UserCollector(totals).register(registry);
   }
 
   public void watch(HeapBudget heap) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.overview;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapShare;
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -70,6 +72,7 @@ public final class OverviewRounds {
       ClusterControl cluster,
       HttpOptions options,
       Metrics metrics,
+      NodeUsage usage,
       Members more) {
     this.node = node;
     this.cluster = cluster;
@@ -80,10 +83,14 @@ public final class OverviewRounds {
     cluster
         .overview()
         .answerWith(
-            request ->
-                request.equals(OverviewRequest.PHASE)
-                    ? ReadyPeers.reply(node.status().phase())
-                    : writer.write(request).encode());
+            request -> {
+              if (request.equals(OverviewRequest.USAGE)) {
+                return Json.bytes(AdminJson.write(usage.report()));
+              }
+              return request.equals(OverviewRequest.PHASE)
+                  ? ReadyPeers.reply(node.status().phase())
+                  : writer.write(request).encode();
+            });
   }
 
   /**

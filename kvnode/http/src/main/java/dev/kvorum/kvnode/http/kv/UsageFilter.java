@@ -1,0 +1,67 @@
+package dev.kvorum.kvnode.http.kv;
+
+import dev.kvorum.kvnode.http.auth.Gate;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.usage.Accounting;
+import dev.kvorum.kvnode.http.usage.PacedOutput;
+import dev.kvorum.kvnode.http.usage.RequestUsage;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Gives each request for keys, and each watch, its {@link RequestUsage}. */
+public record UsageFilter(Accounting accounting) {
+  public Gate.Guarded ofKeys(Gate.Guarded service) {
+    return (request, caller) -> {
+      var usage = new RequestUsage(accounting, request, caller, keyspace(request, KvPath.ROOT));
+      HttpResponse response = usage.answer(() -> service.answer(request, caller));
+      caller
+          .key()
+          .ifPresent(key -> usage.keyAnswered(KvPath.kindOf(request.prologue()), key, response));
+      caller.deletedRange().ifPresent(range -> usage.deletionAnswered(range, response));
+      return response;
+    };
+  }
+
+  /**
+   * @param draining whether watches are to end, which a limit must not delay
+   */
+  public Gate.Guarded ofWatches(Gate.Guarded service, BooleanSupplier draining) {
+    return (request, caller) -> {
+      var usage =
+          new RequestUsage(accounting, request, caller, keyspace(request, WatchService.ROOT));
+      HttpResponse response =
+          usage.answer(
+              () ->
+                  paced(
+                      service.answer(request, caller),
+                      () -> draining.getAsBoolean() ? Long.MAX_VALUE : usage.spareBytes()));
+      // A browser's EventSource gives up for good after a 429.
+      return response.status() == Status.TOO_MANY_REQUESTS_429
+              && request
+                  .headers()
+                  .first(HeaderNames.ACCEPT)
+                  .equals(Optional.of(EventWriter.MEDIA_TYPE))
+          ? EventWriter.again()
+          : response;
+    };
+  }
+
+  private static HttpResponse paced(HttpResponse response, LongSupplier spareBytes) {
+    return response instanceof HttpResponse.Streamed(var status, var headers, var body)
+        ? new HttpResponse.Streamed(
+            status, headers, out -> body.writeTo(new PacedOutput(out, spareBytes)))
+        : response;
+  }
+
+  private static String keyspace(ServerRequest request, String root) {
+    String path = request.prologue().uriPath().rawPath();
+    int slash = path.indexOf('/', root.length());
+    return path.startsWith(root)
+        ? path.substring(root.length(), slash < 0 ? path.length() : slash)
+        : "";
+  }
+}

@@ -1,0 +1,7 @@
+package dev.kvorum.kvnode.http.usage;
+
+import dev.kvorum.kvnode.http.common.AuditLog;
+
+/** Where the requests of a node are counted, limited and logged. */
+public record Accounting(
+    NodeUsage usage, RateLimiter limiter, WriteLog writes, AuditLog refusals) {}

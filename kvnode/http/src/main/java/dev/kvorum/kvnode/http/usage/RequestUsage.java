@@ -1,0 +1,241 @@
+package dev.kvorum.kvnode.http.usage;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.client.admin.TopInfo.Counts;
+import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.http.auth.Caller;
+import dev.kvorum.kvnode.http.common.AuditLog;
+import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.ThrownResponses;
+import dev.kvorum.kvnode.http.metrics.RequestKind;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import io.helidon.http.Header;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** Counts, charges and logs what one request does. Its lines may end on any thread. */
+public final class RequestUsage {
+  private static final ScopedValue<RequestUsage> CURRENT = ScopedValue.newInstance();
+  private static final int FORBIDDEN = 403;
+
+  private final Accounting node;
+  private final ServerRequest request;
+  private final Optional<Keyspace> keyspace;
+  private final Tenant tenant;
+
+  /** Whose limits count: like rights, a user's do only where access is enforced. */
+  private final String limitedUser;
+
+  private final AtomicBoolean hasLines = new AtomicBoolean();
+
+  /** For the request's thread. */
+  private long bodyBytes;
+
+  public RequestUsage(Accounting node, ServerRequest request, Caller caller, String keyspaceName) {
+    this.node = node;
+    this.request = request;
+    keyspace = node.usage().keyspace(keyspaceName);
+    tenant =
+        new Tenant(caller.name(), keyspace.map(Keyspace::name).orElse(NodeUsage.UNKNOWN_KEYSPACE));
+    limitedUser = caller.effectiveRights().name();
+  }
+
+  /** That of the request that this thread answers. */
+  public static RequestUsage current() {
+    return CURRENT.get();
+  }
+
+  public String user() {
+    return tenant.user();
+  }
+
+  /** Answers with the service, or with 429. */
+  public HttpResponse answer(Supplier<HttpResponse> service) {
+    long declared = declaredBytes();
+    Optional<HttpResponse> refusal = allowance().flatMap(allowance -> allowance.admit(declared));
+    HttpResponse response = refusal.isPresent() ? refusal.get() : admitted(service, declared);
+    // The lines of an atomic batch have counted its refusal.
+    long refusals = hasLines.get() ? 0 : recordRefusal(response);
+    node.usage().add(tenant, new Counts(1, bodyBytes + valueBytes(response), refusals));
+    return response instanceof HttpResponse.Streamed streamed ? counted(streamed) : response;
+  }
+
+  /** Counts and logs a request for one key that has its {@link #answer}. */
+  public void keyAnswered(RequestKind kind, byte[] key, HttpResponse response) {
+    recordKey(kind, key, bodyBytes, response);
+  }
+
+  /** The first line is the request itself; each further one counts as another. */
+  public void lineAnswered(RequestKind kind, byte[] key, int valueBytes, HttpResponse response) {
+    int requests = hasLines.getAndSet(true) ? 1 : 0;
+    charge(requests, 0);
+    node.usage().add(tenant, new Counts(requests, 0, recordRefusal(response)));
+    recordKey(kind, key, valueBytes, response);
+  }
+
+  public void transactionEnded(Transaction transaction, Outcome outcome) {
+    for (int i = 0; i < transaction.operations().size(); i++) {
+      Transaction.Op operation = transaction.operations().get(i);
+      Outcome own =
+          outcome instanceof Outcome.OfTransaction judged ? judged.operations().get(i) : outcome;
+      lineAnswered(
+          operation instanceof Command.Write write ? RequestKind.of(write) : RequestKind.GET,
+          operation.key(),
+          operation instanceof Command.Put put ? put.value().length : 0,
+          OutcomeResponses.ofOperation(own, operation));
+    }
+  }
+
+  /** Logs the deletion of a range. */
+  public void deletionAnswered(KeyRange range, HttpResponse response) {
+    if (!logsWrites()) {
+      return;
+    }
+    ObjectNode line = KeyText.of(range.start()).addTo(newLine("delete-range", response), "start");
+    if (!range.openEnded()) {
+      KeyText.of(range.end()).addTo(line, "end");
+    }
+    if (response instanceof HttpResponse.Whole whole && whole.status() == Status.OK_200) {
+      line.set("deleted", Json.parse(whole.body()).path("deleted"));
+    }
+    node.writes().add(line);
+  }
+
+  /** What a watch or a scan may send now. */
+  public long spareBytes() {
+    return allowance().map(Allowance::spareBytes).orElse(Long.MAX_VALUE);
+  }
+
+  /** A larger body gets 413, and must not cost the user hours. */
+  private long declaredBytes() {
+    return Math.clamp(request.headers().contentLength().orElse(0), 0, HttpLimits.BATCH_BYTES_MAX);
+  }
+
+  private HttpResponse admitted(Supplier<HttpResponse> service, long declaredBytes) {
+    bodyBytes = declaredBytes;
+    if (request.headers().contains(HeaderNames.TRANSFER_ENCODING)) {
+      request.streamFilter(in -> new CountedInput(in, this::chunkReceived));
+    }
+    HttpResponse response;
+    try {
+      response = ScopedValue.where(CURRENT, this).call(service::get);
+    } catch (RuntimeException | Error e) {
+      response = ThrownResponses.of(e, request);
+    }
+    charge(0, valueBytes(response));
+    return keyspace.isPresent()
+        ? OutcomeResponses.namingHistory(response, keyspace.get())
+        : response;
+  }
+
+  private void chunkReceived(int bytes) {
+    bodyBytes += bytes;
+    charge(0, bytes);
+  }
+
+  private HttpResponse counted(HttpResponse.Streamed response) {
+    return new HttpResponse.Streamed(
+        response.status(),
+        response.headers(),
+        out ->
+            ScopedValue.where(CURRENT, this)
+                .call(
+                    () -> {
+                      response.body().writeTo(new CountedOutput(out, this::streamed));
+                      return this;
+                    }));
+  }
+
+  private void streamed(int bytes) {
+    charge(0, bytes);
+    node.usage().add(tenant, new Counts(0, bytes, 0));
+  }
+
+  private void charge(long requests, long bytes) {
+    allowance().ifPresent(allowance -> allowance.take(requests, bytes));
+  }
+
+  /** Looked up each time, so that new limits reach a running watch. */
+  private Optional<Allowance> allowance() {
+    return node.limiter().of(limitedUser);
+  }
+
+  /** Returns 1 for a refusal, and logs it unless the gate has. */
+  private int recordRefusal(HttpResponse response) {
+    int refusals = refusals(response);
+    if (refusals > 0
+        && response.status().code() != FORBIDDEN
+        && response instanceof HttpResponse.Whole problem) {
+      String type = Json.parse(problem.body()).path("type").asText();
+      node.refusals()
+          .refused(
+              "refused",
+              type.substring(type.lastIndexOf(':') + 1),
+              "user " + tenant.user() + " in keyspace " + tenant.keyspace(),
+              request.remotePeer().address());
+    }
+    return refusals;
+  }
+
+  private void recordKey(RequestKind kind, byte[] key, long receivedBytes, HttpResponse response) {
+    // A user without the right could guess a hidden key by its count, or flood the log of writes.
+    if (keyspace.isEmpty() || response.status().code() == FORBIDDEN) {
+      return;
+    }
+    node.usage()
+        .addKey(
+            tenant.keyspace(),
+            key,
+            new Counts(1, receivedBytes + valueBytes(response), refusals(response)));
+    if (kind != RequestKind.GET && logsWrites()) {
+      node.writes().add(KeyText.of(key).addTo(newLine(kind.label(), response), "key"));
+    }
+  }
+
+  private boolean logsWrites() {
+    return keyspace.filter(Keyspace::logWrites).isPresent();
+  }
+
+  private ObjectNode newLine(String operation, HttpResponse response) {
+    ObjectNode line =
+        node.writes()
+            .newLine()
+            .put("user", tenant.user())
+            .put("address", AuditLog.address(request.remotePeer().address()))
+            .put("keyspace", tenant.keyspace())
+            .put("operation", operation)
+            .put("status", response.status().code());
+    for (Header header : response.headers()) {
+      if (header.headerName().equals(HeaderNames.ETAG)) {
+        line.put("etag", header.get());
+      }
+    }
+    return line;
+  }
+
+  private static int refusals(HttpResponse response) {
+    return switch (response.status().code()) {
+      case FORBIDDEN, 429, 503, 507 -> 1;
+      default -> 0;
+    };
+  }
+
+  /** The text of a problem is free, and so is a body that isn't sent. */
+  private int valueBytes(HttpResponse response) {
+    return response.status().family() == Status.Family.SUCCESSFUL
+            && !request.prologue().method().text().equals("HEAD")
+        ? response.bytes()
+        : 0;
+  }
+}

@@ -1,0 +1,297 @@
+package dev.kvorum.kvnode.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.client.admin.TopInfo;
+import dev.kvorum.client.admin.TopInfo.Counts;
+import dev.kvorum.kvnode.CapturedLog;
+import dev.kvorum.kvnode.access.AccessMode;
+import dev.kvorum.kvnode.access.Grant;
+import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.access.Token;
+import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.RaiseLevel;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.FakeClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Top, limits and the log of writes, with a clock that stands still. */
+@Timeout(600)
+class SharingOverHttpTest {
+  private static final String BATCH =
+      "{\"key\":\"a\",\"value\":\"secret\"}\n{\"op\":\"get\",\"key\":\"b\"}\n{\"op\":\"delete\",\"key\":\"c\"}\n";
+
+  @AutoClose private ClosedServers servers;
+  private FakeClock clock;
+  private Token shop;
+  private Token viewer;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    servers = new ClosedServers(folder, AccessMode.ENFORCED);
+    clock = servers.ports.cluster.overview.clock;
+    shop = servers.user("shop", AdminLevel.NONE, new Grant("*", "", List.of(Right.values())));
+    viewer =
+        servers.user("viewer", AdminLevel.VIEW, new Grant("default", "open/", List.of(Right.READ)));
+  }
+
+  @Test
+  void topAddsUpTheNodesAndNamesOnlyKeysThatTheViewerMayRead() throws IOException {
+    send(shop, "PUT /kv/default/open/a", "12345");
+    send(shop, "GET /kv/default/open/a", "");
+    send(shop, "PUT /kv/default/private", "1");
+    send(viewer, "GET /kv/made-up/private", "");
+    var overview = servers.ports.cluster.overview;
+    overview.nodes.put(FakeCluster.LAST, overview.own);
+
+    TopInfo top = top("");
+    assertEquals(
+        List.of(
+            new TopInfo.Row("shop", new Counts(6, 22, 0), Map.of()),
+            new TopInfo.Row("viewer", new Counts(2, 0, 2), Map.of())),
+        top.users());
+    assertEquals(
+        List.of("default", "(unknown)"), top.keyspaces().stream().map(TopInfo.Row::name).toList());
+    assertEquals(
+        List.of(
+            new TopInfo.KeyRow(
+                "default", Optional.of("open/a"), Optional.empty(), new Counts(4, 20, 0)),
+            new TopInfo.KeyRow("default", Optional.empty(), Optional.empty(), new Counts(2, 2, 0))),
+        top.keys());
+    assertEquals(List.of("1", "2"), top.missingNodes());
+    assertEquals(top.users().subList(1, 2), top("?sort=refusals&limit=1").users());
+
+    servers.ports.cluster.levels.old.add(FakeCluster.LAST);
+    clock.passMillis(60_000);
+    assertEquals(List.of(), top("").users());
+    assertEquals(List.of("1", "2", "3"), top("").missingNodes());
+  }
+
+  @Test
+  void theMetricsOfAUserEndWithIt() throws IOException {
+    send(shop, "POST /kv/default", BATCH);
+    assertTrue(
+        servers
+            .ports
+            .admin("GET /metrics")
+            .text()
+            .contains("kvorum_user_requests_total{user=\"shop\",} 3.0"));
+    servers.administer("DELETE /admin/users/shop", "");
+    assertFalse(servers.ports.admin("GET /metrics").text().contains("user=\"shop\""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "?atomic=true"})
+  void eachLineCountsAndBeyondTheLimitNothingIsDone(String query) throws IOException {
+    limit("{\"requestsPerSecond\":1}");
+    assertEquals(200, send(shop, "POST /kv/default" + query, BATCH).status());
+    servers.ports.store.rows.clear();
+    try (var audit = new CapturedLog("audit")) {
+      assertEquals("3", send(shop, "PUT /kv/default/a", "x").header("retry-after"));
+      assertEquals(429, send(shop, "GET /watch/default", "").status());
+      assertEquals(
+          List.of(
+              "refused reason=rate-limited count=1 address=127.0.0.1 about=\"user shop in keyspace default\""),
+          audit.with("rate-limited count=1 "));
+    }
+    assertEquals(
+        "retry: 2000\n\n",
+        send(shop, "GET /watch/default\r\nAccept: text/event-stream", "").text());
+    assertEquals(Map.of(), servers.ports.store.rows);
+    assertEquals(404, send(viewer, "GET /kv/default/open/a", "").status());
+    clock.passMillis(3000);
+    assertEquals(201, send(shop, "PUT /kv/default/a", "x").status());
+  }
+
+  @Test
+  void largeBodiesPassInBothDirectionsAndArePaidForAfterwards() throws IOException {
+    limit("{\"bytesPerSecond\":1000}");
+    String value = "x".repeat(0x1000);
+    assertEquals(201, send(shop, "PUT /kv/default/a", value).status());
+    assertWaitsFourSeconds();
+    assertEquals(value, send(shop, "GET /kv/default/a", "").text());
+    assertWaitsFourSeconds();
+    assertTrue(send(shop, "GET /kv/default", "").text().contains(value));
+    assertWaitsFourSeconds();
+    try (var connection = servers.ports.connect()) {
+      connection.send(
+          RawConnection.latin1(
+              "PUT /kv/default/a HTTP/1.1\r\nHost: localhost"
+                  + ClosedServers.bearer(shop)
+                  + "\r\nTransfer-Encoding: chunked\r\n\r\n1000\r\n"
+                  + value
+                  + "\r\n0\r\n\r\n"));
+      assertEquals(200, connection.read().status());
+    }
+    assertWaitsFourSeconds();
+  }
+
+  @Test
+  void aScanEndsWithACursorAtTheLimitAndASnapshotDoesNot() throws IOException {
+    for (int i = 0; i < 1500; i++) {
+      servers.ports.store.rows.put(
+          RawConnection.latin1("k" + i), new FakeStore.Row(new byte[1], 1));
+    }
+    limit("{\"bytesPerSecond\":1000}");
+    assertTrue(send(shop, "GET /kv/default?limit=2000", "").text().contains("cursor"));
+    clock.passMillis(600_000);
+    assertEquals(
+        1500, send(shop, "GET /kv/default?limit=2000&snapshot=true", "").text().lines().count());
+  }
+
+  @Test
+  void newRightsKeepTheLimitsAndTheDebtAndNewLimitsClearIt() throws IOException {
+    limit("{\"requestsPerSecond\":1}");
+    send(shop, "POST /kv/default", BATCH);
+    servers.administer(
+        "PUT /admin/users/shop", "{\"grants\":[{\"keyspace\":\"*\",\"may\":[\"read\"]}]}");
+    assertEquals(429, send(shop, "GET /kv/default/a", "").status());
+    ClusterState state = servers.ports.cluster.state();
+    assertEquals(
+        state.access(), MetaJson.decode(MetaJson.encode(state), ClusterState.class).access());
+    limit("{\"requestsPerSecond\":2}");
+    assertEquals(200, send(shop, "GET /kv/default/a", "").status());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "1.5", "null", "\"5\"", "99999999999999999999"})
+  void unclearSettingsAreRefused(String value) throws IOException {
+    assertEquals(
+        400,
+        servers
+            .administer("PUT /admin/users/shop/limits", "{\"bytesPerSecond\":" + value + "}")
+            .status());
+    assertEquals(
+        400,
+        servers
+            .administer("PUT /admin/keyspaces/default", "{\"logWrites\":" + value + "}")
+            .status());
+  }
+
+  @Test
+  void theSettingsWaitForTheUpgrade() throws IOException {
+    try (var old = new TestServers()) {
+      old.cluster.change(
+          new RaiseLevel(4, old.cluster.state().nodes().stream().map(NodeInfo::id).toList()));
+      assertEquals(201, old.admin("PUT /admin/users/shop", "{}").status());
+      ClusterState before = old.cluster.state();
+      assertEquals(
+          501, old.admin("PUT /admin/users/shop/limits", "{\"bytesPerSecond\":1}").status());
+      assertEquals(501, old.admin("PUT /admin/keyspaces/logged", "{\"logWrites\":true}").status());
+      assertEquals(
+          200, old.admin("PUT /admin/keyspaces/default", "{\"logWrites\":false}").status());
+      assertEquals(before, old.cluster.state());
+      String stored = new String(MetaJson.encode(before), UTF_8);
+      assertFalse(stored.contains("limits") || stored.contains("logWrites"), stored);
+      assertEquals(before, MetaJson.decode(stored.getBytes(UTF_8), ClusterState.class));
+    }
+  }
+
+  @Test
+  void everyKindOfWriteIsLoggedWithoutItsValueOnceThatIsOn() throws IOException {
+    send(shop, "PUT /kv/default/before", "secret");
+    servers.administer("PUT /admin/keyspaces/default", "{\"logWrites\":true}");
+    servers.administer("PUT /admin/keyspaces/default", "{\"quotaBytes\":0}");
+    String etag = send(shop, "PUT /kv/default/x%0A%22", "secret").header("etag");
+    send(shop, "GET /kv/default/before", "");
+    send(viewer, "POST /kv/default", BATCH);
+    send(shop, "PATCH /kv/default?key64=_w&add=1", "");
+    send(shop, "PATCH /kv/default/before?ttl=1h", "");
+    send(shop, "POST /kv/default", "{\"key\":\"a\",\"value\":\"secret\"}");
+    send(shop, "POST /kv/default?atomic=true", BATCH);
+    send(shop, "DELETE /kv/default?prefix=b", "");
+    send(shop, "DELETE /kv/default/" + shop.text(), "");
+    servers.close();
+
+    String log = servers.writeLog.toString(UTF_8);
+    List<JsonNode> lines = log.lines().map(line -> Json.parse(line.getBytes(UTF_8))).toList();
+    assertEquals(
+        List.of(
+            "put 201",
+            "add 201",
+            "touch 200",
+            "put 201",
+            "put 200",
+            "delete 404",
+            "delete-range 200",
+            "delete 404"),
+        lines.stream()
+            .map(line -> line.path("operation").asText() + " " + line.path("status"))
+            .toList());
+    assertEquals(
+        List.of(
+            Instant.ofEpochMilli(clock.wallMillis()).toString(),
+            "shop",
+            "127.0.0.1",
+            "default",
+            "put",
+            "201",
+            etag,
+            "x\n\""),
+        lines.getFirst().valueStream().map(JsonNode::asText).toList());
+    assertTrue(
+        log.contains("\"key64\":\"_w\"")
+            && log.contains("\"start\":\"b\",\"end\":\"c\",\"deleted\":1"),
+        log);
+    assertFalse(log.contains("secret") || log.contains(shop.text()), log);
+  }
+
+  @Test
+  void aFullQuotaNamesAHistoryOfValues() throws IOException {
+    servers.ports.store.writes = Optional.of(Outcome.QuotaExceeded::new);
+    Response plain = send(shop, "PUT /kv/default/a", "x");
+    assertTrue(plain.text().contains("delete keys"));
+    servers.ports.cluster.change(new KeyspaceCommand.SetHistory(0, 3_600_000));
+    servers.ports.cluster.change(new KeyspaceCommand.SetHistoryKeeps(0, HistoryKeeps.VALUES));
+    assertTrue(send(shop, "PUT /kv/default/a", "x").text().contains("deleted values for 1h"));
+
+    servers.ports.store.rows.put(RawConnection.latin1("a"), new FakeStore.Row(plain.body(), 1));
+    assertEquals(
+        plain.text(), send(shop, "GET /kv/default/a", "").text(), "a value stays as it is");
+  }
+
+  private void assertWaitsFourSeconds() throws IOException {
+    assertEquals("4", send(shop, "GET /kv/default/a", "").header("retry-after"));
+    clock.passMillis(60_000);
+  }
+
+  private void limit(String body) throws IOException {
+    assertEquals(200, servers.administer("PUT /admin/users/shop/limits", body).status());
+  }
+
+  private Response send(Token user, String head, String body) throws IOException {
+    return servers.ports.client(head + ClosedServers.bearer(user), body);
+  }
+
+  private TopInfo top(String query) throws IOException {
+    try (var connection = servers.connect(servers.adminTlsPort())) {
+      String head = TestServers.versioned("GET /admin/top" + query + ClosedServers.bearer(viewer));
+      return AdminJson.read(
+          Json.parse(connection.exchange(head, new byte[0]).body()), TopInfo.class);
+    }
+  }
+}

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.admin.Operations;
 import dev.kvorum.kvnode.cli.admin.Shards;
 import dev.kvorum.kvnode.cli.admin.Status;
 import dev.kvorum.kvnode.cli.admin.Tokens;
+import dev.kvorum.kvnode.cli.admin.Top;
 import dev.kvorum.kvnode.cli.admin.Upgrade;
 import dev.kvorum.kvnode.cli.admin.Users;
 import dev.kvorum.kvnode.cli.backup.Backup;
@@ -133,6 +134,7 @@ public final class Kv implements Runnable {
     verbs.put("backup", () -> Backup.commandLine(commandEnvironment, node));
     verbs.put("status", () -> new Status(commandEnvironment));
     verbs.put("console", () -> new Console(commandEnvironment));
+    verbs.put("top", () -> new Top(commandEnvironment));
     verbs.put("nodes", () -> Nodes.commandLine(commandEnvironment));
     verbs.put("shards", () -> Shards.commandLine(commandEnvironment));
     verbs.put("leaders", () -> Leaders.commandLine(commandEnvironment));

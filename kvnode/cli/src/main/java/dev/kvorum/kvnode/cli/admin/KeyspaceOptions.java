@@ -40,6 +40,13 @@ final class KeyspaceOptions {
           "Size of all replicas above which puts are refused, such as 512Mi or 10Gi, or none.")
   private Optional<Long> quota = Optional.empty();
 
+  @Option(
+      names = "--log-writes",
+      arity = "1",
+      paramLabel = "true|false",
+      description = "Whether nodes log who writes which key, on their standard output.")
+  private Optional<Boolean> logWrites = Optional.empty();
+
   /** Reads a size; a text that is none is a mistake. */
   static final class Size implements ITypeConverter<Long> {
     @Override
@@ -53,6 +60,7 @@ final class KeyspaceOptions {
 
   KeyspaceSettings with(
       Optional<String> mode, Optional<String> engine, Optional<Integer> replicas) {
-    return new KeyspaceSettings(shards, ttl, history, historyKeeps, quota, mode, engine, replicas);
+    return new KeyspaceSettings(
+        shards, ttl, history, historyKeeps, quota, mode, engine, replicas, logWrites);
   }
 }

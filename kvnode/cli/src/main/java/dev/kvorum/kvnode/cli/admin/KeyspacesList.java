@@ -78,7 +78,10 @@ final class KeyspacesList implements Callable<Integer> {
           keyspace.bytes().map(StatusTables::bytes).orElse("-"),
           keyspace.mode().orElse("raft"));
     }
-    return table.toString();
+    List<String> logged =
+        keyspaces.stream().filter(KeyspaceInfo::logWrites).map(KeyspaceInfo::name).toList();
+    return table
+        + (logged.isEmpty() ? "" : "\nwrites are logged in " + String.join(", ", logged) + "\n");
   }
 
   private static String replicas(KeyspaceInfo keyspace) {

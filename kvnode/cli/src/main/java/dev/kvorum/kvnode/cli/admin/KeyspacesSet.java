@@ -55,7 +55,7 @@ final class KeyspacesSet implements Callable<Integer> {
     if (AdminJson.write(body).isEmpty()) {
       throw CommandFailedException.usage(
           "there is nothing to set",
-          "Give --shards, --replicas, --ttl, --history, --history-keeps or --quota.");
+          "Give --shards, --replicas, --ttl, --history, --history-keeps, --quota or --log-writes.");
     }
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();

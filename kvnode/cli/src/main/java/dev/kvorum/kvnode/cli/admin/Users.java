@@ -11,11 +11,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kv users}: lists, adds and removes users. */
+/** {@code kv users}: lists, adds, limits and removes users. */
 @Command(
     name = "users",
     description = {
-      "Show, add and remove users.",
+      "Show, add, limit and remove users.",
       "",
       "Their rights count on nodes with access=enforced. A user proves itself with a token: see"
           + " 'kv tokens'."
@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       "  kv users list",
       "  kv users add orders --grant 'default:orders/:read,write'",
       "  kv users add ann --level all",
+      "  kv users limit orders --requests 500",
       "  kv users remove orders"
     })
 public final class Users implements Runnable {
@@ -38,6 +39,7 @@ public final class Users implements Runnable {
     return new CommandLine(new Users())
         .addSubcommand(new UsersList(commandEnvironment))
         .addSubcommand(new UsersAdd(commandEnvironment))
+        .addSubcommand(new UsersLimit(commandEnvironment))
         .addSubcommand(new UsersRemove(commandEnvironment));
   }
 

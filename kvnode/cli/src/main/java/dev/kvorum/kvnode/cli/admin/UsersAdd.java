@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code kv users add}. */
 @Command(
     name = "add",
-    description = "Add a user, or replace all rights of one; its tokens stay.",
+    description = "Add a user, or replace all rights of one; its tokens and limits stay.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv users add orders --grant 'default:orders/:read,write'",

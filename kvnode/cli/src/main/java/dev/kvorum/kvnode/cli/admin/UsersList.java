@@ -12,13 +12,14 @@ import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code kv users list}. */
 @Command(
     name = "list",
-    description = "Show the users, their rights and the ids of their tokens.",
+    description = "Show the users, their rights, their limits and the ids of their tokens.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv users list", "  kv users list --json | jq -r '.[].name'"})
 final class UsersList implements Callable<Integer> {
@@ -62,6 +63,11 @@ final class UsersList implements Callable<Integer> {
             hasToken ? PrintableText.escaped(tokens.get(row).note()) : "");
       }
     }
-    return table.toString();
+    String limits =
+        users.stream()
+            .filter(user -> user.limits().isPresent())
+            .map(user -> UsersLimit.summary(user) + "\n")
+            .collect(Collectors.joining());
+    return table + (limits.isEmpty() ? "" : "\n" + limits);
   }
 }

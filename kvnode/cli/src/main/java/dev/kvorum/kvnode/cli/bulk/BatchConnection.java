@@ -109,6 +109,9 @@ final class BatchConnection implements Closeable {
         && LineAnswer.refusesWriter(problem.status(), problem.type())) {
       return Collections.nCopies(lines, LineAnswer.WRITER_REFUSED);
     }
+    if (problem.is("rate-limited")) {
+      return Collections.nCopies(lines, LineAnswer.RATE_LIMITED);
+    }
     boolean single = lines == 1 && problem.status() == TOO_LARGE;
     if (!problem.isTransient() && !single) {
       throw RequestFailures.ofWrite(problem, MAY_BE_WRITTEN);

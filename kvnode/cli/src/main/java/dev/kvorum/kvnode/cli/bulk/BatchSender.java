@@ -4,6 +4,7 @@ import dev.kvorum.client.call.Writer;
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,6 +119,11 @@ final class BatchSender implements Runnable {
     }
     LineAnswer obstacle = open.lastAnswer(stillOpen.getFirst());
     state.waitsFor(this, obstacle.reason());
+    // A limit passes, however long it takes. But shards forget a writer whose lines are in doubt.
+    if (obstacle.equals(LineAnswer.RATE_LIMITED) && !open.isAnyInDoubt()) {
+      state.pause(RateLimitRetry.PAUSE);
+      return stillOpen;
+    }
     List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
     Optional<Duration> pause = policy.pauseAfter(outcomes);
     if (pause.isEmpty()) {

@@ -15,6 +15,9 @@ record LineAnswer(WriteOutcome outcome, String reason, int status) {
   static final LineAnswer WRITER_REFUSED =
       new LineAnswer(WriteOutcome.REFUSED, "the keyspace takes no writer");
 
+  static final LineAnswer RATE_LIMITED =
+      new LineAnswer(WriteOutcome.REFUSED, "the user is above its rate limit (429)");
+
   LineAnswer(WriteOutcome outcome, String reason) {
     this(outcome, reason, 0);
   }

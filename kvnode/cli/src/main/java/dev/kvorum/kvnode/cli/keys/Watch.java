@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Option;
       "change comes, and may come again: --json has the etag by which a consumer drops repeats."
     })
 public final class Watch implements Callable<Integer> {
-  private static final int UNAVAILABLE = 503;
+  private static final Set<Integer> PASSING = Set.of(429, 503);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final CommandEnvironment commandEnvironment;
@@ -97,7 +98,7 @@ public final class Watch implements Callable<Integer> {
     return changes.equals("all");
   }
 
-  /** Unlike a call, the command waits without a limit for a cluster that starts. */
+  /** Unlike a call, the command waits as long as a cluster starts or its user is limited. */
   private dev.kvorum.client.Watch begin(Keyspace keyspace, WatchPrinter printer) {
     while (true) {
       try {
@@ -107,7 +108,10 @@ public final class Watch implements Callable<Integer> {
             : keyspace.watch(keys, From.cursor(from), printer);
       } catch (NotDoneException failed) {
         if (CallFailures.last(failed).isEmpty()
-            || failed.problem().filter(problem -> problem.status() != UNAVAILABLE).isPresent()) {
+            || failed
+                .problem()
+                .filter(problem -> !PASSING.contains(problem.status()))
+                .isPresent()) {
           throw failure(failed, Optional.empty());
         }
         printer.onRetry(failed);

@@ -35,7 +35,7 @@ public final class RangeReader<T> {
   public List<T> next() {
     Page<T> page;
     try {
-      page = pages.apply(rest.limit(rowsMax - rows));
+      page = RateLimitRetry.call(() -> pages.apply(rest.limit(rowsMax - rows)));
     } catch (NotDoneException failed) {
       throw incomplete(failed);
     }

@@ -4,5 +4,6 @@ import { keysPage } from "./keys/page.js";
 import { keyspacesPage } from "./keyspaces/page.js";
 import { nodesPage } from "./nodes/page.js";
 import { overviewPage } from "./overview/page.js";
+import { topPage } from "./top/page.js";
 
-start([overviewPage, nodesPage, keyspacesPage, keysPage, activityPage]);
+start([overviewPage, nodesPage, keyspacesPage, keysPage, topPage, activityPage]);

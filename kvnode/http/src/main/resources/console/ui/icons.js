@@ -6,6 +6,7 @@ const RING = "M8 1.75a6.25 6.25 0 1 0 0 12.5 6.25 6.25 0 0 0 0-12.5z";
 const PATHS = {
   activity: "M1.5 8h3l2-5.5 3 11 2-5.5h3",
   back: "M10 3.5 5.5 8l4.5 4.5",
+  bars: "M2 3.5h12M2 8h8M2 12.5h4",
   check: "M3 8.5 6.5 12 13 4.5",
   clock: `${RING}M8 4.5V8l2.5 1.5`,
   close: "M4 4l8 8M12 4l-8 8",

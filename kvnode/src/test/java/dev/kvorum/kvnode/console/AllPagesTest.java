@@ -84,6 +84,29 @@ class AllPagesTest {
   }
 
   @Test
+  void topShowsUsersAndKeepsKeysText() {
+    String top =
+        """
+        {"seconds":60,"missingNodes":["3"],
+         "users":[{"name":"reports",%1$s,"holds":{"request-bytes":3145728,"watches":60}}],
+         "keyspaces":[{"name":"default",%1$s,"holds":{}}],
+         "keys":[{"keyspace":"default","key":"<img src=x>%2$s",%1$s},{"keyspace":"default",%1$s}]}"""
+            .formatted(
+                "\"counts\":{\"requests\":54000,\"bytes\":220000000,\"refusals\":12}",
+                "W".repeat(1000));
+    node.show(new RecordedCluster(4, 2).used().silent(3));
+    node.proxy().answer("GET /admin/top", Answer.json(top));
+    shoot("top", "Not counted: demo-3", "busy");
+    browser.awaitText("<img src=x>");
+    browser.awaitText("A key that you may not read");
+    assertEquals(List.of(), browser.texts("main img"));
+
+    node.proxy().answer("GET /admin/top?sort=bytes", Answer.json(top.replace("reports", "videos")));
+    browser.click("Bytes");
+    browser.awaitText("videos");
+  }
+
+  @Test
   void oldDataTurnsGreyWhileTheNodeHangsAndRecovers() {
     var cluster = new RecordedCluster(4).used();
     node.show(cluster);

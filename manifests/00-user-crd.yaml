@@ -80,6 +80,26 @@ spec:
                     rule: "self.keyspace == '*' || self.keyspace.matches('^[a-z][a-z0-9-]*$')"
                 maxItems: 16
                 type: "array"
+              limits:
+                description: "Beyond them the user gets 429. Without: none."
+                properties:
+                  bytesPerSecond:
+                    description: "On each node, in and out together, as 10Mi."
+                    maxLength: 32
+                    type: "string"
+                  requestsPerSecond:
+                    description: "On each node. Each line of a batch is a request."
+                    format: "int32"
+                    type: "integer"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "requestsPerSecond must be at least 1: leave it out for\
+                    \ no limit"
+                  rule: "!has(self.requestsPerSecond) || self.requestsPerSecond >=\
+                    \ 1"
+                - message: "bytesPerSecond must be a whole quantity above 0, as 512Ki\
+                    \ or 10Mi"
+                  rule: "!has(self.bytesPerSecond) || self.bytesPerSecond.matches('^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)?$')"
               name:
                 description: "In the cluster; without: that of this resource."
                 maxLength: 63

@@ -75,6 +75,10 @@ spec:
                 - "renewals"
                 - "values"
                 type: "string"
+              logWrites:
+                description: "Whether nodes log who writes which key. Without: false\
+                  \ at first."
+                type: "boolean"
               mode:
                 description: "Can't be changed; without: raft. In leaderless, shards\
                   \ can't be either."
@@ -177,6 +181,9 @@ spec:
                   historyKeeps:
                     description: "keys, renewals or values."
                     type: "string"
+                  logWrites:
+                    description: "Whether nodes log its writes."
+                    type: "boolean"
                   mode:
                     description: "raft or leaderless."
                     type: "string"

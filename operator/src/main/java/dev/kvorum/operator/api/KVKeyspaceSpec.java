@@ -67,6 +67,8 @@ public record KVKeyspaceSpec(
             "Size of all replicas above which puts are refused, as 10Gi; 0 for none.")
         @Size(max = 32)
         String quota,
+    @JsonPropertyDescription("Whether nodes log who writes which key. Without: false at first.")
+        Boolean logWrites,
     @JsonPropertyDescription(
             "Can't be changed; without: raft. In leaderless, shards can't be either.")
         KeyspaceMode mode,

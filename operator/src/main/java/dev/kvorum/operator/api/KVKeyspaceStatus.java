@@ -29,6 +29,7 @@ public record KVKeyspaceStatus(
       @JsonPropertyDescription("A duration, or none.") String history,
       @JsonPropertyDescription("keys, renewals or values.") String historyKeeps,
       @JsonPropertyDescription("0 for none.") Long quotaBytes,
+      @JsonPropertyDescription("Whether nodes log its writes.") Boolean logWrites,
       @JsonPropertyDescription("raft or leaderless.") String mode,
       @JsonPropertyDescription("Its storage engine.") String engine,
       @JsonPropertyDescription("The number of replicas of each shard.")

@@ -8,7 +8,7 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 
-/** A user's rights. They are put back when somebody changes them elsewhere. */
+/** A user's rights and limits. They are put back when somebody changes them elsewhere. */
 @ValidationRule(
     value =
         "self.cluster == oldSelf.cluster && has(self.name) == has(oldSelf.name) &&"
@@ -34,11 +34,32 @@ public record KVUserSpec(
     @JsonPropertyDescription(
             "Rights on the admin port. view: read it. operate: change nodes, shards and"
                 + " keyspaces. all: also drop keyspaces, and manage users. Without: none.")
-        AdminRight admin) {
+        AdminRight admin,
+    @JsonPropertyDescription("Beyond them the user gets 429. Without: none.") Limits limits) {
 
   public KVUserSpec {
     grants = grants == null ? List.of() : grants;
   }
+
+  /** One without limits. */
+  public KVUserSpec(String cluster, String name, List<Grant> grants, AdminRight admin) {
+    this(cluster, name, grants, admin, null);
+  }
+
+  /** What a user may ask of each node. */
+  @ValidationRule(
+      value = "!has(self.requestsPerSecond) || self.requestsPerSecond >= 1",
+      message = "requestsPerSecond must be at least 1: leave it out for no limit")
+  @ValidationRule(
+      value =
+          "!has(self.bytesPerSecond) || self.bytesPerSecond.matches('^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)?$')",
+      message = "bytesPerSecond must be a whole quantity above 0, as 512Ki or 10Mi")
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Limits(
+      @JsonPropertyDescription("On each node. Each line of a batch is a request.")
+          Integer requestsPerSecond,
+      @JsonPropertyDescription("On each node, in and out together, as 10Mi.") @Size(max = 32)
+          String bytesPerSecond) {}
 
   /** Rights on the keys of a keyspace that begin with a prefix. */
   @ValidationRule(

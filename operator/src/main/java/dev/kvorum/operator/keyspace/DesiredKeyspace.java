@@ -36,7 +36,8 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
                 .map(quota -> Quantity.getAmountInBytes(new Quantity(quota)).longValue()),
             Optional.ofNullable(spec.mode()).map(mode -> mode.text()),
             Optional.ofNullable(spec.engine()).map(engine -> engine.text()),
-            Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized)));
+            Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized),
+            Optional.ofNullable(spec.logWrites())));
   }
 
   /** Whether a keyspace has all of these settings, or is on its way there. */
@@ -46,6 +47,7 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
         && isMet(body.history().map(DesiredKeyspace::duration), duration(current.history()))
         && isMet(body.historyKeeps(), current.historyKeeps())
         && isMet(body.quotaBytes(), current.quotaBytes())
+        && isMet(body.logWrites(), current.logWrites())
         && isMet(body.mode(), current.mode().orElse(""))
         && isMet(body.engine(), current.engine())
         && isMet(body.replicationFactor(), current.replicationFactor());

@@ -90,6 +90,7 @@ record KeyspaceState(
                 duration(shown.history()),
                 shown.historyKeeps(),
                 shown.quotaBytes(),
+                shown.logWrites(),
                 shown.mode().orElse(null),
                 shown.engine(),
                 shown.replicationFactor()));

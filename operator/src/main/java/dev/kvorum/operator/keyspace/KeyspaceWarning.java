@@ -29,6 +29,9 @@ record KeyspaceWarning(String reason, String message) {
     if (spec.quota() == null && inForce.quotaBytes() > 0) {
       warnings.add(notInSpec("quota", "\"" + inForce.quotaBytes() + "\"", "\"0\""));
     }
+    if (spec.logWrites() == null && inForce.logWrites()) {
+      warnings.add(notInSpec("logWrites", "true", "false"));
+    }
     if (spec.quota() != null && spec.quota().endsWith("m")) {
       warnings.add(
           new KeyspaceWarning(

@@ -4,6 +4,7 @@ import dev.kvorum.client.admin.AdminBodies.UserRights;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,17 +13,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rights that a resource names, as the nodes' admin port takes them.
+ * The rights and limits that a resource names, as the nodes' admin port takes them.
  *
  * @param body of a request that makes the user or replaces its rights
  */
-record DesiredUser(String name, UserRights body) {
+record DesiredUser(String name, UserRights body, UserInfo.Limits limits) {
   static DesiredUser of(KVUser user) {
     return new DesiredUser(
         user.user(),
         new UserRights(
             user.getSpec().grants().stream().map(DesiredUser::grant).toList(),
-            Optional.ofNullable(user.getSpec().admin()).map(DesiredUser::word)));
+            Optional.ofNullable(user.getSpec().admin()).map(DesiredUser::word)),
+        Optional.ofNullable(user.getSpec().limits())
+            .map(DesiredUser::inNumbers)
+            .orElse(UserInfo.Limits.NONE));
+  }
+
+  private static UserInfo.Limits inNumbers(KVUserSpec.Limits limits) {
+    return new UserInfo.Limits(
+        Objects.requireNonNullElse(limits.requestsPerSecond(), 0),
+        Quantity.getAmountInBytes(
+                new Quantity(Objects.requireNonNullElse(limits.bytesPerSecond(), "0")))
+            .longValue());
+  }
+
+  boolean hasLimitsOf(UserInfo current) {
+    return limits.equals(current.limits().orElse(UserInfo.Limits.NONE));
   }
 
   private static UserInfo.Grant grant(KVUserSpec.Grant grant) {

@@ -21,7 +21,7 @@ import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives one user its rights, and its Secret a valid token. */
+/** Gives one user its rights and limits, and its Secret a valid token. */
 final class UserSync {
 
   private static final Logger LOG = System.getLogger(UserSync.class.getName());
@@ -64,6 +64,7 @@ final class UserSync {
     TokenPlan plan = TokenPlan.of(current, secret.tokenId());
     if (read.isSuccess()
         && desired.isMetBy(current)
+        && desired.hasLimitsOf(current)
         && plan.changesNothing()
         && UserState.silentNodes(user).isEmpty()) {
       onAccepted.run();
@@ -75,10 +76,33 @@ final class UserSync {
       return UserState.of(written);
     }
     onAccepted.run();
+    // Limits that the nodes refuse must not keep a leaked token from being replaced.
+    Optional<UserState> failure = putLimits(written.value());
     Optional<String> restored = secret.restoredToken();
-    return restored.isPresent() && !hasOperatorToken(written.value())
-        ? restore(restored.get(), written, secret)
-        : settleTokens(written, secret);
+    UserState state =
+        restored.isPresent() && !hasOperatorToken(written.value())
+            ? restore(restored.get(), written, secret)
+            : settleTokens(written, secret);
+    return failure.orElse(state);
+  }
+
+  /** Returns the state if that fails. */
+  private Optional<UserState> putLimits(UserInfo current) throws IOException {
+    if (desired.hasLimitsOf(current)) {
+      return Optional.empty();
+    }
+    AdminResponse<UserInfo> written =
+        ask(AdminRoutes.SET_LIMITS.with(desired.limits(), desired.name()));
+    if (written.isSuccess()) {
+      log("has the limits " + AdminJson.write(desired.limits()));
+      return Optional.empty();
+    }
+    return Optional.of(
+        written.isNotAvailable()
+            ? UserState.refused(
+                "NotAvailable",
+                "limits need nodes from 0.5.0 on, and kv upgrade finish: " + written.why())
+            : UserState.of(written));
   }
 
   /** The KVUser of a cluster's backups must not give its rights to somebody's tokens. */
@@ -136,9 +160,11 @@ final class UserSync {
    */
   Optional<UserState> rightsAlone() throws IOException {
     AdminResponse<UserInfo> read = ask(AdminRoutes.USER.of(desired.name()));
-    return read.isSuccess() && !desired.isMetBy(read.value())
-        ? Optional.of(putRights(read)).filter(answer -> !answer.isSuccess()).map(UserState::of)
-        : Optional.empty();
+    if (!read.isSuccess()) {
+      return Optional.empty();
+    }
+    AdminResponse<UserInfo> last = desired.isMetBy(read.value()) ? read : putRights(read);
+    return last.isSuccess() ? putLimits(last.value()) : Optional.of(UserState.of(last));
   }
 
   private AdminResponse<UserInfo> putRights(AdminResponse<UserInfo> read) throws IOException {

@@ -37,6 +37,13 @@ class DesiredKeyspaceTest {
   }
 
   @Test
+  void theLogOfWritesFollowsTheSpec() {
+    assertEquals("{\"logWrites\":true}", body("logWrites: true"));
+    assertFalse(isMet("logWrites: true"));
+    assertTrue(isMet("logWrites: false"));
+  }
+
+  @Test
   void aRequestHasWhatTheSpecNames() {
     assertEquals("{}", body(""));
     assertEquals("other", of("name: other").name());

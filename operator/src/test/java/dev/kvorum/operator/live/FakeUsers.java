@@ -76,7 +76,10 @@ final class FakeUsers {
     return switch (method + " " + path.getFirst()) {
       case "GET users" ->
           has(name) && !readsAreStale ? new Answer(200, users.get(name).toString()) : missing();
-      case "PUT users" -> put(name, (ObjectNode) JSON.readTree(body));
+      case "PUT users" ->
+          path.size() > 2
+              ? limit(name, JSON.readTree(body))
+              : put(name, (ObjectNode) JSON.readTree(body));
       case "POST users" -> add(name, JSON.readTree(body));
       case "DELETE users" ->
           users.remove(name) == null ? missing() : changed(JSON.createObjectNode());
@@ -93,8 +96,14 @@ final class FakeUsers {
     writes++;
     user.put("name", name);
     user.set("tokens", has(name) ? users.get(name).path("tokens") : JSON.createArrayNode());
+    user.set("limits", has(name) ? users.get(name).get("limits") : null);
     users.put(name, user);
     return changed(user.deepCopy());
+  }
+
+  private Answer limit(String name, JsonNode limits) {
+    users.get(name).set("limits", limits);
+    return changed(users.get(name).deepCopy());
   }
 
   private Answer add(String name, JsonNode request) {

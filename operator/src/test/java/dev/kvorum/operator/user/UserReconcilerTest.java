@@ -51,6 +51,18 @@ class UserReconcilerTest {
   }
 
   @Test
+  void limitsFollowTheSpec() throws Exception {
+    cluster.apply("orders", "limits: {requestsPerSecond: 500, bytesPerSecond: 1Ki}");
+    assertEquals(
+        "{\"requestsPerSecond\":500,\"bytesPerSecond\":1024}",
+        cluster.ask("GET", ORDERS, "").path("limits").toString());
+    cluster.apply("orders", "");
+    assertEquals(
+        "{\"requestsPerSecond\":0,\"bytesPerSecond\":0}",
+        cluster.ask("GET", ORDERS, "").path("limits").toString());
+  }
+
+  @Test
   void refusedResourceRemovesNoUser() throws Exception {
     assertEquals("Refused", cluster.apply("orders", REFUSED).at("/conditions/0/reason").asText());
     assertTrue(cluster.delete("orders"));

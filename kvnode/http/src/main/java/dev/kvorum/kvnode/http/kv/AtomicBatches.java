@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -104,6 +105,7 @@ final class AtomicBatches {
       answers.release(bytes);
       throw new UnknownOutcomeException(e);
     }
+    RequestUsage.current().transactionEnded(transaction, outcome);
     if (outcome instanceof Outcome.OfTransaction judged) {
       return lines(transaction.operations(), judged, format, () -> answers.release(bytes));
     }

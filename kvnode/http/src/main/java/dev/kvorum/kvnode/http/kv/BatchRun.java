@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.usage.RequestUsage;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -80,6 +81,7 @@ public final class BatchRun {
   private final Deadlines deadlines;
   private final Memory memory;
   private final BatchOrder order;
+  private final RequestUsage usage = RequestUsage.current();
   private final BlockingQueue<GroupEnd> ended = new LinkedBlockingQueue<>();
 
   /** The answers of lines that have ended, until they are written. */
@@ -183,6 +185,8 @@ public final class BatchRun {
     List<Ended> answered = new ArrayList<>(numbers.size());
     for (HttpResponse.Whole response :
         capacity.end(group, operations.answers(group, lineDeadlineNanos()))) {
+      BatchLine line = group.lines().get(answered.size());
+      usage.lineAnswered(line.kind(), line.key(), line.valueBytes(), response);
       answered.add(
           new Ended(
               numbers.get(answered.size()), response, () -> capacity.written(group, response)));
@@ -198,6 +202,7 @@ public final class BatchRun {
             operation,
             () -> operations.answer(operation, lineDeadlineNanos()),
             deadlines.batchNanos());
+    usage.lineAnswered(operation.kind(), operation.key(), operation.valueBytes(), response);
     return new Ended(line, response, () -> capacity.dueWritten(operation, response));
   }
 

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -222,7 +223,8 @@ final class ScanService {
     }
 
     private boolean isEnough() {
-      return rowsLeft() == 0
+      return (snapshot.isEmpty() && RequestUsage.current().spareBytes() == 0)
+          || rowsLeft() == 0
           || written >= ANSWER_BYTES_MAX
           || System.nanoTime() - deadlineNanos >= 0;
     }

@@ -238,6 +238,16 @@ public final class CommandCodec {
     return !isLoad(encoded) && !isExpire(encoded);
   }
 
+  /** Whether a command has gets or checks, and no write. */
+  public static boolean onlyReads(byte[] encoded) {
+    if (StepCodec.isStep(encoded)) {
+      List<Transaction.Op> operations = StepCodec.decode(encoded, ValueBytes.SKIPPED).operations();
+      return !operations.isEmpty()
+          && operations.stream().noneMatch(Command.Write.class::isInstance);
+    }
+    return operationOf(encoded) == TRANSACTION && ((Transaction) decodeKeys(encoded)).isReadOnly();
+  }
+
   /** As {@link #decode}, also for the step of a transaction. Its puts have empty values. */
   public static Proposal decodeKeys(byte[] encoded) {
     return decodeProposal(encoded, ValueBytes.SKIPPED);

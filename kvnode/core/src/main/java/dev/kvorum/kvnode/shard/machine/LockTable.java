@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,9 +124,13 @@ public final class LockTable {
     donor.byAttempt.forEach(this::remember);
   }
 
-  /** Returns the locks that the attempt had. */
+  /**
+   * Returns the locks that the attempt had, in one order on all replicas, however they have got
+   * them.
+   */
   List<PartitionLocks> remove(AttemptId attempt, Batch batch) {
-    List<PartitionLocks> removed = of(attempt);
+    List<PartitionLocks> removed = new ArrayList<>(of(attempt));
+    removed.sort(Comparator.comparingInt(PartitionLocks::hash));
     removed.forEach(locks -> batch.delete(locks.engineKey()));
     forget(attempt);
     return removed;

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StampClock;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
@@ -157,7 +158,13 @@ final class Proposals implements StateMachine.Applied {
    * snapshot, so the log can't be compacted, and no deletion can free any room.
    */
   private boolean isTooMuchForTheLog(PendingWrite write) {
-    return logIsFull && write.diskSpace() == PendingWrite.DiskSpace.USED;
+    return logIsFull && (write.diskSpace() == PendingWrite.DiskSpace.USED || onlyReads(write));
+  }
+
+  private boolean onlyReads(PendingWrite write) {
+    return !write.isOfShard()
+        && machine.keyValues().isPresent()
+        && CommandCodec.onlyReads(write.command());
   }
 
   /**

@@ -76,6 +76,10 @@ final class Prepares {
     return answers.size() == parts.size() ? Next.DECIDE : Next.GO_ON;
   }
 
+  synchronized boolean areWanted() {
+    return !hasFailed;
+  }
+
   /** The hashes of each part that has answered since the last call, and may have locks. */
   synchronized List<List<Integer>> takeLocked() {
     List<List<Integer>> taken = locked;

@@ -91,7 +91,12 @@ final class TransactionAttempt {
     var step =
         new TransactionStep.Prepare(
             id, others.operations(part), readBytesMax, waits, plan.sparesHistory());
-    steps.send(step, plan.deadlineNanos(), answer -> prepared(part, answer));
+    steps.sendWhile(
+        others::areWanted,
+        step,
+        plan.deadlineNanos(),
+        Optional.empty(),
+        answer -> prepared(part, answer));
   }
 
   private void prepared(int part, StepResult answer) {

@@ -69,6 +69,8 @@ public final class TransactionCoordinator {
       } else {
         if (hasCrossed) {
           stats.countRestart();
+          long leftNanos = deadlineNanos - node.clock().nanos();
+          node.clock().sleepNanos(this, Math.min(plan.pauseNanos(parts.size()), leftNanos / 2));
         }
         hasCrossed = true;
         outcome = attempt(found.get().id(), plan, parts);

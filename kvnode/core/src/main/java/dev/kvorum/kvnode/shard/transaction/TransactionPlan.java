@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.TreeSet;
 
 /** How the next attempt of a transaction goes, by what the attempts before have met. */
 final class TransactionPlan {
+
+  private static final int ATTEMPTS_BY_AGE_MAX = 8;
+  private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
   /** How an attempt takes its locks without a deadlock (safety rule T9). */
   enum Order {
@@ -64,10 +68,20 @@ final class TransactionPlan {
    * first loses as many.
    */
   Order order(int parts) {
-    if (isInOrder || parts == 2 || conflicts >= (canWaitByAge ? parts : 1)) {
+    if (isInOrder
+        || parts == 2
+        || conflicts >= (canWaitByAge ? Math.min(parts, ATTEMPTS_BY_AGE_MAX) : 1)) {
       return Order.BY_HASH;
     }
     return canWaitByAge ? Order.BY_AGE : Order.WITHOUT_WAITING;
+  }
+
+  /**
+   * Before the next attempt. After a second conflict, the lock is likely one that no age may wait
+   * for.
+   */
+  long pauseNanos(int parts) {
+    return conflicts > 1 && order(parts) == Order.BY_AGE ? PAUSE_NANOS << conflicts : 0;
   }
 
   void goInOrder() {

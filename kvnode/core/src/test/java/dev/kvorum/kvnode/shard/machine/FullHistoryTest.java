@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -22,9 +23,12 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -141,6 +145,29 @@ class FullHistoryTest {
     log.passMillis(2 * HISTORY).expire(100);
     assertEquals(0, valuesInHistory());
     assertEquals(StoredValue.NEVER, machine.oldestChangeMillis());
+  }
+
+  @Test
+  void aCommitHasOneOrderOfChangesWhetherOrNotItsLocksWereReloaded() {
+    List<Transaction.Op> puts =
+        IntStream.range(0, 20).<Transaction.Op>mapToObj(i -> put("k" + i, "")).toList();
+    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, true, true);
+    List<List<String>> orders = new ArrayList<>();
+    keep(HistoryKeeps.VALUES);
+    for (Runnable between : List.<Runnable>of(() -> {}, machine::reload)) {
+      long ticket = ((Outcome.Prepared) log.apply(prepare)).ticket();
+      SortedMap<Integer, Long> tickets = new TreeMap<>();
+      puts.forEach(each -> tickets.put(PartitionKey.hash(each.key()), ticket));
+      between.run();
+      log.apply(
+          new TransactionStep.Finish(prepare.attempt(), prepare.hash(), new Tickets(tickets)));
+      orders.add(
+          changes(ticket, WatchedChanges.ALL).stream()
+              .map(each -> each.substring(0, each.indexOf('=')))
+              .toList());
+    }
+    assertEquals(20, orders.getFirst().size());
+    assertEquals(orders.getFirst(), orders.getLast());
   }
 
   @Test

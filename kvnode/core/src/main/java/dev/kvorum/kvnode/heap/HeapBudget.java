@@ -1,9 +1,13 @@
 package dev.kvorum.kvnode.heap;
 
+import dev.kvorum.kvnode.access.Tenant;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -34,6 +38,7 @@ public final class HeapBudget {
   private final long bytes;
   private final Semaphore requestOverdraft = new Semaphore(REQUEST_OVERDRAFT_BYTES);
   private final Map<HeapShare, HeapAccount> accounts = new EnumMap<>(HeapShare.class);
+  private final Set<TenantLedger> ledgers = ConcurrentHashMap.newKeySet();
 
   /**
    * @param bytes for all shares together
@@ -76,6 +81,22 @@ public final class HeapBudget {
   /** A permit for each byte by which the requests of clients may exceed their share. */
   public Semaphore requestOverdraft() {
     return requestOverdraft;
+  }
+
+  /**
+   * A new ledger that {@link #holdings} shows.
+   *
+   * @param name ends with {@code -bytes} if the amounts are bytes; ledgers of one name are added up
+   */
+  public TenantLedger ledger(String name) {
+    return new TenantLedger(name, ledgers);
+  }
+
+  /** What each tenant holds now, by the name of the pool. */
+  public Map<Tenant, Map<String, Long>> holdings() {
+    Map<Tenant, Map<String, Long>> holdings = new HashMap<>();
+    ledgers.forEach(ledger -> ledger.addTo(holdings));
+    return holdings;
   }
 
   public HeapAccount account(HeapShare share) {

@@ -1,5 +1,5 @@
 /**
  * The budget of a node's heap. Everything that grows with shards, keys or clients reserves from it
- * before it allocates. Any thread may use it; it depends on no other package.
+ * before it allocates. It also knows what each tenant holds. Any thread may use it.
  */
 package dev.kvorum.kvnode.heap;
